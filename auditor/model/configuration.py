@@ -78,8 +78,11 @@ class CommonScope(Record, frozen=True, kw_only=True):
     bypass_actors: list[str] = []
     """Actors that may bypass the rules of production branches."""
     machine_accounts: list[str] = []
-    """Logins of accounts on GitHub that are used by programs, such as `my-org-bot`. Their approvals do not count. GitHub
-    Apps are recognized without this setting."""
+    """Accounts that are used by programs: logins on GitHub, such as `my-org-bot`, or e-mail addresses in Git and
+    gocdnext. Their approvals do not count. GitHub Apps and service accounts of gocdnext are recognized without this
+    setting."""
+    people: dict[str, list[str]] = {}
+    """Name of a person -> all their accounts: e-mail addresses in Git and gocdnext, and logins on GitHub."""
     deployers: list[str] = []
     """Accounts that deploy to production clusters: `NAMESPACE/NAME` for a ServiceAccount, the name of a user, or
     `group:NAME`. Empty for the ServiceAccounts that pipelines appear to use."""

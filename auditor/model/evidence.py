@@ -23,6 +23,7 @@ from auditor.model.facts import (
     pipelines,
     rollouts,
 )
+from auditor.model.facts import ci_server as servers
 from auditor.model.facts import repository as repositories
 from auditor.model.gap import Gap
 from auditor.model.place import Source
@@ -116,6 +117,11 @@ class Facts(Record, frozen=True, kw_only=True):
     job: Mapping[str, pipelines.Job] = {}
     gate: Mapping[str, pipelines.Gate] = {}
     quorum_override: Mapping[str, pipelines.QuorumOverride] = {}
+    ci_server: Mapping[str, servers.CiServer] = {}
+    server_project: Mapping[str, servers.ServerProject] = {}
+    server_secret: Mapping[str, servers.ServerSecret] = {}
+    server_pipeline: Mapping[str, servers.ServerPipeline] = {}
+    server_gate: Mapping[str, servers.ServerGate] = {}
     chart: Mapping[str, charts.Chart] = {}
     cluster: Mapping[str, kubernetes.Cluster] = {}
     namespace: Mapping[str, kubernetes.Namespace] = {}
@@ -206,14 +212,14 @@ AUDIT_KINDS = frozenset({"schedule", "waiver"})
 """Fact types that describe the audit itself."""
 
 
-ORGANIZATION_KINDS = AUDIT_KINDS | {"image", "image_signature", "image_attestation", "signer", "scope"}
+ORGANIZATION_KINDS = AUDIT_KINDS | {"image", "image_signature", "image_attestation", "signer", "scope", "ci_server"}
 """Fact types that belong to no repository or cluster, and settings that apply to all of them."""
 
 
 def can_be_in_files(kind: str) -> bool:
-    """Return whether files can contain facts of this type. Those about GitHub and registries always come from a
-    server."""
-    return KINDS[kind].__module__ not in {hosting.__name__, deployments.__name__, images.__name__}
+    """Return whether files can contain facts of this type. Those about GitHub, registries and the gocdnext server
+    always come from a server."""
+    return KINDS[kind].__module__ not in {hosting.__name__, deployments.__name__, images.__name__, servers.__name__}
 
 
 def is_from_github(kind: str) -> bool:

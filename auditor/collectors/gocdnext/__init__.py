@@ -21,7 +21,9 @@ from auditor.evidence.context import CollectContext
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, Record
 
-KINDS = ("pipeline_file", "pipeline", "job", "gate", "quorum_override")
+FILE_KINDS = ("pipeline_file", "pipeline", "job", "gate", "quorum_override")
+SERVER_KINDS = ("ci_server", "server_project", "server_secret", "server_pipeline", "server_gate", "deployment")
+KINDS = (*FILE_KINDS, *SERVER_KINDS)
 DIVISIBLE = True
 PIPELINES = ".gocdnext"
 ELSEWHERE = {
@@ -73,3 +75,8 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
     from auditor.collectors.gocdnext import collecting
 
     return collecting.collect(config, context)
+
+
+def excluded_kinds(config: Config) -> tuple[str, ...]:
+    """Return the fact types that these options do not read."""
+    return SERVER_KINDS

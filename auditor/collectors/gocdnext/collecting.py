@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from auditor.analysis.steps.workspace import Workspace
-from auditor.collectors.gocdnext import KINDS, Config, Version, files
+from auditor.collectors.gocdnext import FILE_KINDS, Config, Version, files
 from auditor.collectors.gocdnext.context import PipelineContext
 from auditor.collectors.gocdnext.files import PipelineFiles
 from auditor.collectors.gocdnext.gates import gate_facts
@@ -31,7 +31,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
     """Yield the facts of pipelines, jobs, approval gates and label overrides."""
     paths = globs.expand_path(config.path, context.root)
     if not paths:
-        for kind in KINDS:
+        for kind in FILE_KINDS:
             reason = f"There is no file or folder at {config.path}."
             yield Gap(
                 kind=kind,
@@ -43,7 +43,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
         if not globs.may_exist(path):
             name = context.place_of(files.repository_folder(path)).name
             source = context.mention(path, status="does not exist").source
-            for kind in KINDS:
+            for kind in FILE_KINDS:
                 hint = "Correct `sources.gocdnext.path`, or remove the source."
                 yield Gap(kind=kind, path=name, reason=f"{context.uri(path)} does not exist.", source=source, hint=hint)
             continue
@@ -123,7 +123,7 @@ def _ignored_file_facts(
     """Yield gaps for unreadable files, and facts for files that gocdnext does not load."""
     for path, reason in pipeline_files.unreadable:
         source = context.mention(path, status=reason).source
-        for kind in KINDS:
+        for kind in FILE_KINDS:
             yield Gap(
                 kind=kind,
                 path=context.fact_id(path),
@@ -209,7 +209,7 @@ def _rejected_file_gaps(refused: list[Remark], identity: str, pipeline: str) -> 
     at = refused[0].at
     hint = f"Correct {f'line {at.line}' if at.line else 'the file'} first (pipelines.honoured_keys)."
     reason = f"gocdnext rejects {identity}, so an earlier version may still be active."
-    for kind in ("pipeline",) if pipeline else (kind for kind in KINDS if kind != "pipeline_file"):
+    for kind in ("pipeline",) if pipeline else (kind for kind in FILE_KINDS if kind != "pipeline_file"):
         yield Gap(
             kind=kind,
             path=pipeline or identity,

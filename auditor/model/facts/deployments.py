@@ -5,10 +5,11 @@ from __future__ import annotations
 
 from typing import Literal
 
+from auditor.model.facts.pipelines import CiProduct
 from auditor.model.place import At
-from auditor.model.record import Fact, Record
+from auditor.model.record import Fact, Record, Remark
 
-GateBypass = Literal["", "rejected", "unapproved", "outside"]
+GateBypass = Literal["", "rejected", "unapproved", "outside", "repeated", "joined"]
 """How a deployment passed its approval gate without an approval."""
 
 
@@ -16,11 +17,29 @@ class DeploymentApproval(Record, frozen=True, kw_only=True):
     """An approval in the pipeline run of a deployment."""
 
     by: str
-    """Login of the approver."""
+    """Login of the approver. For gocdnext, the name in `scope.people`, or the e-mail address of the account."""
+    gate: str = ""
+    """Name of the approval gate in `gates`. Empty for GitHub Actions."""
+    when: str = ""
+    """Time of the approval (RFC 3339). Empty for GitHub Actions, which does not record it."""
     machine: bool = False
-    """Whether the approver is an app or in `scope.machine_accounts`."""
+    """Whether the approver is an app, a service account or in `scope.machine_accounts`."""
     author: bool | None = False
     """Whether the approver wrote one of the deployed commits."""
+    commit: str = ""
+    """A deployed commit that the approver wrote. Empty for GitHub Actions."""
+    at: At
+
+
+class DeploymentGate(Record, frozen=True, kw_only=True):
+    """An approval gate of gocdnext that a deployment passed."""
+
+    name: str
+    """Name of the job."""
+    required: int
+    """Number of approvals that the pipeline file in Git required for this run."""
+    enforced: int
+    """Number of approvals that the server required for this run."""
     at: At
 
 
@@ -39,13 +58,22 @@ class Deployment(Fact, frozen=True, kw_only=True):
     """A deployment to production that started in the audit period. Jobs of one run that waited for the same approval are
     one deployment. Deployments that are still waiting, or that never started, are not listed.
 
-    ID: `REPOSITORY#deployments/NUMBER`, with the number that the server gave to its first job.
+    ID: `REPOSITORY#deployments/NUMBER`, with the number that the server gave to its first job. For gocdnext,
+    `REPOSITORY#deployments/ENVIRONMENT/PIPELINE-RUN`, followed by `.ATTEMPT` if it repeats the deployment of this run.
     """
 
+    product: CiProduct = "GitHub Actions"
+    """CI system that deployed."""
     environment: str
     """Name of the environment."""
     commit: str
-    """Commit that was deployed. For GitHub Actions, it is the commit of the workflow run."""
+    """Commit that was deployed. It is the commit of the pipeline run, and empty if gocdnext has deleted the run."""
+    version: str = ""
+    """Version that gocdnext recorded, such as a digest or a tag. Empty if there is none."""
+    release_commit: str = ""
+    """Commit of the gocdnext run that deployed this version to staging. Empty if there is none."""
+    release_run: str = ""
+    """URL of that run."""
     when: str
     """Time when the deployment started, according to the server (RFC 3339)."""
     outcome: Literal["succeeded", "failed", "running"]
@@ -60,15 +88,29 @@ class Deployment(Fact, frozen=True, kw_only=True):
     authors: list[str] | None = []
     """Logins of the authors and co-authors of these commits. `?` stands for a person without a known account."""
     required: int = 0
-    """Number of approvals that the approval gate requires today. 0 if there is no gate."""
+    """Number of approvals that the approval gate requires today. For gocdnext, the highest number in `gates`. 0 if
+    there is no gate."""
+    gates: list[DeploymentGate] = []
+    """Approval gates of gocdnext that were approved for this deployment."""
     approvals: list[DeploymentApproval] | None = []
-    """Approvals for this environment in the run, one for each account."""
+    """Approvals for this environment in the run, one for each account. For gocdnext, approvals before a gate was
+    started again are omitted, and the accounts of one person have the same `by`."""
+    early_approvals: list[Remark] | None = []
+    """Approvals in gocdnext that were given before the staging evidence existed, each as a clause: "ben approved at
+    13:20:06 UTC, before job `smoke` finished at 13:22:10 UTC"."""
     one_of: bool = False
     """Whether only one of `approvals` is for this deployment. GitHub does not record which job an approval is for."""
     other_reviews: list[OtherReview] = []
     """Rejections in the run, and approvals for other environments."""
     bypass: GateBypass | None = ""
     """How the deployment passed its approval gate without an approval. `rejected`: after a rejection; `unapproved`:
-    without any review; `outside`: without a pipeline run. Empty if it was approved, or if there is no gate."""
+    without any review; `outside`: without a pipeline run; `repeated`: as a rollback or rerun of a gocdnext job;
+    `joined`: with the approval of a person who joined an approver group for it. Empty if it was approved, or if an
+    environment on GitHub has no gate."""
+    bypass_details: list[Remark] = []
+    """What happened in gocdnext, if `bypass` is not empty, each as a predicate: "started without an approval gate"."""
+    freezes: list[Remark] | None = []
+    """Freezes in gocdnext that the deployment violated, each as a predicate: "started during a freeze of `production`
+    that ben set on 2026-12-13"."""
     page: str = ""
     """URL of the run, or of the list of deployments."""

@@ -248,7 +248,9 @@ class Gate(Fact, frozen=True, kw_only=True):
     """Groups that can approve. An empty name stands for a group without members."""
     author_excluded: bool | None
     """Whether the author of a change cannot approve it. On GitHub, this is the person who started the run ("Prevent
-    self-review"). `null` if this depends on the members of the groups, as in gocdnext 0.93."""
+    self-review"). In gocdnext 0.93, this depends on the members of the groups: `null` if the server was not read."""
+    approving_authors: list[Remark] = []
+    """People who write changes and can approve on the gocdnext server, as in `server_gate.authors`."""
     author_exclusion: str
     """Setting in the file: `honoured` if it is effective, `not honoured` if this version ignores it. Empty if there is
     none."""
