@@ -159,7 +159,7 @@ def _scope_assumptions(scope: Scope) -> list[Assumed]:
 def _pipeline_facts(configuration: Configuration, answers: ResponseStore | None) -> list[tuple[str, Fact] | Gap]:
     """Return the facts and gaps of the pipelines in this folder, including the workflows that they call."""
     tasks = create_tasks(configuration)
-    run = [task for task in tasks if "job" in task.collector.KINDS]
+    run = [task for task in tasks if "job" in task.kinds]
     places = find_repositories(configuration.root, ORGANIZATION, [(task.collector, task.options) for task in run])
     context = CollectContext(configuration.root, "", configuration.scope, places)
     if answers is not None:

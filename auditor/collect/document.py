@@ -107,7 +107,7 @@ def _gaps_of_named_repositories(
     for records in facts.values():
         for identity in [identity for identity in records if is_in_unnamed_repository(identity)]:
             records.discard(identity)
-    kinds = sorted({kind for task in tasks if "cluster" not in task.collector.KINDS for kind in task.collector.KINDS})
+    kinds = readable_kinds(task for task in tasks if "cluster" not in task.collector.KINDS)
     hint = "Make it readable for the user who runs the audit, or audit a clone."
     new_gaps = [
         Gap(kind=k, path=n, reason=sentence(f"The name of the repository is unknown: {p.nameless}"), hint=hint)

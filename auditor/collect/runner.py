@@ -57,7 +57,14 @@ class Task(Struct, frozen=True):
     @property
     def excluded_kinds(self) -> Collection[str]:
         """Return the fact types that it could read, but does not with these options."""
-        return () if self.options is None else self.collector.excluded_kinds(self.options)
+        if self.options is None:
+            return [kind for kind in self.collector.KINDS if not can_be_in_files(kind)]
+        return self.collector.excluded_kinds(self.options)
+
+    @property
+    def uses_changes(self) -> bool:
+        """Return whether it needs the changes that other collectors read."""
+        return self.collector.USES_CHANGES and "operation" in self.aspects
 
 
 def group_collectors_by_aspect(tasks: Iterable[Task]) -> dict[str, list[str]]:
@@ -113,7 +120,7 @@ def create_tasks(configuration: Configuration, only: Sequence[str] = (), *, prob
         raise UsageError("--probe: no source configures a `probe`", hint)
     if configuration.before is not None and not only:
         out.append(Task(collectors.load("schedule"), configuration.before))
-    return sorted(out, key=lambda task: bool(task.collector.NEEDS))
+    return sorted(out, key=lambda task: (bool(task.collector.NEEDS), task.uses_changes))
 
 
 def find_file_server(tasks: Iterable[Task], answers: ResponseStore) -> FileServer | None:
@@ -203,6 +210,8 @@ class EvidenceBuilder(Struct):
     def _context(self, task: Task, context: CollectContext, where: str) -> CollectContext:
         """Return the context with everything that earlier collectors found and this one needs."""
         context = msgspec.structs.replace(context, collector=task.name, tags=self.tags)
+        if task.uses_changes:
+            context = msgspec.structs.replace(context, changes=self.facts["change"])
         if "job" not in task.collector.NEEDS:
             return context
         unread = {

@@ -125,6 +125,8 @@ def resolve_references(context: CollectContext, gathered: EvidenceBuilder, *, de
     if _has_workflows(gathered):
         gathered.replace_facts(resolve.resolve_handovers(facts, gathered.gaps, gathered.sources, hosting, context))
         gathered.replace_facts(resolve.find_unread_attestations(facts, list(gathered.gaps), context.scope))
+    gathered.gaps, gates = resolve.resolve_server_gates(facts["gate"], facts["server_gate"], gathered.gaps)
+    gathered.replace_facts(gates)
     gathered.replace_facts(resolve.resolve_unprotected_branches(facts, list(gathered.gaps), context.scope, containers))
     if not declared or any(assumption.what == "scope.production.namespaces" for assumption in gathered.assumed):
         gathered.replace_facts(resolve.mark_uncertain_scope(facts, list(gathered.gaps), context.scope))

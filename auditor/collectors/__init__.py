@@ -124,6 +124,8 @@ class Collector(Struct, frozen=True):
     """The types in KINDS that it does not read with these options. Their controls are not evaluated."""
     NEEDS: tuple[str, ...] = ()
     """Types of facts that it uses. It runs after the collectors that read them."""
+    USES_CHANGES: bool = False
+    """Whether it uses `context.changes` when it reads activity. It then runs after the collectors that read them."""
     DECLARED: str = ""
     """The key in auditor.yaml that enables it, for a collector without an entry under `sources`."""
     DIVISIBLE: bool = False
@@ -151,6 +153,8 @@ class Collector(Struct, frozen=True):
     """The programs that it runs, for `auditor doctor`."""
     access: Callable[[Any, CollectContext], Iterable[Access]] | None = None
     """Tests what the credentials for a server can read, for `auditor doctor`."""
+    collect_admin_file: Callable[[Any, CollectContext], bytes] | None = None
+    """Returns the file with the responses that only an administrator of the server can read. Raises UsageError."""
     without_credentials: Callable[[], str] = lambda: ""
     """Returns a message if there are no credentials for the server, otherwise ""."""
     grants: Callable[..., str] = lambda: ""

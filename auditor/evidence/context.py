@@ -16,6 +16,7 @@ from msgspec import Struct, field
 from auditor.evidence.ledger import SourceLedger
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Period
+from auditor.model.facts.hosting import Change
 from auditor.model.place import At, Source, source_id
 from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import ResponseStore, StoredResponse, default_folder
@@ -165,6 +166,8 @@ class CollectContext(Struct, frozen=True):
     """The images in production, for collectors that need workloads."""
     attestation_sources: Sequence[Callable[[CollectContext], AttestationReader]] = ()
     """Functions that open the configured servers with attestations of images."""
+    changes: Mapping[str, Change] = {}
+    """The changes that were read from GitHub, for collectors with `USES_CHANGES`."""
     tags: Mapping[str, dict[str, list[str]] | files.Unreadable] = {}
     """Repository -> its newest Git tags, as in `ReleaseTags`."""
     pages: dict[str, str] = {}

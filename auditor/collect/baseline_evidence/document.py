@@ -50,7 +50,7 @@ def local_scope(configuration: Configuration) -> LocalScope:
     return LocalScope(
         frozenset({"/".join(place.remote.split("/")[1:]) or place.name}),
         frozenset({getattr(task.options, "cluster", "") for task in run} - {""}),
-        frozenset({kind for task in run for kind in task.collector.KINDS}),
+        frozenset({kind for task in run for kind in task.collector.KINDS if can_be_in_files(kind)}),
     )
 
 

@@ -12,6 +12,7 @@ from auditor.collect.resolve.images import connect_images, sets_images
 from auditor.collect.resolve.production_images import production_images
 from auditor.collect.resolve.pull_request_trusts import resolve_pull_request_trusts
 from auditor.collect.resolve.role_exposures import resolve_role_exposures
+from auditor.collect.resolve.server_gates import resolve_server_gates
 from auditor.collect.resolve.trusted_branches import resolve_unprotected_branches
 from auditor.collect.resolve.uncertain_scope import mark_uncertain_scope, may_hide_targets
 from auditor.collect.resolve.unread_attestations import find_unread_attestations
@@ -31,6 +32,7 @@ __all__ = [
     "resolve_handovers",
     "resolve_pull_request_trusts",
     "resolve_role_exposures",
+    "resolve_server_gates",
     "resolve_unprotected_branches",
     "sets_images",
 ]

@@ -1,4 +1,5 @@
-"""Collector `gocdnext`: read pipeline files as the configured version of gocdnext reads them.
+"""Collector `gocdnext`: read pipeline files as the configured version of gocdnext reads them, and with `url`, its server
+(the package `server`).
 
 Parsing, pure functions of bytes: `pipeline_files` selects the files that gocdnext loads. `decode` parses one file into
 a `Pipeline` and lists what gocdnext rejects or ignores. `project` adds the checks that need all files. `graph`,
@@ -12,28 +13,34 @@ plugins, `auditor/analysis/steps` scripts, and `markers` the keys `deploy`, `env
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
+from datetime import UTC, timedelta
 from pathlib import Path
 from typing import Literal
 
 from auditor.discovery.base import Discovery, Tree
 from auditor.evidence.context import CollectContext
+from auditor.model.control import Aspect
+from auditor.model.evidence import Period
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, Record
+from auditor.readers.http import address
+from auditor.readers.text.decode import Mismatch
+from auditor.readers.text.times import format_time, parse_time
+from auditor.readers.text.yaml import Node
 
 FILE_KINDS = ("pipeline_file", "pipeline", "job", "gate", "quorum_override")
 SERVER_KINDS = ("ci_server", "server_project", "server_secret", "server_pipeline", "server_gate", "deployment")
 KINDS = (*FILE_KINDS, *SERVER_KINDS)
 DIVISIBLE = True
 PIPELINES = ".gocdnext"
-ELSEWHERE = {
-    "implementation": "data from the gocdnext server, which is not supported",
-    "operation": "data from the gocdnext server, which is not supported",
-}
+USES_CHANGES = True
+ELSEWHERE = dict.fromkeys(("implementation", "operation", *SERVER_KINDS), "sources.gocdnext.url")
 UNANSWERED = {
     "duties.author_excluded": """\
 In gocdnext 0.93, pipeline files cannot prevent the author of a change from approving it. Only the approver groups
-on the server can show this, and they are not read yet. The result is therefore unknown, and `allow_unknown` accepts
+on the server can show this. Until you set `sources.gocdnext.url`, the result is unknown, and `allow_unknown` accepts
 it."""
 }
 
@@ -47,6 +54,23 @@ class Config(Record, frozen=True, kw_only=True):
     """The pipeline folder, a single file, or a glob of them, relative to the folder of the configuration."""
     version: Version = "0.93"
     """The version of gocdnext whose behavior applies."""
+    url: str = ""
+    """The URL of the gocdnext server. Without it, only the files are read. GOCDNEXT_TOKEN contains the token."""
+    project: str = ""
+    """The slug of the project on the server. By default, the project that is bound to the repository."""
+    since: str = "30d"
+    """How many days of runs and deployments are read."""
+    admin_file: str = ""
+    """The file with the users, the groups and the audit log, from `auditor collect --source gocdnext --admin-only`."""
+    admin_url: str = ""
+    """The URL of a proxy that provides the users, the groups and the audit log. It receives GOCDNEXT_ADMIN_TOKEN."""
+    insecure: bool = False
+    """Whether to allow plain HTTP to another machine."""
+
+    def period(self, as_of: str) -> Period:
+        """Return the audit period that ends at `as_of`."""
+        start = parse_time(as_of).astimezone(UTC) - timedelta(days=int(self.since.removesuffix("d")))
+        return Period(start=format_time(start), end=as_of)
 
 
 def repositories(config: Config, root: Path) -> list[tuple[Path, bool]]:
@@ -70,13 +94,54 @@ def discover(tree: Tree) -> Discovery:
     return Pipelines(tree)
 
 
+def check(config: Config, node: Node) -> None:
+    """Raise Mismatch for options that cannot be used for requests."""
+    for key in ("url", "admin_url"):
+        url = getattr(config, key)
+        if url and (problem := address.find_url_problem(url, insecure=config.insecure)):
+            raise Mismatch(f"sources.gocdnext.{key}: {problem}", node.get(key) or node, "Use https://HOST.")
+    for key in ("project", "admin_file", "admin_url"):
+        if getattr(config, key) and not config.url:
+            hint = "Set `url` to the URL of the gocdnext server."
+            raise Mismatch(f"sources.gocdnext.{key} requires `url`", node.get(key) or node, hint)
+    if config.admin_file and config.admin_url:
+        message = "sources.gocdnext contains both `admin_file` and `admin_url`"
+        raise Mismatch(message, node.get("admin_url") or node, "Remove one of them.")
+    if not re.fullmatch(r"[1-9]\d{0,3}d", config.since):
+        message = f"sources.gocdnext.since: `{config.since}` must be a number of days, such as 90d"
+        raise Mismatch(message, node.get("since") or node)
+
+
+def merge(several: list[Config]) -> list[Config]:
+    """Return the options for the files of each entry, then those for its server. With `url`, `collect` reads only the
+    server."""
+    of_files = [Config(path=config.path, version=config.version) for config in several]
+    return [*of_files, *(config for config in several if config.url)]
+
+
+def aspects(config: Config) -> tuple[Aspect, ...]:
+    """Return the aspects that the files or the server cover."""
+    return ("implementation", "operation") if config.url else ("design",)
+
+
+def excluded_kinds(config: Config) -> tuple[str, ...]:
+    """Return the fact types that these options do not read."""
+    return FILE_KINDS if config.url else SERVER_KINDS
+
+
 def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:
-    """Yield the facts of pipelines, jobs, approval gates and label overrides."""
+    """Yield the facts of pipeline files, or with `url`, those of the server."""
+    if config.url:
+        from auditor.collectors.gocdnext.server import collecting as server
+
+        return server.collect(config, context)
     from auditor.collectors.gocdnext import collecting
 
     return collecting.collect(config, context)
 
 
-def excluded_kinds(config: Config) -> tuple[str, ...]:
-    """Return the fact types that these options do not read."""
-    return SERVER_KINDS
+def collect_admin_file(config: Config, context: CollectContext) -> bytes:
+    """Return the file with the users, the groups and the audit log of the server. Raises UsageError."""
+    from auditor.collectors.gocdnext.server import collecting
+
+    return collecting.collect_admin_file(config, context)

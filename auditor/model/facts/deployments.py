@@ -90,7 +90,7 @@ class Deployment(Fact, frozen=True, kw_only=True):
     required: int = 0
     """Number of approvals that the approval gate requires today. For gocdnext, the highest number in `gates`. 0 if
     there is no gate."""
-    gates: list[DeploymentGate] = []
+    gates: list[DeploymentGate] | None = []
     """Approval gates of gocdnext that were approved for this deployment."""
     approvals: list[DeploymentApproval] | None = []
     """Approvals for this environment in the run, one for each account. For gocdnext, approvals before a gate was

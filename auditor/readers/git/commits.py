@@ -154,7 +154,7 @@ class Commits:
         from dulwich.graph import find_merge_base
 
         try:
-            bases = find_merge_base(_ParentsProvider(self), [_to_object_id(first), _to_object_id(second)])  # type: ignore[arg-type]
+            bases = find_merge_base(Parents(self), [to_object_id(first), to_object_id(second)])  # type: ignore[arg-type]
         except KeyError as error:
             raise self._missing_object_error(_shorten_id(error.args[0])) from None
         return [base.decode() for base in bases]
@@ -190,15 +190,15 @@ class Commits:
         self._store.close()
 
 
-class _ParentsProvider:
+class Parents:
     """The part of a repository that dulwich needs to find merge bases."""
 
     def __init__(self, commits: Commits) -> None:
         self.object_store = commits._store  # noqa: SLF001
         boundaries = read_text(commits.common_folder / "shallow", _MAX_PACKED_REFS).split() if commits.shallow else []
-        self.shallows = {_to_object_id(commit) for commit in boundaries}
+        self.shallows = {to_object_id(commit) for commit in boundaries}
 
-    def parents_provider(self) -> _ParentsProvider:
+    def parents_provider(self) -> Parents:
         return self
 
     def get_parents(self, identity: ObjectID, commit: Commit | None = None) -> list[ObjectID]:
@@ -209,7 +209,7 @@ class _ParentsProvider:
         return list(item.parents)
 
 
-def _to_object_id(commit: str) -> ObjectID:
+def to_object_id(commit: str) -> ObjectID:
     return commit.encode()  # type: ignore[return-value]
 
 

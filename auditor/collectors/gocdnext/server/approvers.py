@@ -1,0 +1,154 @@
+"""Facts about the approval gates before production jobs: who can approve today, and which of them write changes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import partial
+
+from msgspec import Struct
+
+from auditor.collectors import Yielded
+from auditor.collectors.gocdnext.pipeline import Approval
+from auditor.collectors.gocdnext.server.admin import Admin
+from auditor.collectors.gocdnext.server.definitions import Definition
+from auditor.collectors.gocdnext.server.missing import Fields, Missing, Once
+from auditor.collectors.gocdnext.server.people import Account, Writer
+from auditor.collectors.gocdnext.server.projects import Project
+from auditor.collectors.gocdnext.server.records import User
+from auditor.model.facts.ci_server import ServerGate
+from auditor.model.place import At
+from auditor.model.record import Remark
+from auditor.readers.git.history import AuthoredCommit
+from auditor.readers.text.files import Unreadable
+
+APPROVING_ROLES = frozenset({"maintainer", "admin"})
+
+
+class _Pool(Struct):
+    """The people who can approve a gate."""
+
+    people: dict[str, tuple[Account, At]] = {}
+    """Person -> their account, and the entry that lets them approve."""
+    not_counted: list[Remark] = []
+
+
+def gate_facts(project: Project, deployed: Sequence[AuthoredCommit]) -> Iterator[Yielded]:
+    """Yield each gate that a production job on the server waits for. `deployed`: the commits that were deployed in the
+    audit period."""
+    writers = Once(partial(_find_writers, project, deployed))
+    for name in project.pipelines:
+        identity = f"{project.repository.name}#{name}"
+        try:
+            definition = project.definition(name)
+        except Missing as error:
+            yield error.gap("server_gate", identity)
+            continue
+        gates = {gate.name: gate for job in definition.production_jobs for gate in definition.gates_before(job)}
+        for gate in gates.values():
+            assert gate.approval is not None
+            fields = Fields("server_gate", f"{identity}/{gate.name}")
+            yield fields.identity, _build_gate(gate.name, gate.approval, definition, project, writers, fields)
+            yield from fields.gaps
+
+
+def _build_gate(
+    name: str, approval: Approval, definition: Definition, project: Project, writers: Once[list[Writer]], fields: Fields
+) -> ServerGate:
+    required = approval.required or 1
+    pool = Once(lambda: _find_pool(approval, definition.locate(approval.at), project))
+
+    def list_people() -> list[str]:
+        project.server.people().require_distinct([account for account, _ in pool().people.values()], required)
+        return sorted(pool().people)
+
+    people = fields.read("people", list_people)
+    return ServerGate(
+        at=definition.locate(approval.at),
+        origin="live",
+        name=name,
+        required=required,
+        groups=[group.text.strip() for group in approval.groups],
+        people=people,
+        not_counted=[] if people is None else pool().not_counted,
+        authors=fields.read("authors", lambda: _find_authors(pool(), writers(), project)),
+    )
+
+
+def is_listed(user: User, approval: Approval) -> bool:
+    """Return whether a gate lets a user approve without a group: it names them, or it has no lists."""
+    # upstream: klinux/gocdnext server/internal/store/approvals.go, up to 0.93
+    names = {approver.text.strip().casefold() for approver in approval.approvers}
+    return not (approval.approvers or approval.groups) or not names.isdisjoint(
+        {user.email.casefold(), user.name.casefold()} - {""}
+    )
+
+
+def _find_pool(approval: Approval, at: At, project: Project) -> _Pool:
+    admin, people, pool = project.server.admin, project.server.people(), _Pool()
+    admin.require_current(project.server.end)
+    seen: set[str] = set()
+    for user, location in _list_accounts(approval, at, admin, pool.not_counted):
+        if user.id in seen:
+            continue
+        seen.add(user.id)
+        account = Account.of(user)
+        person = people.person(account)
+        if user.disabled_at is not None:
+            reason = f"The account of {person} is disabled."
+        elif user.role not in APPROVING_ROLES:
+            reason = f"The account of {person} has the role `{user.role}`, which cannot approve."
+        elif people.is_machine(account):
+            reason = f"The account {account.id} does not belong to a person."
+        elif person in pool.people:
+            reason = f"Two accounts belong to {person}."
+        else:
+            pool.people[person] = account, location
+            continue
+        pool.not_counted.append(Remark(message=reason, at=location))
+    return pool
+
+
+def _list_accounts(approval: Approval, at: At, admin: Admin, problems: list[Remark]) -> Iterator[tuple[User, At]]:
+    """Yield the accounts that a gate names, and add the groups without members to `problems`."""
+    users = admin.users()
+    for name in dict.fromkeys(group.text.strip() for group in approval.groups):
+        group = admin.groups().get(name)
+        members = [] if group is None else admin.members(group)
+        if not members:
+            problem = f"Group `{name}` {'does not exist' if group is None else 'has no members'}."
+            problems.append(Remark(message=problem, at=at if group is None else group.location))
+        for member in members:
+            if member.user_id not in users:
+                raise Missing(
+                    f"A member of group `{name}` is missing in the list of users.", "", member.location.source
+                )
+            yield users[member.user_id], member.location
+    for user in users.values():
+        if is_listed(user, approval) and (approval.approvers or user.role in APPROVING_ROLES):
+            yield user, user.location
+
+
+def _find_writers(project: Project, deployed: Sequence[AuthoredCommit]) -> list[Writer]:
+    """Return who wrote a commit that was merged or deployed in the audit period."""
+    repository = project.repository
+    try:
+        merged = repository.history().between(repository.head(), since=project.server.start)
+    except Unreadable as error:
+        raise Missing.in_git("The authors of the audit period", error) from None
+    return repository.writers([*merged, *deployed])
+
+
+def _find_authors(pool: _Pool, writers: list[Writer], project: Project) -> list[Remark]:
+    """Return the people who can approve and write. Raises Missing if none is known, but one may exist."""
+    authors, doubt = [], None
+    for person, (account, at) in sorted(pool.people.items()):
+        try:
+            if project.server.people().find_commit(account, writers):
+                authors.append(Remark(message=person, at=at))
+        except Missing as error:
+            doubt = doubt or error
+    if not authors:
+        if doubt is not None:
+            raise doubt
+        project.require_current_checkout()
+    return authors

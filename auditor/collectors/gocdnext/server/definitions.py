@@ -1,0 +1,108 @@
+"""One version of a pipeline, from Git or from the server, and what its jobs do to production."""
+
+from __future__ import annotations
+
+from functools import cached_property
+
+from auditor.analysis.production.declared import matches_any, on_production
+from auditor.analysis.steps.workspace import Workspace
+from auditor.collectors.gocdnext import Version, files
+from auditor.collectors.gocdnext.context import PipelineContext
+from auditor.collectors.gocdnext.graph import JobOrder
+from auditor.collectors.gocdnext.jobs import job_facts
+from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Position
+from auditor.evidence.context import CollectContext
+from auditor.model.facts import pipelines as facts
+from auditor.model.facts.actions import Touch
+from auditor.model.place import At
+from auditor.readers.text.document import Document
+
+POLICY_PREFIX = "_compliance"
+"""The beginning of the names of pipelines, stages and jobs that the compliance policies of the server add."""
+
+
+class Definition:
+    """A pipeline and the document that contains it. `workspace` provides the scripts that its jobs run."""
+
+    def __init__(
+        self, pipeline: Pipeline, document: Document, version: Version, workspace: Workspace, context: CollectContext
+    ) -> None:
+        self.pipeline, self.document, self.order = pipeline, document, JobOrder(pipeline)
+        self._version, self._workspace, self._scope = version, workspace, context.scope
+
+    def locate(self, position: Position) -> At:
+        """Return a position as a location of the evidence."""
+        return At(source=self.document.source, line=position.line, column=position.column, pointer=position.pointer)
+
+    @cached_property
+    def jobs(self) -> dict[str, facts.Job]:
+        """Return the effects of each job, by name."""
+        name = self.pipeline.name
+        context = PipelineContext(
+            self.pipeline,
+            name,
+            self._version,
+            {name: name},
+            self.locate,
+            files.line_finder(self.document),
+            self._workspace.script,
+            frozenset(),
+            self.document.uri,
+            self._scope,
+            self._workspace,
+        )
+        jobs = (item[1] for item in job_facts(context) if isinstance(item, tuple))
+        return {job.name: job for job in jobs if isinstance(job, facts.Job)}
+
+    def production_changes(self, name: str) -> list[Touch]:
+        """Return the actions of a job that are known to change production."""
+        touches = self.jobs[name].touches or ()
+        return [touch for touch in touches if touch.verb != "observe" and on_production(touch, self._scope)]
+
+    @cached_property
+    def production_jobs(self) -> list[str]:
+        """Return the jobs that change production."""
+        return [name for name in self.jobs if self.production_changes(name) or self._is_marked_production(name)]
+
+    @cached_property
+    def deploying_jobs(self) -> dict[str, str]:
+        """Return the jobs that deploy to production or migrate it, each with the name of its environment."""
+        jobs = {}
+        for name in self.production_jobs:
+            changes = [touch for touch in self.production_changes(name) if touch.verb != "rollback"]
+            if marked := self.marked_environment(name):
+                jobs[name] = marked
+            elif changes and name in self.pipeline.jobs:
+                jobs[name] = changes[0].environment
+        return jobs
+
+    @cached_property
+    def unread_jobs(self) -> list[str]:
+        """Return the jobs whose commands could not be analyzed, so that they may change production."""
+        return [name for name, job in self.jobs.items() if job.touches is None]
+
+    def marked_environment(self, name: str) -> str:
+        """Return the environment in the `deploy` marker of a job, or ""."""
+        job = self.pipeline.jobs.get(name)
+        environment = job.deploy.environment if job is not None and job.deploy is not None else None
+        return environment.text.strip() if environment is not None else ""
+
+    def _is_marked_production(self, name: str) -> bool:
+        environment = self.marked_environment(name)
+        return bool(environment) and matches_any(self._scope.production.environments, environment)
+
+    def receives_production_secret(self, name: str) -> bool:
+        """Return whether a job receives a secret in `scope.production.secrets`."""
+        return any(matches_any(self._scope.production.secrets, secret.name) for secret in self.jobs[name].secrets)
+
+    def follows_production(self, name: str) -> bool:
+        """Return whether a job changes production, or runs after a job that does."""
+        return any(job == name or self.order.precedes(job, name) for job in self.production_jobs)
+
+    def gates_before(self, name: str) -> list[Job]:
+        """Return the approval gates that a job waits for."""
+        return [job for job in self.order.jobs_before(name) if job.is_gate]
+
+
+Definitions = dict[str, Definition]
+"""Name of a pipeline -> its definition."""

@@ -1,0 +1,68 @@
+"""Turn evidence that cannot be read into gaps."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Generic, Literal, TypeVar
+
+from auditor.model.gap import Gap
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.sentence import sentence
+
+T = TypeVar("T")
+
+
+class Missing(Exception):
+    """Evidence is missing. `reason` and `hint` are sentences, and `source` is the ID of the source that shows it."""
+
+    def __init__(self, reason: str, hint: str = "", source: str = "") -> None:
+        super().__init__(reason)
+        self.reason, self.hint, self.source = reason, hint, source
+
+    @classmethod
+    def in_git(cls, what: str, error: Unreadable) -> Missing:
+        """Return the error for something that could not be read from Git, such as "The authors"."""
+        return cls(sentence(f"{what} could not be read: {error.reason}"), error.hint)
+
+    def gap(self, kind: str, path: str) -> Gap:
+        """Return the gap for a fact type or field."""
+        origin: Literal["history", "live"] = "history" if kind.partition(".")[0] == "deployment" else "live"
+        return Gap(kind=kind, path=path, reason=self.reason, hint=self.hint, source=self.source, origin=origin)
+
+
+class Fields:
+    """Reads the fields of one fact, and keeps a gap for each field that is missing."""
+
+    def __init__(self, kind: str, identity: str) -> None:
+        self.kind, self.identity = kind, identity
+        self.gaps: list[Gap] = []
+
+    def read(self, name: str, reader: Callable[[], T]) -> T | None:
+        """Return the value of a field, None if `reader` raises Missing."""
+        try:
+            return reader()
+        except Missing as error:
+            self.add_gap(name, error)
+            return None
+
+    def add_gap(self, name: str, error: Missing) -> None:
+        """Record why a field is None."""
+        self.gaps.append(error.gap(f"{self.kind}.{name}", self.identity))
+
+
+class Once(Generic[T]):
+    """Reads a value when it is first needed. Later calls return the same value, or raise the same Missing."""
+
+    def __init__(self, reader: Callable[[], T]) -> None:
+        self._reader = reader
+        self._outcome: tuple[T] | Missing | None = None
+
+    def __call__(self) -> T:
+        if self._outcome is None:
+            try:
+                self._outcome = (self._reader(),)
+            except Missing as error:
+                self._outcome = error
+        if isinstance(self._outcome, Missing):
+            raise self._outcome.with_traceback(None)
+        return self._outcome[0]

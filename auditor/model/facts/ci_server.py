@@ -1,0 +1,92 @@
+"""The state of a gocdnext server: its settings, the pipelines that it runs, and the people who can approve."""
+
+from __future__ import annotations
+
+from auditor.model.facts.pipelines import Start
+from auditor.model.record import Fact, Remark
+
+
+class CiServer(Fact, frozen=True, kw_only=True):
+    """A gocdnext server.
+
+    ID: `organization/gocdnext/HOST`.
+    """
+
+    url: str
+    """URL of the server."""
+    anonymous: bool | None
+    """Whether the server accepts requests without credentials."""
+
+
+class ServerProject(Fact, frozen=True, kw_only=True):
+    """The project of a repository on a gocdnext server.
+
+    ID: `REPOSITORY#projects/SLUG`.
+    """
+
+    name: str
+    """Slug of the project."""
+    pull_request_definitions: bool | None
+    """Whether a pull request runs the pipeline files of its own branch, which nobody has reviewed."""
+
+
+class ServerSecret(Fact, frozen=True, kw_only=True):
+    """A secret of a project on a gocdnext server, or a global secret that a job of the project receives. Values are not
+    read.
+
+    ID: `REPOSITORY#secrets/NAME`.
+    """
+
+    name: str
+    """Name of the secret."""
+    inherited: bool = False
+    """Whether it is a global secret of the server."""
+    deploys: bool = False
+    """Whether a job uses it as the credential to change production."""
+    written: str | None
+    """Time when the value was last written (RFC 3339). `null` if another secret store contains the value."""
+
+
+class ServerPipeline(Fact, frozen=True, kw_only=True):
+    """A pipeline that exists on a gocdnext server, on the default branch, or on both.
+
+    ID: `REPOSITORY#PIPELINE`.
+    """
+
+    name: str
+    """Name of the pipeline."""
+    production: bool | None
+    """Whether the definition on the server changes production, or a run in the audit period deployed to it."""
+    differences: list[Remark] | None
+    """Approval gates, triggers and deployments that differ between the server and the default branch, each as a
+    sentence."""
+    starts: list[Start] | None = []
+    """Triggers in the definition on the server."""
+    schedules: list[Remark] | None = []
+    """Enabled schedules of the project that start the pipeline, each with its name and expression, such as
+    "`nightly` (0 2 * * *)". Read only for pipelines that change production."""
+    automatic_runs: list[Remark] | None = []
+    """Runs in the audit period that no person started, each as a sentence. Read only for pipelines that change
+    production."""
+
+
+class ServerGate(Fact, frozen=True, kw_only=True):
+    """An approval gate before a production job, as a gocdnext server applies it today.
+
+    ID: `REPOSITORY#PIPELINE/JOB`.
+    """
+
+    name: str
+    """Name of the job."""
+    required: int
+    """Number of required approvals."""
+    groups: list[str]
+    """Groups that can approve."""
+    people: list[str] | None
+    """People who can approve: they have an enabled account with the role `maintainer` or `admin`. A person with several
+    accounts is listed once."""
+    not_counted: list[Remark] = []
+    """Groups, members and accounts that add no person, each as a sentence with the reason."""
+    authors: list[Remark] | None
+    """People in `people` who wrote a commit in the audit period. The message is the name of the person, and the location
+    is their membership."""
