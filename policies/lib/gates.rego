@@ -13,6 +13,10 @@ deciding_ids(job) := [id | some id in job.gates; input.gate[id].required == quor
 # The name of a gate in messages and examples.
 name(gate) := object.get(gate, "name", "approve-prod")
 
+# People who write changes and can approve on the gocdnext server: their names, and the locations of their
+# memberships.
+approving_authors(gate) := object.get(gate, "approving_authors", [])
+
 # GitHub Actions requires one approval for each environment.  This is the number of different people who are
 # needed to start a job and to approve it, if no one is in two teams.
 people(job) := max([_distinct_reviews(gates) + count(all_exclude), certain_people(job)]) if {

@@ -67,11 +67,16 @@ approver_groups(gate) := {
 second_person(gate) := {
 	"fix": sprintf("Remove `exclude_pr_author` from `%v`, because gocdnext rejects the file. %v", [
 		data.lib.gates.name(gate),
-		sprintf("On the gocdnext server, keep authors out of %v.", [_groups(gate)]),
+		sprintf("On the gocdnext server, keep authors out of %v.", [approvers(gate)]),
 	]),
 	"example": "",
 } if {
 	gate.author_exclusion == "not honoured"
+} else := {
+	"fix": sprintf("%v. Approvers must not write changes.", [_without_authors(gate)]),
+	"example": "",
+} if {
+	count(data.lib.gates.approving_authors(gate)) > 0
 } else := {
 	"fix": sprintf("Exclude the author in approval gate `%v`.", [data.lib.gates.name(gate)]),
 	"example": sprintf(
@@ -83,7 +88,16 @@ second_person(gate) := {
 	),
 }
 
-_groups(gate) := sprintf("the groups %v", [data.lib.words.code(gate.groups)]) if {
+_without_authors(gate) := sprintf("Restrict `%v` to `approver_groups` that do not contain %v", [
+	data.lib.gates.name(gate), _authors(gate),
+]) if {
+	gate.groups == []
+} else := sprintf("On the gocdnext server, remove %v from %v", [_authors(gate), approvers(gate)])
+
+_authors(gate) := data.lib.words.joined(sort({author.message | some author in gate.approving_authors}))
+
+# The groups of a gate, as a part of a sentence.
+approvers(gate) := sprintf("the groups %v", [data.lib.words.code(gate.groups)]) if {
 	is_array(gate.groups)
 	count(gate.groups) > 0
 } else := "its approver groups"

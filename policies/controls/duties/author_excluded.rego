@@ -8,8 +8,10 @@
 #   - Anyone can approve a pull request that a job opens, so its branch must require 2 approvals.
 #   - The gate with the most required approvals before the job counts. If another gate excludes the person,
 #     the control still fails.
-#   - An exclusion that the declared version of gocdnext does not support has no effect. With gocdnext 0.93,
-#     the result is unknown, because only the server knows the members of the approver groups.
+#   - An exclusion that the declared version of gocdnext does not support has no effect.
+#   - With gocdnext 0.93, nobody who wrote a commit in the audit period may be able to approve. This requires
+#     the members of the approver groups: `url` in the gocdnext source, and the role `admin`. Without them,
+#     the result is unknown.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Approver groups exclude the PR author
@@ -25,7 +27,12 @@
 #   subjects: [job.touches, job.gates]
 #   subjects_description: production jobs that wait for an approval gate
 #   reads: [absent job.approved]
-#   looks_up: [pipeline.starts, gate.required, gate.author_excluded, gate.author_exclusion]
+#   looks_up:
+#     - pipeline.starts
+#     - gate.required
+#     - gate.author_excluded
+#     - gate.author_exclusion
+#     - gate.approving_authors
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.3, CC8.1]
@@ -63,7 +70,7 @@ subjects contains id if {
 
 # A job fails only if every gate that counts is known to let the author approve.
 failures contains {
-	"subject": id, "message": message, "at": gate.at, "absent": data.lib.gates.undecided(job),
+	"subject": id, "message": message, "at": _location(gate), "absent": data.lib.gates.undecided(job),
 	"fix": advice.fix, "example": advice.example,
 } if {
 	some id, job in data.lib.jobs.production
@@ -73,6 +80,12 @@ failures contains {
 	message := _job_fault(job, gate)
 	advice := _advice(id, job, gate)
 }
+
+_location(gate) := authors[0].at if {
+	gate.author_exclusion != "not honoured"
+	authors := data.lib.gates.approving_authors(gate)
+	count(authors) > 0
+} else := gate.at
 
 # After a dispatch, "Prevent self-review" excludes only the account of the token.
 _job_fault(job, gate) := sprintf(
@@ -102,6 +115,12 @@ _fault(gate) := sprintf("Approval gate `%v` uses `exclude_pr_author`, %v.", [
 } else := sprintf("The person who starts a run can approve it in environment `%v`.", [gate.name]) if {
 	data.lib.ci.is_github(gate)
 	gate.author_excluded == false
+} else := sprintf("Approval gate `%v` can be approved by %v, who wrote commits in the audit period.", [
+	data.lib.gates.name(gate), data.lib.words.joined(sort(authors)),
+]) if {
+	gate.author_excluded == false
+	authors := {author.message | some author in data.lib.gates.approving_authors(gate)}
+	count(authors) > 0
 } else := sprintf("Approval gate `%v` does not exclude the author of the change.", [
 	data.lib.gates.name(gate),
 ]) if {

@@ -144,3 +144,28 @@ test_unknown_environment_before_a_pull_request_unread if {
 	[failure] := _github(object.union(doc, {"job": {"o/r#deploy.yml/deploy": {"approved": null}}}))
 	failure.absent == ["job.approved"]
 }
+
+_membership := object.union(_at, {"source": "s2"})
+
+_with_authors(groups) := _document({"g": object.union(_not_excluded, {
+	"groups": groups,
+	"approving_authors": [{"message": name, "at": _membership} | some name in ["bo", "dana"]],
+})})
+
+test_fail_authors_in_the_groups_on_the_server if {
+	[failure] := _github(_with_authors(["release-approvers", "sre"]))
+	failure.message == concat(" ", [
+		"Approval gate `approve-prod` can be approved by bo and dana,", "who wrote commits in the audit period.",
+	])
+	failure.fix == concat(" ", [
+		"On the gocdnext server, remove bo and dana from the groups `release-approvers` and `sre`.",
+		"Approvers must not write changes.",
+	])
+	failure.example == ""
+	failure.at == _membership
+}
+
+test_fail_authors_can_approve_a_gate_without_groups if {
+	[failure] := _github(_with_authors([]))
+	startswith(failure.fix, "Restrict `approve-prod` to `approver_groups` that do not contain bo and dana.")
+}

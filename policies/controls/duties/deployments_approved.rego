@@ -3,15 +3,18 @@
 # description: |
 #   - As many different people must have approved as the approval gate requires. In GitHub Actions, this is
 #     one required reviewer of the environment. Approvals for other environments do not count.
-#   - An approval does not count if the person started the run, started it again for this deployment, or is an
-#     author or co-author of a commit since the last successful deployment.
-#   - Approvals from apps and from accounts in `scope.machine_accounts` do not count.
+#   - In gocdnext, each gate needs the approvals that the pipeline file in Git required, even if the server
+#     required fewer. Several accounts of one person count once. Approvals before a gate was started again do
+#     not count. Approvals of authors count here, and `duties.author_exclusion_in_force` reports them.
+#   - In GitHub Actions, an approval does not count if the person started the run, started it again for this
+#     deployment, or is an author or co-author of a commit since the last successful deployment.
+#   - Approvals from apps, service accounts and accounts in `scope.machine_accounts` do not count.
 #   - GitHub does not record which job or attempt an approval is for. If this matters, the result is unknown.
 #   - GitHub keeps no record of jobs without an environment, so they are not evaluated. The result of a job
 #     with `deployment: false` is unknown.
 #   - Deployments without any approval are evaluated by `duties.no_gate_bypass`, and jobs without an approval
 #     gate by `duties.production_gated`.
-#   - Deployments of gocdnext are not evaluated, because `auditor` does not read its server.
+#   - Deployments of gocdnext require `url` in the gocdnext source, and their approvals the role `admin`.
 # related_resources:
 #   - ref: https://docs.github.com/actions/reference/workflows-and-actions/deployments-and-environments
 #     description: Deployments and environments
@@ -20,8 +23,9 @@
 # custom:
 #   risk: Production was changed without enough independent approvals
 #   summary: >-
-#     Each deployment to production in the audit period needs the required approvals from people who neither
-#     started the run nor wrote a deployed commit. Approvals from bots do not count.
+#     Each deployment to production in the audit period needs the required approvals from different
+#     people, not from bots. In GitHub Actions, they must neither have started the run nor have written a
+#     deployed commit.
 #   severity: high
 #   aspects: [operation]
 #   apart: true
@@ -30,13 +34,19 @@
 #   subjects_description: >-
 #     recorded deployments in the audit period to production environments with an approval gate
 #   reads:
-#     - deployment.approvals
+#     - deployment.approvals.by
+#     - deployment.approvals.gate
+#     - deployment.approvals.machine
+#     - deployment.product
+#     - deployment.gates
+#     - deployment.version
 #     - deployment.started_by
 #     - deployment.one_of
 #     - deployment.commit
 #     - deployment.environment
 #     - deployment.when
 #     - absent deployment.bypass
+#     - absent deployment.approvals.author
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.3, CC8.1]
@@ -72,7 +82,7 @@ failures contains {
 	"subject": id, "message": message, "at": _location(deployment), "absent": _unread(deployment),
 	"fix": _fix, "example": example,
 } if {
-	some id, deployment in _deployments
+	some id, deployment in _of_github
 	is_array(deployment.approvals)
 	_most_people(deployment) < deployment.required
 	message := sprintf("%v %v.", [data.lib.deployments.called(deployment), _trouble(deployment)])
@@ -80,7 +90,7 @@ failures contains {
 }
 
 failures contains {"subject": id, "message": message, "at": deployment.at, "absent": [_unrecorded]} if {
-	some id, deployment in _deployments
+	some id, deployment in _of_github
 	deployment.one_of == true
 	is_array(deployment.approvals)
 	_most_people(deployment) >= deployment.required
@@ -90,16 +100,80 @@ failures contains {"subject": id, "message": message, "at": deployment.at, "abse
 	])
 }
 
+# It matters only on GitHub whether an approver is an author.
+failures contains {
+	"subject": id, "message": message, "at": deployment.at, "absent": ["deployment.approvals.author"],
+} if {
+	some id, deployment in _of_github
+	is_array(deployment.approvals)
+	some approval in deployment.approvals
+	approval.author == null
+	message := sprintf("%v may have been approved by an author.", [data.lib.deployments.called(deployment)])
+}
+
+failures contains {
+	"subject": id, "message": message, "at": gate.at, "absent": _unread(deployment),
+	"fix": _gate_fix(gate), "example": example,
+} if {
+	some id, deployment in _deployments
+	data.lib.deployments.is_gocdnext(deployment)
+	is_array(deployment.approvals)
+	some gate in deployment.gates
+	approvals := [approval | some approval in deployment.approvals; approval.gate == gate.name]
+	people := {approval.by | some approval in approvals; approval.machine == false}
+	count(people) < gate.required
+	trouble := sprintf("%v was approved by %v at gate `%v`, which requires %v.", [
+		data.lib.deployments.named(id, deployment), _who(people), gate.name,
+		data.lib.words.counted(gate.required, "approval"),
+	])
+	message := concat(" ", array.concat([trouble], sort(_causes(gate, approvals))))
+	example := data.lib.fixes.waiver("duties.deployments_approved", id)
+}
+
+_who(people) := "no person" if {
+	count(people) == 0
+} else := sprintf("only %v", [data.lib.words.joined(sort(people))])
+
+# Why the server accepted too few people.
+_causes(gate, approvals) := (lowered | repeated) | machines if {
+	lowered := {sprintf("The server required only %v, unlike the pipeline file in Git.", [gate.enforced]) |
+		gate.enforced < gate.required
+	}
+	repeated := {sprintf("The approvals of %v came from %v accounts of one person.", [approval.by, accounts]) |
+		some approval in approvals
+		approval.machine == false
+		accounts := count([other | some other in approvals; other.by == approval.by])
+		accounts > 1
+	}
+	machines := {sprintf("The approval of %v does not count, because it is not a person.", [approval.by]) |
+		some approval in approvals
+		approval.machine == true
+	}
+}
+
+_gate_fix(gate) := sprintf("%v In the future, %v different people must approve `%v`.", [
+	data.lib.deployments.review_now, gate.required, gate.name,
+]) if {
+	gate.required > 1
+} else := sprintf("%v In the future, a person must approve `%v`.", [
+	data.lib.deployments.review_now, gate.name,
+])
+
 _unrecorded := "the job of each approval"
 
 _fix := concat(" ", [
-	"Have another person review the deployment now, and record the result as a waiver in auditor.yaml.",
+	data.lib.deployments.review_now,
 	"In the future, ask a person who neither wrote nor started the change for the approval.",
 ])
 
 _deployments[id] := deployment if {
 	some id, deployment in data.lib.deployments.gated
 	not _only_bypassed(deployment)
+}
+
+_of_github[id] := deployment if {
+	some id, deployment in _deployments
+	not data.lib.deployments.is_gocdnext(deployment)
 }
 
 # `duties.no_gate_bypass` reports this deployment.

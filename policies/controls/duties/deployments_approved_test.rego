@@ -30,7 +30,7 @@ test_pass_two_people_are_required if {
 
 test_fail_starter if {
 	found := _failures({"approvals": [_by("Dana", {"author": null})]})
-	found == {["was approved only by Dana, who started the run.", []]}
+	["was approved only by Dana, who started the run.", []] in found
 }
 
 test_fail_author_and_bot if {
@@ -62,4 +62,58 @@ test_unknown_approvals_or_starter if {
 test_not_applicable_bypass_or_no_gate if {
 	count(_subjects({"approvals": [], "bypass": "unapproved"})) == 0
 	count(_subjects({"approvals": [], "required": 0})) == 0
+}
+
+test_unknown_whether_the_approver_is_an_author if {
+	found := _failures({"approvals": [_by("eli", {"author": null})]})
+	found == {["may have been approved by an author.", ["deployment.approvals.author"]]}
+}
+
+_vote(name, fields) := data.lib.deployments_test.vote(name, fields)
+
+_gate(fields) := data.lib.deployments_test.gate(fields)
+
+_gocdnext(fields) := [message | some failure in failures; message := trim_prefix(failure.message, start)] if {
+	doc := data.lib.deployments_test.gocdnext(fields)
+	failures := data.controls.duties.deployments_approved.failures with input as doc
+	start := data.lib.deployments_test.start
+}
+
+_only_ben := "was approved by only ben at gate `approve-prod`, which requires 2 approvals."
+
+test_pass_gocdnext_two_people if {
+	doc := data.lib.deployments_test.gocdnext({})
+	count(data.controls.duties.deployments_approved.subjects) == 1 with input as doc
+	_gocdnext({}) == []
+}
+
+test_pass_gocdnext_authors_and_starters_count if {
+	_gocdnext({"approvals": [_vote("dana", {"author": null}), _vote("bo", {"author": true})]}) == []
+}
+
+test_fail_gocdnext_server_required_fewer if {
+	found := _gocdnext({"approvals": [_vote("ben", {})], "gates": [_gate({"enforced": 1})]})
+	found == [concat(" ", [_only_ben, "The server required only 1, unlike the pipeline file in Git."])]
+}
+
+test_fail_gocdnext_two_accounts_of_one_person if {
+	found := _gocdnext({"approvals": [_vote("ben", {}), _vote("ben", {})]})
+	found == [concat(" ", [_only_ben, "The approvals of ben came from 2 accounts of one person."])]
+}
+
+test_fail_gocdnext_service_account if {
+	found := _gocdnext({"approvals": [_vote("ben", {}), _vote("ci", {"machine": true})]})
+	found == [concat(" ", [_only_ben, "The approval of ci does not count, because it is not a person."])]
+}
+
+test_fail_gocdnext_approvals_of_another_gate if {
+	found := _gocdnext({"gates": [_gate({}), _gate({"name": "security", "required": 1, "enforced": 1})]})
+	found == ["was approved by no person at gate `security`, which requires 1 approval."]
+}
+
+test_unknown_gocdnext_approvals if _gocdnext({"approvals": null}) == []
+
+test_not_applicable_gocdnext_repeated if {
+	doc := data.lib.deployments_test.gocdnext({"gates": [], "required": 0, "bypass": "repeated"})
+	count(data.controls.duties.deployments_approved.subjects) == 0 with input as doc
 }

@@ -3,6 +3,8 @@
 # description: |
 #   - A deployment fails if it started after a rejection and has no approval. Failed deployments count too,
 #     because they may have changed production.
+#   - In gocdnext, a deployment fails if it had no approval gate, or if a rollback or rerun repeated it
+#     without a new approval. It also fails if an approver joined an approver group for this approval.
 #   - GitHub does not record since when an environment has had required reviewers. A deployment without any
 #     review therefore fails only if an earlier one in the audit period was reviewed. Otherwise it is unknown.
 #   - The same applies to deployments that were recorded with GitHub's API, without a workflow run. They are
@@ -11,8 +13,9 @@
 #   - If administrators can bypass the reviewers, an approval counts only from a person who is a required
 #     reviewer today. Otherwise the result is unknown.
 #   - GitHub keeps no record of a job with `deployment: false`, so its result is unknown.
-#   - Jobs without an approval gate are evaluated by `duties.production_gated`.
-#   - Deployments of gocdnext are not evaluated, because `auditor` does not read its server.
+#   - Jobs of GitHub Actions without an approval gate are evaluated by `duties.production_gated`.
+#   - Deployments of gocdnext require `url` in the gocdnext source. Reading changes of groups requires the
+#     role `admin`.
 # related_resources:
 #   - ref: https://docs.github.com/actions/reference/workflows-and-actions/deployments-and-environments
 #     description: Deployments and environments
@@ -27,12 +30,14 @@
 #   aspects: [operation]
 #   apart: true
 #   sources: [deployment, gocdnext]
-#   subjects: [deployment.required]
+#   subjects: [deployment.required, deployment.product]
 #   subjects_description: >-
-#     recorded deployments in the audit period to production environments with an approval gate
+#     recorded deployments to production in the audit period, on GitHub only those with an approval gate
 #   reads:
 #     - deployment.bypass
+#     - deployment.bypass_details
 #     - deployment.other_reviews
+#     - deployment.version
 #     - deployment.commit
 #     - deployment.environment
 #     - deployment.when
@@ -62,17 +67,24 @@
 #   added_in: "0.1.0"
 package controls.duties.no_gate_bypass
 
-subjects contains id if some id, _ in data.lib.deployments.gated
+subjects contains id if some id, _ in _deployments
 
 failures contains {
-	"subject": id, "message": message, "at": deployment.at,
+	"subject": id, "message": message, "at": detail.at,
 	"fix": _fix, "example": waiver,
 } if {
-	some id, deployment in data.lib.deployments.gated
+	some id, deployment in _deployments
 	data.lib.deployments.bypassed(deployment)
-	message := sprintf("%v %v.", [data.lib.deployments.called(deployment), _trouble(deployment)])
+	some detail in _details(deployment)
+	message := sprintf("%v %v.", [data.lib.deployments.named(id, deployment), detail.message])
 	waiver := data.lib.fixes.waiver("duties.no_gate_bypass", id)
 }
+
+_deployments := object.union(data.lib.deployments.gated, data.lib.deployments.of_gocdnext)
+
+_details(deployment) := deployment.bypass_details if {
+	count(deployment.bypass_details) > 0
+} else := [{"message": _trouble(deployment), "at": deployment.at}]
 
 _fix := concat(" ", [
 	"Review what was deployed. If the bypass was necessary, add a waiver to auditor.yaml.",

@@ -40,3 +40,28 @@ test_unknown_bypass if {
 }
 
 test_not_applicable_without_a_gate if count(_subjects({"required": 0})) == 0
+
+_gocdnext(fields) := [subjects, messages] if {
+	doc := data.lib.deployments_test.gocdnext(fields)
+	subjects := data.controls.duties.no_gate_bypass.subjects with input as doc
+	failures := data.controls.duties.no_gate_bypass.failures with input as doc
+	messages := {trim_prefix(failure.message, data.lib.deployments_test.start) | some failure in failures}
+}
+
+_evaluated := {data.lib.deployments_test.gocdnext_id}
+
+test_pass_gocdnext_approved if _gocdnext({}) == [_evaluated, set()]
+
+test_fail_gocdnext_each_kind_of_bypass if {
+	details := [data.lib.server_sample_test.remark(text) | some text in ["did this", "did that"]]
+	every bypass in ["rejected", "unapproved", "outside", "repeated", "joined"] {
+		found := _gocdnext({"bypass": bypass, "bypass_details": details, "gates": [], "required": 0})
+		found == [_evaluated, {"did this.", "did that."}]
+	}
+}
+
+test_fail_gocdnext_without_details if {
+	_gocdnext({"bypass": "repeated"}) == [_evaluated, {"started without an approval."}]
+}
+
+test_unknown_gocdnext_bypass if _gocdnext({"bypass": null}) == [_evaluated, set()]

@@ -10,6 +10,9 @@
 #   - A job that only opens a pull request in a deployment repository passes if the branch requires approvals.
 #   - `workflow_dispatch` is not a manual start if a job in the audit sends it automatically.
 #   - A workflow that only other workflows call is evaluated where it is called.
+#   - With `url` in the gocdnext source, the server is evaluated too: the triggers of its definition, the
+#     schedules of the project, and runs in the audit period that no person started. Reading schedules
+#     requires the role `maintainer`.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -20,9 +23,15 @@
 #     schedules or other pipelines. In GitHub Actions, an approval of each production job is enough.
 #   severity: high
 #   aspects: [design, implementation]
-#   subjects: [job.touches, job.pipeline, pipeline.name]
+#   subjects: [job.touches, job.pipeline, pipeline.name, server_pipeline.production]
 #   subjects_description: pipelines that change production
-#   reads: [pipeline.starts, absent job.gates]
+#   reads:
+#     - pipeline.starts
+#     - absent job.gates
+#     - server_pipeline.name
+#     - server_pipeline.starts
+#     - server_pipeline.schedules
+#     - server_pipeline.automatic_runs
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC8.1]
@@ -49,6 +58,14 @@ import future.keywords.not
 
 subjects contains id if some id, _ in _pipelines
 
+subjects contains id if some id, _ in _on_server
+
+_on_server[id] := pipeline if {
+	some id, pipeline in input.server_pipeline
+	pipeline.production == true
+	data.lib.scope.production_repository(id)
+}
+
 _pipelines[id] := pipeline if {
 	some id, pipeline in data.lib.pipelines.prod
 	not data.lib.pipelines.starts_by(pipeline, "call")
@@ -68,6 +85,37 @@ failures contains {
 	message := sprintf("%v can start pipeline `%v`, which changes production%v.", [
 		_cause(start), data.lib.pipelines.name(id), _unasked(pipeline),
 	])
+}
+
+failures contains {"subject": id, "message": message, "at": start.at, "fix": fix} if {
+	some id, pipeline in _on_server
+	is_array(pipeline.starts)
+	some start in pipeline.starts
+	is_string(start.cause)
+	start.cause != "manual"
+	message := sprintf("%v can start pipeline `%v`, which changes production, on the gocdnext server.", [
+		_cause(start), pipeline.name,
+	])
+	fix := "Allow only manual starts in the pipeline file, and apply it to the gocdnext server."
+}
+
+failures contains {"subject": id, "message": message, "at": schedule.at, "fix": fix} if {
+	some id, pipeline in _on_server
+	is_array(pipeline.schedules)
+	some schedule in pipeline.schedules
+	message := sprintf("Schedule %v on the gocdnext server starts pipeline `%v`, which changes production.", [
+		schedule.message, pipeline.name,
+	])
+	fix := sprintf("On the gocdnext server, remove `%v` from this schedule of the project. %v", [
+		pipeline.name, "A schedule without pipelines starts all of them.",
+	])
+}
+
+failures contains {"subject": id, "message": run.message, "at": run.at, "fix": fix} if {
+	some id, pipeline in _on_server
+	is_array(pipeline.automatic_runs)
+	some run in pipeline.automatic_runs
+	fix := "Review what this run deployed, and remove the trigger or schedule that started it."
 }
 
 _unasked(pipeline) := " without an approval" if data.lib.ci.is_github(pipeline)

@@ -179,3 +179,44 @@ test_pass_push_opens_a_reviewed_pull_request if {
 	fields := {"gates": [data.lib.github_sample_test.review_id], "touches": touches}
 	_github([_event("push", "push")], fields) == []
 }
+
+_server(fields) := data.lib.server_sample_test.document("server_pipeline", fields)
+
+_remarks(text) := [data.lib.server_sample_test.remark(text)]
+
+test_pass_manual_on_the_server if {
+	doc := _server({})
+	data.controls.pipelines.production_manual_only.subjects == {"o/r#prod"} with input as doc
+	_said(doc) == set()
+}
+
+test_fail_trigger_on_the_server if {
+	messages := _said(_server({"starts": [_start("manual", []), _start("push", [])]}))
+	messages == {"A push can start pipeline `prod`, which changes production, on the gocdnext server."}
+}
+
+test_fail_schedule_on_the_server if {
+	_said(_server({"schedules": _remarks("`nightly` (0 2 * * *)")})) == {concat(" ", [
+		"Schedule `nightly` (0 2 * * *) on the gocdnext server starts pipeline `prod`,",
+		"which changes production.",
+	])}
+}
+
+test_fail_automatic_run if {
+	_said(_server({"automatic_runs": _remarks("A push started run 7.")})) == {"A push started run 7."}
+}
+
+test_unknown_starts_on_the_server if {
+	_said(_server({"starts": null, "schedules": null, "automatic_runs": null})) == set()
+	_said(_server({"starts": [_start(null, [])]})) == set()
+}
+
+test_not_applicable_other_pipeline_on_the_server if {
+	every doc in [
+		_server({"production": false}),
+		_server({"production": null}),
+		data.lib.server_sample_test.elsewhere("server_pipeline", {}),
+	] {
+		count(data.controls.pipelines.production_manual_only.subjects) == 0 with input as doc
+	}
+}

@@ -1,0 +1,69 @@
+# METADATA
+# title: Enough different people can approve each production deployment
+# description: |
+#   - At least as many people must be able to approve as the gate requires on the gocdnext server. Otherwise,
+#     a deployment needs a second account of one person, or a bypass.
+#   - A person counts if they have an enabled account with the role `maintainer` or `admin`.
+#   - A person with several accounts, or in several groups, counts once. List the accounts of each person in
+#     `scope.people`. Service accounts do not count.
+#   - Reading groups and users requires the role `admin`. Without them, the result is unknown.
+# related_resources:
+#   - ref: https://klinux.github.io/gocdnext/docs/concepts/approvals/
+#     description: Approval gates
+# custom:
+#   risk: Fewer people can approve than an approval gate requires
+#   summary: >-
+#     The approver groups of each gate before a production job must contain as many different people as the
+#     gate requires approvals. Requires `url` in the gocdnext source.
+#   severity: medium
+#   aspects: [implementation]
+#   apart: true
+#   subjects: [server_gate.name]
+#   subjects_description: approval gates before production jobs on the gocdnext server
+#   reads: [server_gate.people, server_gate.required, server_gate.groups, server_gate.not_counted]
+#   per: repository
+#   frameworks:
+#     soc2-tsc-2017-2022: [CC6.3]
+#     pci-4.0.1: [6.5.4]
+#     nist-800-53-r5: [AC-5]
+#   remediation: |
+#     On the gocdnext server, add people who do not write changes to the approver groups. Each of them needs
+#     an enabled account with the role `maintainer`.
+#   examples:
+#     passes: |
+#       approval: {approver_groups: [release-approvers, sre], required: 2}
+#       members: {release-approvers: [ben], sre: [eli]}
+#     fails: |
+#       approval: {approver_groups: [release-approvers, sre], required: 2}
+#       members: {release-approvers: [ben], sre: [ben]}    # one person in both groups
+#   added_in: "0.1.0"
+package controls.duties.approvers_staffed
+
+subjects contains id if some id, _ in _gates
+
+failures contains {"subject": id, "message": message, "at": gate.at, "fix": fix} if {
+	some id, gate in _gates
+	is_array(gate.people)
+	count(gate.people) < gate.required
+	trouble := sprintf("Approval gate `%v` requires %v, but %v can approve.", [
+		gate.name, data.lib.words.counted(gate.required, "approval"), _who(gate.people),
+	])
+	message := concat(" ", array.concat([trouble], [remark.message | some remark in gate.not_counted]))
+	fix := sprintf("On the gocdnext server, add %v to %v. %v", [
+		_people(gate.required - count(gate.people)), data.lib.gocdnext.approvers(gate),
+		"An approver needs an enabled account with the role `maintainer`, and must not write changes.",
+	])
+}
+
+_gates[id] := gate if {
+	some id, gate in input.server_gate
+	data.lib.scope.production_repository(id)
+}
+
+_who(people) := "nobody" if {
+	count(people) == 0
+} else := sprintf("only %v (%v)", [_people(count(people)), data.lib.words.joined(sort(people))])
+
+_people(number) := "1 person" if {
+	number == 1
+} else := sprintf("%v people", [number])

@@ -1,0 +1,51 @@
+# METADATA
+# title: Pull requests run only reviewed pipeline files
+# description: |
+#   - A gocdnext project can allow pull requests from the same repository to run the pipeline files of their
+#     own branch. Anyone who can push a branch then decides which jobs run, before any review.
+#   - The control evaluates today's setting of the project (`pr-head-config`), not earlier ones.
+#   - Reading the setting requires the role `maintainer`. With a lower role, the result is unknown.
+# related_resources:
+#   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
+#     description: Trunk-based release flow
+# custom:
+#   risk: A pull request can run pipeline files that nobody has reviewed
+#   summary: >-
+#     A gocdnext project must run the pipeline files of the default branch for pull requests, not those of the
+#     pull request. Requires `url` in the gocdnext source.
+#   severity: high
+#   aspects: [implementation]
+#   apart: true
+#   subjects: [server_project.name]
+#   subjects_description: projects on the gocdnext server
+#   reads: [server_project.pull_request_definitions]
+#   per: repository
+#   frameworks:
+#     soc2-tsc-2017-2022: [CC8.1]
+#     pci-4.0.1: [6.5.4]
+#     nist-800-53-r5: [CM-3]
+#   remediation: |
+#     Turn off the setting `pr-head-config` of the project on the gocdnext server. Then review the pull
+#     requests that changed pipeline files while it was on.
+#   examples:
+#     passes: |
+#       GET /api/v1/projects/my-app/pr-head-config: {enabled: false}
+#     fails: |
+#       GET /api/v1/projects/my-app/pr-head-config: {enabled: true}    # a branch can add its own jobs
+#   added_in: "0.1.0"
+package controls.pipelines.reviewed_definition_only
+
+subjects contains id if some id, _ in _projects
+
+failures contains {"subject": id, "message": message, "at": project.at} if {
+	some id, project in _projects
+	project.pull_request_definitions == true
+	message := sprintf("In project `%v`, a pull request runs the pipeline files of its own branch, %v.", [
+		project.name, "before anyone has reviewed them",
+	])
+}
+
+_projects[id] := project if {
+	some id, project in input.server_project
+	data.lib.scope.production_repository(id)
+}
