@@ -157,6 +157,7 @@ federation_trust.unprotected:
   fails: [credentials.trust_condition]
 gate.approvers:
   fails: [duties.gate_approvers]
+gate.approving_authors: {survives: 'it is told beside a finding, and decides nothing'}
 gate.author_exclusion: {survives: 'it is told beside a finding, and decides nothing'}
 gate.code_owners: {silent: 'it only applies to the review of a pull request, and the service opens none', survives: 'it only applies to the review of a pull request, and the service opens none'}
 gate.groups:

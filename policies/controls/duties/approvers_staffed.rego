@@ -60,7 +60,7 @@ _gates[id] := gate if {
 	data.lib.scope.production_repository(id)
 }
 
-_who(people) := "nobody" if {
+_who(people) := "no person" if {
 	count(people) == 0
 } else := sprintf("only %v (%v)", [_people(count(people)), data.lib.words.joined(sort(people))])
 

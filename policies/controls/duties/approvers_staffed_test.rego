@@ -28,7 +28,7 @@ test_fail_one_person_too_few if {
 test_fail_nobody if {
 	doc := data.lib.server_sample_test.document("server_gate", {"people": []})
 	some failure in data.controls.duties.approvers_staffed.failures with input as doc
-	failure.message == "Approval gate `approve-prod` requires 2 approvals, but nobody can approve."
+	failure.message == "Approval gate `approve-prod` requires 2 approvals, but no person can approve."
 	startswith(failure.fix, "On the gocdnext server, add 2 people to the groups `release-approvers` and `sre`.")
 }
 

@@ -9,9 +9,9 @@
 #   - The gate with the most required approvals before the job counts. If another gate excludes the person,
 #     the control still fails.
 #   - An exclusion that the declared version of gocdnext does not support has no effect.
-#   - With gocdnext 0.93, nobody who wrote a commit in the audit period may be able to approve. This requires
-#     the members of the approver groups: `url` in the gocdnext source, and the role `admin`. Without them,
-#     the result is unknown.
+#   - With gocdnext 0.93, the control fails if a person who wrote a commit in the audit period can approve.
+#     This requires the members of the approver groups: `url` in the gocdnext source, and the role `admin`.
+#     Without them, the result is unknown.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Approver groups exclude the PR author

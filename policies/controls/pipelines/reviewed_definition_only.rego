@@ -9,7 +9,7 @@
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
 # custom:
-#   risk: A pull request can run pipeline files that nobody has reviewed
+#   risk: A pull request can run unreviewed pipeline files
 #   summary: >-
 #     A gocdnext project must run the pipeline files of the default branch for pull requests, not those of the
 #     pull request. Requires `url` in the gocdnext source.
@@ -25,8 +25,9 @@
 #     pci-4.0.1: [6.5.4]
 #     nist-800-53-r5: [CM-3]
 #   remediation: |
-#     Turn off the setting `pr-head-config` of the project on the gocdnext server. Then review the pull
-#     requests that changed pipeline files while it was on.
+#     Turn off the setting on the gocdnext server: send `{"enabled": false}` to
+#     `PUT /api/v1/projects/SLUG/pr-head-config`. Then review the pull requests that changed pipeline files
+#     while it was on.
 #   examples:
 #     passes: |
 #       GET /api/v1/projects/my-app/pr-head-config: {enabled: false}
