@@ -25,7 +25,7 @@
 #     pci-4.0.1: [6.5.4]
 #     nist-800-53-r5: [CM-3]
 #   remediation: |
-#     Turn off the setting on the gocdnext server: send `{"enabled": false}` to
+#     As an administrator of the gocdnext server, send `{"enabled": false}` to
 #     `PUT /api/v1/projects/SLUG/pr-head-config`. Then review the pull requests that changed pipeline files
 #     while it was on.
 #   examples:
