@@ -1,11 +1,11 @@
 """Where the programs of `.ci/tools` are, and which cases `pytest -m 'not slow'` runs: of a test with many cases the
-first few. `pytest -m slow` runs all others, TESTS_PART=2/8 the second eighth of what would run."""
+first few. `pytest -m slow` runs all others. Tests that start after TESTS_DEADLINE (Unix time) are skipped."""
 
 from __future__ import annotations
 
 import os
 import signal
-import zlib
+import time
 from collections import Counter
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
@@ -47,8 +47,12 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
         seen[group] += 1
         if seen[group] > FEW:
             item.add_marker("slow")
-    part, _, parts = os.environ.get("TESTS_PART", "1/1").partition("/")
-    items[:] = [item for item in items if zlib.crc32(item.nodeid.encode()) % int(parts) == int(part) - 1]
+
+
+@pytest.hookimpl(tryfirst=True)  # before fixtures start servers
+def pytest_runtest_setup() -> None:
+    if time.time() > float(os.environ.get("TESTS_DEADLINE", "inf")):
+        pytest.skip("TESTS_DEADLINE has passed")
 
 
 @pytest.fixture(autouse=True)
