@@ -32,6 +32,7 @@ from auditor.readers.text.durations import parse_duration
 from auditor.runs.store import Store
 from auditor.runs.store.previous_run import find_previous_run
 from tests import answering, patching
+from tests.cached_policies import CachedPolicies
 
 ROOT = Path(__file__).resolve().parent.parent
 FIXTURES = ROOT / "fixtures"
@@ -47,7 +48,7 @@ def library(*folders: Path) -> Library:
 def _loaded(engine: str, data: bytes, folders: tuple[Path, ...]) -> Policies:
     loaded = open_engine(engine).load(library(*folders).modules, data)
     atexit.register(loaded.close)
-    return loaded
+    return CachedPolicies(loaded) if engine == "embedded" else loaded
 
 
 def collect(folder: Path, **settings: object) -> Evidence:
@@ -125,9 +126,14 @@ def judge(evidence: Evidence, engine: str = "embedded", folders: tuple[Path, ...
 
 def audit(folder: Path, engine: str = "embedded") -> Report:
     """Collect and judge a folder with its auditor.yaml. What is collected can be read again."""
+    return judge(consistent_evidence(folder), engine)
+
+
+def consistent_evidence(folder: Path) -> Evidence:
+    """Return the evidence of a folder after asserting that it has no inconsistencies."""
     evidence = collect(folder)
     assert not list(inconsistencies(evidence))
-    return judge(evidence, engine)
+    return evidence
 
 
 def changes(trap: Path) -> dict[str, Any]:

@@ -56,7 +56,8 @@ def test_a_trap_turns_exactly_what_it_names(trap, tmp_path):
     base = auditing.FIXTURES / "base" / about["base"]
     before = base_report(base)
     folder = auditing.lay(base, trap, tmp_path / "tree")
-    report = auditing.audit(folder)
+    evidence = auditing.consistent_evidence(folder)
+    report = auditing.judge(evidence)
     turned = auditing.controls_with(report, "fail") - auditing.controls_with(before, "fail")
     wanted = set(about["fails"])
     assert turned == wanted, f"{about['title']}\n{auditing.describe(report, turned ^ wanted)}"
@@ -64,7 +65,7 @@ def test_a_trap_turns_exactly_what_it_names(trap, tmp_path):
     assert not auditing.controls_with(report, "error")
     names = {str(path.relative_to(trap)) for path in trap.rglob("*")} | set(auditing.changes(trap))
     own = [path for name in sorted(names) if (path := folder / name).is_file() and path.name != "auditor.yaml"]
-    assert not greened(folder, own, rows(auditing.collect(folder)) if own else {})
+    assert not greened(folder, own, rows(evidence) if own else {})
 
 
 @pytest.mark.parametrize("trap", TRAPS, ids=name)
