@@ -18,6 +18,7 @@ of_gocdnext[id] := deployment if {
 # Those for which an approval gate was approved.
 through_gates[id] := deployment if {
 	some id, deployment in of_gocdnext
+	is_array(deployment.gates)
 	count(deployment.gates) > 0
 }
 

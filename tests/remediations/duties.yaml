@@ -1,7 +1,13 @@
 # `file: github.sh`: commands that run before GitHub is read (tests/github_settings.py).
+duties.approvals_after_evidence:
+  - {paste: 1, trap: gocdnext/server-early, file: auditor.yaml, replace: &server {"my-org/my-app#": "my-org#"}}
+  - {paste: fix, trap: gocdnext/server-early, file: auditor.yaml}
 duties.author_excluded:
   - {paste: 1, trap: gocdnext/11-15-no-flag, file: .gocdnext/prod.yaml}
   - {paste: fix, trap: gocdnext/11-15-no-flag, file: .gocdnext/prod.yaml}
+duties.author_exclusion_in_force:
+  - {paste: 1, trap: gocdnext/server-author-approved, file: auditor.yaml, replace: *server}
+  - {paste: fix, trap: gocdnext/server-author-approved, file: auditor.yaml}
 duties.bypasses_explained:
   - {paste: 1, trap: github/GH-OP-08-alone, file: auditor.yaml, replace: {my-org/my-app@main/3f2a9c1b7d10: my-org/pay@main/c7c7c7c7c7c7}}
   - {paste: fix, trap: github/GH-OP-08-alone, file: auditor.yaml}
@@ -27,6 +33,9 @@ duties.environments_guarded:
     trap: github/GH-BP-40-self-review
     file: github.sh
     replace: {OWNER/NAME: my-org/pay, ENVIRONMENT: Production, TEAM_ID: "301"}
+duties.freezes_respected:
+  - {paste: 1, trap: gocdnext/server-freeze-other-name, file: auditor.yaml, replace: *server}
+  - {paste: fix, trap: gocdnext/server-freeze-other-name, file: auditor.yaml}
 duties.gate_approvers:
   - {paste: 1, trap: gocdnext/11-13-no-lists, file: .gocdnext/prod.yaml}
   - {paste: fix, trap: gocdnext/11-13-group-and-display-name, file: .gocdnext/prod.yaml}

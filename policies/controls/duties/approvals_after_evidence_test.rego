@@ -28,6 +28,8 @@ test_unknown_times if {
 	count(_messages({"early_approvals": null})) == 0
 }
 
+test_unknown_gates if count(_subjects({"gates": null})) == 0
+
 test_not_applicable_without_gates if count(_subjects({"gates": [], "required": 0})) == 0
 
 test_not_applicable_github if {

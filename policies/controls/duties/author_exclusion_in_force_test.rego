@@ -39,6 +39,8 @@ test_unknown_approvals_or_author if {
 	count(_messages(_with({"author": null}))) == 0
 }
 
+test_unknown_gates if count(_subjects({"gates": null})) == 0
+
 test_not_applicable_without_gates if count(_subjects({"gates": [], "required": 0})) == 0
 
 test_not_applicable_github if {

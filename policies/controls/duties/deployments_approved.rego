@@ -30,7 +30,7 @@
 #   aspects: [operation]
 #   apart: true
 #   sources: [deployment, gocdnext]
-#   subjects: [deployment.required]
+#   subjects: [deployment.required, deployment.gates]
 #   subjects_description: >-
 #     recorded deployments in the audit period to production environments with an approval gate
 #   reads:
@@ -118,6 +118,7 @@ failures contains {
 	some id, deployment in _deployments
 	data.lib.deployments.is_gocdnext(deployment)
 	is_array(deployment.approvals)
+	is_array(deployment.gates)
 	some gate in deployment.gates
 	approvals := [approval | some approval in deployment.approvals; approval.gate == gate.name]
 	people := {approval.by | some approval in approvals; approval.machine == false}

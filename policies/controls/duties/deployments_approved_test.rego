@@ -111,7 +111,10 @@ test_fail_gocdnext_approvals_of_another_gate if {
 	found == ["was approved by no person at gate `security`, which requires 1 approval."]
 }
 
-test_unknown_gocdnext_approvals if _gocdnext({"approvals": null}) == []
+test_unknown_gocdnext_approvals_or_gates if {
+	_gocdnext({"approvals": null}) == []
+	_gocdnext({"gates": null}) == []
+}
 
 test_not_applicable_gocdnext_repeated if {
 	doc := data.lib.deployments_test.gocdnext({"gates": [], "required": 0, "bypass": "repeated"})
