@@ -106,7 +106,7 @@ failures contains {"subject": id, "message": message, "at": schedule.at, "fix": 
 	message := sprintf("Schedule %v on the gocdnext server starts pipeline `%v`, which changes production.", [
 		schedule.message, pipeline.name,
 	])
-	fix := sprintf("On the gocdnext server, delete this schedule, or select only other pipelines than `%v`. %v", [
+	fix := sprintf("Delete this schedule on the server, or restrict it to pipelines other than `%v`. %v", [
 		pipeline.name, "A schedule without pipelines starts all of them.",
 	])
 }
