@@ -35,3 +35,9 @@ def test_an_unknown_author_does_not_affect_the_number_of_approvals(tmp_path):
     report = audit(tmp_path, ", release@example.com")
     assert auditing.controls_with(report, "unknown") == {"duties.author_excluded", "duties.author_exclusion_in_force"}
     assert auditing.statuses(report)["duties.deployments_approved", "operation", DEPLOYMENT] == "pass"
+
+
+def test_only_controls_that_read_the_server_have_results_for_it(tmp_path):
+    """A control that reads only files must not be `not_applicable` for the live system or for past activity."""
+    report = audit(tmp_path, "    - duties.*\n", '    - "*"\n')
+    assert {result.status for result in report.results if result.aspect != "design"} == {"pass"}

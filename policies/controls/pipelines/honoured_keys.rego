@@ -22,7 +22,8 @@
 #     that it rejects. gocdnext then loads no file of the folder, and keeps running earlier versions.
 #   severity: high
 #   step: 1
-#   aspects: [design, implementation]
+#   aspects: [design]
+#   apart: true
 #   subjects: [pipeline_file]
 #   subjects_description: files in the pipeline folder
 #   reads: [pipeline_file.refused, pipeline_file.ignored]
