@@ -6,7 +6,7 @@ import platform
 import posixpath
 import re
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -17,13 +17,15 @@ from auditor.cli import common, terminal
 from auditor.collect import settings
 from auditor.errors import AuditorError
 from auditor.readers.text import globs
-from auditor.reports.words import plural
+from auditor.reports.words import escape_controls, plural
 
 if TYPE_CHECKING:
     from auditor.collect.runner import Task
     from auditor.collectors import Access
     from auditor.config import Configuration
     from auditor.policy.library import Library
+
+_SIGNS = {"ok": "✓", "note": "·", "problem": "✕"}
 
 
 @click.command("doctor")
@@ -79,6 +81,7 @@ def _sources() -> Iterator[tuple[str, str]]:
     from auditor.cli.running import load_policies
     from auditor.collect import archives, runner
     from auditor.collect.defaults import with_detected_sources
+    from auditor.model.evidence import can_be_in_files
     from auditor.policy import selection
 
     path = config.find(common.current_folder(), common.setting("config"))
@@ -106,7 +109,8 @@ def _sources() -> Iterator[tuple[str, str]]:
     assessable, readable = runner.group_collectors_by_aspect(run), runner.readable_kinds(run)
     if any(task.collector.has_files(task.options) for task in run):
         assessable["design"] += archives.file_collectors()
-        readable += [kind for collector in archives.file_collectors().values() for kind in collector.KINDS]
+        kinds = (kind for collector in archives.file_collectors().values() for kind in collector.KINDS)
+        readable += filter(can_be_in_files, kinds)
     if configuration.store is not None and configuration.store.every:
         assessable["operation"].append("schedule")
     missing: dict[str, set[str]] = {}
@@ -118,6 +122,7 @@ def _sources() -> Iterator[tuple[str, str]]:
                 missing.setdefault(reason, set()).add(control.id)
     for reason, controls in sorted(missing.items(), key=lambda item: -len(item[1])):
         step = " in auditor.yaml" if re.search(r"sources\.\S+$", reason) else ""
+        step += f": {', '.join(sorted(controls))}" if re.fullmatch(r"requires sources\.\w+\.url", reason) else ""
         subject = plural(len(controls), "control")
         if reason.startswith("requires "):
             verb = "requires" if len(controls) == 1 else "require"
@@ -145,9 +150,11 @@ def _missing_paths(run: list[Task], root: Path) -> Iterator[tuple[str, str]]:
 
 def _access(task: Task, configuration: Configuration, library: Library) -> Iterator[tuple[str, str]]:
     """Yield what the configured credentials can read, and which controls need more permissions."""
+    from auditor.collect.repositories import find_repositories, repository_at
+    from auditor.collectors import Notice
     from auditor.evidence.context import CollectContext
 
-    if task.collector.access is None or tuple(task.aspects) == ("design",):
+    if task.collector.access is None or not task.reads_server:
         return
     answers = common.response_store()
     if answers.offline or answers.replay:
@@ -159,17 +166,33 @@ def _access(task: Task, configuration: Configuration, library: Library) -> Itera
     period = task.options.period(as_of) if "operation" in task.aspects else None
     context = CollectContext(configuration.root, as_of, configuration.scope, answers=answers, period=period)
     try:
+        if task.compares_with_git:
+            root, organization = configuration.root.absolute(), configuration.scope.organization
+            places = find_repositories(root, organization, [(task.collector, task.options)])
+            own = repository_at(root, root, organization, named=False)
+            context = CollectContext(root, as_of, configuration.scope, places, own=own, answers=answers, period=period)
         for access in task.collector.access(task.options, context):
-            yield from _describe_access(access, library)
+            if isinstance(access, Notice):
+                controls = f" {_list_controls(access.kinds, library)}" if access.kinds else ""
+                yield _SIGNS[access.state], escape_controls(access.text) + controls
+            else:
+                yield from _describe_access(access, library)
     except AuditorError as error:
         yield "✕", _with_hint(error)
+
+
+def _list_controls(kinds: Iterable[str], library: Library) -> str:
+    """Return the IDs of the controls that read one of these types or fields of facts."""
+    from auditor.model.gap import contains_kind
+
+    controls = library.controls
+    names = {name for kind in kinds for name in controls if contains_kind(controls[name].kinds(), kind)}
+    return ", ".join(sorted(names)) or "none"
 
 
 def _describe_access(access: Access, library: Library) -> Iterator[tuple[str, str]]:
     """Yield the result of an access check: what was read, missing permissions with the affected controls, and minimum
     permissions."""
-    from auditor.model.gap import contains_kind
-
     quota = "" if access.left is None else f", {access.left:,} left"
     yield (
         "✓" if access.tried else "✕",
@@ -177,13 +200,8 @@ def _describe_access(access: Access, library: Library) -> Iterator[tuple[str, st
         + (f" (tested with {access.tried}: {access.spent} requests{quota})" if access.tried else ""),
     )
     for permission, kinds in sorted(access.missing.items()):
-        unknown = sorted(
-            name
-            for name, control in library.controls.items()
-            if any(contains_kind(control.kinds(), kind) for kind in kinds)
-        )
         risk = " (also allows changes: grant it only if you need these results)" if ": write" in permission else ""
-        yield "·", f"Missing permission {permission}{risk}. Unknown results: {', '.join(unknown) or 'none'}"
+        yield "·", f"Missing permission {permission}{risk}. Unknown results: {_list_controls(kinds, library)}"
     if access.least:
         yield "·", f"Minimum permissions to grant {access.grantees}: {', '.join(access.least)}"
     yield from (("·", f"{access.server}: {trouble}") for trouble in access.troubles)

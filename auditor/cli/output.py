@@ -163,9 +163,10 @@ _STREAMS = ("/dev/std", "/dev/fd/", "/proc/")
 """Paths of streams and devices, which cannot be replaced by a file."""
 
 
-def write(path: Path, pieces: Iterable[bytes]) -> None:
+def write(path: Path, pieces: Iterable[bytes], *, private: bool = False) -> None:
     """Write a file completely or not at all. The content is written to a temporary file next to it, which then replaces
-    it. The target of a symbolic link is replaced, not the link. Raises AuditorError."""
+    it. The target of a symbolic link is replaced, not the link. `private`: only the owner can read the file. Raises
+    AuditorError."""
     temporary: str | None = None
     try:
         if str(path.absolute()).startswith(_STREAMS) or (path.exists() and not path.is_file()):
@@ -179,7 +180,8 @@ def write(path: Path, pieces: Iterable[bytes]) -> None:
             file.writelines(pieces)
             file.flush()
             os.fsync(file.fileno())
-        os.chmod(temporary, path.stat().st_mode & 0o7777 if path.exists() else 0o666 & ~_umask())
+        if not private:  # a temporary file is private
+            os.chmod(temporary, path.stat().st_mode & 0o7777 if path.exists() else 0o666 & ~_umask())
         os.replace(temporary, path)
         temporary = None
     except OSError as error:

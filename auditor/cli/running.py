@@ -11,9 +11,10 @@ import click
 import msgspec
 
 from auditor import collect as pipeline
-from auditor import collectors, config, package_data
+from auditor import config, package_data
 from auditor.cli import common, output
 from auditor.collect import settings
+from auditor.collect.runner import create_tasks
 from auditor.config import Configuration
 from auditor.errors import ConfigurationError, UsageError
 from auditor.model.configuration import Resolved
@@ -93,9 +94,9 @@ def prepare(folder: Path | None = None) -> tuple[Library, Configuration, list[As
             error = config.missing_sources(path)
             common.print_note(f"{error}. {error.hint}")
         if not (common.setting("offline") or common.setting("replay")):
-            for name in sorted({entry.collector for entry in configuration.sources} & set(collectors.names())):
-                if note := collectors.load(name).without_credentials():
-                    common.print_note(note)
+            servers = [task.collector for task in create_tasks(configuration) if task.reads_server]
+            for note in sorted({collector.without_credentials() for collector in servers} - {""}):
+                common.print_note(note)
         return load_policies(configuration.policies), configuration, assumed
     from auditor.readers.text.files import git_root
 

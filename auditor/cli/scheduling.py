@@ -105,8 +105,17 @@ def _setup(configuration: Configuration, top: Path, image: str) -> schedules.Set
         folder=folder,
         image=image,
         github=any(entry.collector == "github" for entry in configuration.sources),
+        gocdnext_tokens=_gocdnext_tokens(configuration),
         in_cluster=any(cluster.get("in_cluster") for cluster in _clusters(configuration)),
     )
+
+
+def _gocdnext_tokens(configuration: Configuration) -> tuple[str, ...]:
+    """Return the variables with the tokens that the gocdnext sources in auditor.yaml need."""
+    entries = [entry.options.plain() for entry in configuration.sources if entry.collector == "gocdnext"]
+    keys = {key for entry in entries if isinstance(entry, dict) for key, value in entry.items() if value}
+    variables = {"url": "GOCDNEXT_TOKEN", "admin_url": "GOCDNEXT_ADMIN_TOKEN"}
+    return tuple(name for key, name in variables.items() if key in keys)
 
 
 def _clusters(configuration: Configuration) -> list[dict[str, Any]]:

@@ -46,6 +46,8 @@ def collect(
     configuration = configuration if earlier_evidence is None else earlier_evidence.with_scope(configuration)
     configured = create_tasks(configuration, only, probe=probe)
     selected = archives.without_inherited(configured, configuration.root)
+    if collector_cache is not None and earlier is None:  # the two folders of a change have no Git history
+        selected = [task for task in selected if not task.compares_with_git]
     settings.check_selection(configuration.resolved, library, configuration.path)
     settings.check_known(configuration, library)
     context = _context(configuration, library, selected, as_of, progress, answers)

@@ -42,6 +42,8 @@ _BUILDERS = {
     "gocdnext": "https://gocdnext.example.com/builders/gocdnext-agent",
 }
 
+_PEOPLE = "  # people: {dana: [dana@example.com, dana-gh]}  # all accounts of a person in Git, gocdnext and GitHub"
+
 # Instead of namespaces and environments, if the files are read only later.
 _UNNAMED = (
     "    # Production namespaces and environments are detected in the files of these repositories.",
@@ -217,7 +219,8 @@ def _configuration_text(
     organization: str, scope: Scope, sources: list[str], unanswered: Mapping[str, str], *, named: bool = True
 ) -> str:
     production, stage = scope.production, scope.stage
-    builder = _BUILDERS["gocdnext" if any(line.startswith("  gocdnext:") for line in sources) else "github_actions"]
+    has_gocdnext = any(line.startswith("  gocdnext:") for line in sources)
+    builder = _BUILDERS["gocdnext" if has_gocdnext else "github_actions"]
     lines = [
         _HEAD + f"organization: {flow_style(organization)}",
         "scope:",
@@ -231,6 +234,7 @@ def _configuration_text(
         "  signers: []               # trusted signers, such as {name: release, public_key: keys/cosign.pub}",
         f"  builders: []              # trusted builders: the builder.id of their provenance, such as {builder}",
         "  machine_accounts: []      # GitHub accounts used by programs, such as my-org-bot: their approvals do not count",
+        *([_PEOPLE] if has_gocdnext else []),
         "  hotfix_labels: [hotfix]",
         "sources:",
         *sources,

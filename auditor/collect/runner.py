@@ -62,6 +62,16 @@ class Task(Struct, frozen=True):
         return self.collector.excluded_kinds(self.options)
 
     @property
+    def reads_server(self) -> bool:
+        """Return whether it reads more than files."""
+        return tuple(self.aspects) != ("design",)
+
+    @property
+    def compares_with_git(self) -> bool:
+        """Return whether it reads a server and compares it with the Git history."""
+        return self.reads_server and self.collector.collect_without_git is not None
+
+    @property
     def uses_changes(self) -> bool:
         """Return whether it needs the changes that other collectors read."""
         return self.collector.USES_CHANGES and "operation" in self.aspects

@@ -12,7 +12,7 @@ import pkgutil
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
 from msgspec import Struct
 
@@ -53,6 +53,16 @@ class Access(Struct, frozen=True):
     """Other errors."""
     said: str = "to read"
     """What is known about the repositories in `count`."""
+
+
+class Notice(Struct, frozen=True):
+    """One result of a test of the access to a server."""
+
+    state: Literal["ok", "note", "problem"]
+    """`problem` means that an audit cannot read what is configured."""
+    text: str
+    kinds: tuple[str, ...] = ()
+    """Types or fields of facts. The controls that read them are listed after the text."""
 
 
 class Program(Struct, frozen=True):
@@ -151,10 +161,13 @@ class Collector(Struct, frozen=True):
 
     programs: Callable[[], Iterable[Program]] = _no_items
     """The programs that it runs, for `auditor doctor`."""
-    access: Callable[[Any, CollectContext], Iterable[Access]] | None = None
+    access: Callable[[Any, CollectContext], Iterable[Access | Notice]] | None = None
     """Tests what the credentials for a server can read, for `auditor doctor`."""
     collect_admin_file: Callable[[Any, CollectContext], bytes] | None = None
     """Returns the file with the responses that only an administrator of the server can read. Raises UsageError."""
+    collect_without_git: Callable[[Any, CollectContext], Iterator[Yielded]] | None = None
+    """Yields the facts that follow from the responses alone, for a collector that compares its server with the Git
+    history. `auditor verify` then compares only these facts, and `auditor check` does not read the server."""
     without_credentials: Callable[[], str] = lambda: ""
     """Returns a message if there are no credentials for the server, otherwise ""."""
     grants: Callable[..., str] = lambda: ""

@@ -182,6 +182,7 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         size=len(data),
         lines={str(n): line[:400] for n, line in enumerate(redacted, 1)},
     )
+    _check_people(root.scope, node)
     declared = msgspec.structs.asdict(root.scope) | {
         "hotfix_labels": [label.lower() for label in root.scope.hotfix_labels],
         "production": _expand_patterns(root.scope.production, node),
@@ -212,6 +213,25 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         root.store,
         omits_sources=node.get("sources") is None,
     )
+
+
+def _check_people(scope: _Scope, node: Node) -> None:
+    """Raise Mismatch for a person without a name or an account, and for an account under two names."""
+    owners: dict[str, str] = {}
+    for name, accounts in scope.people.items():
+        entry = node.get("scope", "people", name) or node
+        if not name.strip() or not accounts:
+            problem = f"`{name}` has no accounts" if name.strip() else "a name is empty"
+            hint = "Write the name with e-mail addresses and GitHub logins: `dana: [dana@example.com, dana-gh]`."
+            raise Mismatch(f"scope.people: {problem}", entry, hint)
+        for number, account in enumerate(accounts):
+            location = entry.get(number) or entry
+            if account.split() != [account]:
+                message = f"scope.people: `{account}` is not an e-mail address or a login"
+                raise Mismatch(message, location, "Write each account as an entry of its own, without spaces.")
+            if (owner := owners.setdefault(account.lower(), name)) != name:
+                message = f"scope.people: `{account}` is listed under both `{owner}` and `{name}`"
+                raise Mismatch(message, location, "List each account once. Use one name for each person.")
 
 
 def _builders(scope: _Scope, node: Node) -> dict[str, Any]:

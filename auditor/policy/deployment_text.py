@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import re
+
 from auditor.model.facts.deployments import Deployment, DeploymentApproval
 from auditor.model.facts.hosting import UNKNOWN_ACCOUNT
 
+_DIGEST = re.compile(r"(sha256:[0-9a-f]{12})[0-9a-f]{52}")
 _OUTCOMES = {"succeeded": "", "failed": " (failed)", "running": " (still running)"}
 
 
@@ -25,8 +28,11 @@ def describe_deployment(deployment: Deployment) -> str:
 
 
 def title(deployment: Deployment) -> str:
-    """Return `Deployment of 3f2a9c1 to production`."""
-    return f"Deployment of {deployment.commit[:7]} to {deployment.environment}{_OUTCOMES[deployment.outcome]}"
+    """Return `Deployment of 3f2a9c1 to production`, or with a version, `Deployment of v1.4.0 (commit 3f2a9c1) ...`."""
+    commit, version = deployment.commit[:7], _DIGEST.sub(r"\1", deployment.version)
+    name = f"{version} (commit {commit})" if version and commit else version or commit or "an unknown commit"
+    action = "Repeated deployment" if deployment.bypass == "repeated" and not deployment.gates else "Deployment"
+    return f"{action} of {name} to {deployment.environment}{_OUTCOMES[deployment.outcome]}"
 
 
 def authors(deployment: Deployment) -> list[str] | None:
@@ -50,6 +56,10 @@ def objection(deployment: Deployment, approval: DeploymentApproval) -> str:
     """Return why an approval does not count, or "" if no reason is known."""
     if approval.machine:
         return "not a person"
-    if approval.by.lower() in map(str.lower, deployment.started_by or ()):
+    if deployment.product == "gocdnext":  # starting a run does not exclude a person there
+        same = [other for other in deployment.approvals or () if (other.by, other.gate) == (approval.by, approval.gate)]
+        if same and same[0] != approval:
+            return "second account of this person"
+    elif approval.by.lower() in map(str.lower, deployment.started_by or ()):
         return "also started the run"
     return "also an author" if approval.author else ""

@@ -19,7 +19,7 @@ import msgspec
 from msgspec.structs import replace
 
 from auditor.evidence.compressed import PackedRecords, encode
-from auditor.model.configuration import WaiverSpec
+from auditor.model.configuration import Scope, WaiverSpec
 from auditor.model.evidence import KINDS, Evidence, Facts
 from auditor.model.gap import Gap
 from auditor.model.place import Source, source_id
@@ -42,11 +42,14 @@ NAME_FIELDS = frozenset(
         "environment.reviews.reviewers",
         "environment.reviews.machine_accounts",
         "gate.approvers",
+        "gate.approving_authors.message",
         "image_attestation.identity",
         "image_signature.identity",
         "risk_path.ownerships.owners",
         "rule_file.judged",
         "rule_file.ownerships.owners",
+        "server_gate.authors.message",
+        "server_gate.people",
         "tag_bypass.actor",
         "tag_bypass.name",
     }
@@ -61,10 +64,14 @@ MESSAGE_FIELDS = frozenset(
 OMITTED = "omitted from the public document"
 
 _OTHER_ACTORS = re.compile(
-    r"(team|app|role|mannequin|bot|integration|organization) .*|deploy keys|organization owners|workflows|.*\[bot\]|.+/.+|[0-9a-f]{64}|\?"
+    r"(team|app|role|mannequin|bot|integration|organization) .*|deploy keys|organization owners|workflows|an anonymous request|.*\[bot\]|.+/.+|[0-9a-f]{64}|\?"
 )
 """Actors that are no people, or that are unknown."""
 _MENTION = re.compile(r"(?<![\w@.+-])(@?)([\w.+-]+@[\w-]+\.[\w.-]+\w|(?<=@)[\w-]+(?![\w/-]))")
+_ACCOUNT = re.compile(r"(?:(?<=whether )|(?<=and )|(?<=account )|(?<=account of )|(?<=why ))[^\s@`/]+@[\w-]+(?= )")
+"""An address with a host name instead of a domain, such as `dana@laptop`, in a sentence about accounts."""
+_APPROVERS = re.compile(r"has `approvers` .* in Git\.", re.DOTALL)
+"""The difference between two lists of approvers. Those on the gocdnext server are in no field with names."""
 _TITLE = re.compile(r'[A-Za-z]+(\([^()]+\))?!?: *[^ ]|Revert "')
 _SOURCE = re.compile(rb'"source":"(s[0-9a-f]{12})"')
 
@@ -91,6 +98,10 @@ class _Anonymizer:
             *evidence.scope.machine_accounts,
             *authors,
         ]
+        self._domains: dict[str, list[str]] = {}
+        """Local part of an e-mail address -> its domains. Addresses that differ only there stay different."""
+        self._people = {name.lower() for name in evidence.scope.people}
+        self.scope = self._anonymize_scope(evidence.scope)
         self._has_all_names = False
         """Whether all names are in `pseudonyms`. Messages can only be changed then."""
         for kind in sorted({field.partition(".")[0] for field in NAME_FIELDS}):
@@ -120,7 +131,7 @@ class _Anonymizer:
             ),
             gaps=[self._anonymize_gap(gap) for gap in evidence.gaps],
             sources=sources,
-            scope=self._update_source_ids(evidence.scope),
+            scope=self._update_source_ids(self.scope),
             configuration=replace(resolved, waivers=[self._anonymize_waiver(waiver) for waiver in resolved.waivers]),
         )
 
@@ -140,6 +151,8 @@ class _Anonymizer:
     def replace_actor(self, text: str) -> str:
         """Replace the name of a person, such as `dana`, `user dana`, `@dana` or `dana@example.com`. Names that `scope`
         contains are kept."""
+        if text.lower() in self._people and not any(fnmatchcase(text, glob) for glob in self.declared):
+            return self.pseudonym(text)
         prefix, _, name = text.rpartition("user ")
         if (
             not name.strip()
@@ -147,15 +160,29 @@ class _Anonymizer:
             or any(fnmatchcase(spelling, glob) for glob in self.declared for spelling in (text, name))
         ):
             return text
-        login, at, _ = name.removeprefix("@").partition("@")
+        login, at, domain = name.removeprefix("@").partition("@")
         mark = "@" if name.startswith("@") else ""
-        return (
-            f"{prefix}{'user ' if text != name else ''}{mark}{self.pseudonym(login)}{'@example.invalid' if at else ''}"
-        )
+        suffix = self._replace_domain(login, domain) if at else ""
+        return f"{prefix}{'user ' if text != name else ''}{mark}{self.pseudonym(login)}{suffix}"
+
+    def _replace_domain(self, login: str, domain: str) -> str:
+        domains = self._domains.setdefault(login.lower(), [])
+        if domain.lower() not in domains:
+            domains.append(domain.lower())
+        number = domains.index(domain.lower())
+        return f"@example{number + 1 if number else ''}.invalid"
+
+    def _anonymize_scope(self, scope: Scope) -> Scope:
+        """Replace the names and accounts in `people`, and remove the locations of its entries, which contain names."""
+        people = {self.replace_actor(name): [*map(self.replace_actor, own)] for name, own in scope.people.items()}
+        places = {key: at for key, at in scope.places.items() if not key.startswith("people.")}
+        return replace(scope, people=people, places=places)
 
     def replace_names(self, text: str) -> str:
         """Replace all known names in a sentence."""
+        text = _APPROVERS.sub("has a different `approvers` on the server than in Git.", text)
         text = _MENTION.sub(lambda match: match[1] + self.replace_actor(match[2]), text)
+        text = _ACCOUNT.sub(lambda match: self.replace_actor(match[0]), text)
         return self.known_names.sub(lambda match: self.pseudonyms[match[0].lower()], text) if self.known_names else text
 
     def _replace_values(self, value: Any, path: str, actor: str = "") -> Any:

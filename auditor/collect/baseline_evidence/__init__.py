@@ -63,11 +63,10 @@ class BaselineSelection(Struct, frozen=True):
         gathered.gaps += selected.gaps
         for container, kinds in selected.observed.items():
             gathered.observed.setdefault(container, set()).update(kinds)
-        collectors_read = {name for names in selected.assessable.values() for name in names}
         repositories_read = {name for path in hosted_ids(selected) for name in prefixes(path)}
         same = configuration.resolved.sha256 == self.document.configuration.sha256
         for task in server_tasks:
-            if task.name not in collectors_read:
+            if not any(task.name in selected.assessable.get(aspect, ()) for aspect in task.aspects):
                 gathered.add_gaps(
                     task, ORGANIZATION, f"{self.reference.name} contains no data from `sources.{task.name}`.", HINT
                 )

@@ -13,12 +13,14 @@ plugins, `auditor/analysis/steps` scripts, and `markers` the keys `deploy`, `env
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Iterator
 from datetime import UTC, timedelta
 from pathlib import Path
 from typing import Literal
 
+from auditor.collectors import Notice
 from auditor.discovery.base import Discovery, Tree
 from auditor.evidence.context import CollectContext
 from auditor.model.control import Aspect
@@ -138,6 +140,27 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
     from auditor.collectors.gocdnext import collecting
 
     return collecting.collect(config, context)
+
+
+def collect_without_git(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:
+    """Yield whether the server requires authentication. All other facts of the server depend on a clone."""
+    from auditor.collectors.gocdnext.server import projects, settings
+
+    return settings.server_facts(projects.Server(config, context))
+
+
+def access(config: Config, context: CollectContext) -> Iterator[Notice]:
+    """Yield what the token can read on the server. Raises UsageError if the server rejects it."""
+    from auditor.collectors.gocdnext.server.access import check as check_access
+
+    return check_access(config, context)
+
+
+def without_credentials() -> str:
+    """Return a note if no token for the server is set, else ""."""
+    from auditor.collectors.gocdnext.server.api import SET_TOKEN, TOKEN
+
+    return "" if os.environ.get(TOKEN, "").strip() else f"gocdnext: no token is set. {SET_TOKEN}"
 
 
 def collect_admin_file(config: Config, context: CollectContext) -> bytes:

@@ -15,6 +15,7 @@ class Pipelines(Discovery):
     comments = (
         "Files are evaluated as gocdnext 0.93 reads them. It rejects or ignores some documented keys (exclude_pr_author, oidc,",
         "require-digest-match). If your server is newer and supports them, set `version: documented`.",
+        "To evaluate who approved deployments, add `url: https://HOST` and set GOCDNEXT_TOKEN (docs/gocdnext.md).",
     )
 
     def owns(self, path: Path) -> bool:

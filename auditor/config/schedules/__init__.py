@@ -38,6 +38,8 @@ class Setup(Struct, frozen=True, kw_only=True):
     """Image of `auditor`, by digest. Empty if it is unknown."""
     github: bool = False
     """Whether GitHub is a source."""
+    gocdnext_tokens: tuple[str, ...] = ()
+    """Variables with the tokens for a gocdnext server."""
     in_cluster: bool = False
     """Whether the cluster in which the job runs is a source."""
 

@@ -47,10 +47,13 @@ def text(setup: Setup) -> str:
     reads_cluster = setup.in_cluster
     token_comment = "only the Pod of the job uses it" if reads_cluster else "the job does not access the cluster"
     permissions_hint = "# To let it read this cluster, run: auditor init --kubernetes | kubectl apply -f -\n"
+    tokens = "".join(
+        f"{TODO} add the key {name} to the secret `auditor`, to read gocdnext\n" for name in setup.gocdnext_tokens
+    )
     return f"""\
 # Audits a repository on a schedule, and saves each run in {"a volume" if uses_volume else setup.place}.
 # Optional keys of the secret `auditor`: GITHUB_TOKEN, to clone the repository and to read GitHub, and AUDITOR_NOTIFY_URL.
-{permissions_hint if reads_cluster else ""}apiVersion: v1
+{tokens}{permissions_hint if reads_cluster else ""}apiVersion: v1
 kind: Namespace
 metadata:
   name: auditor

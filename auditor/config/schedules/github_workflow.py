@@ -15,6 +15,9 @@ def text(setup: Setup) -> str:
         if setup.github
         else ""
     )
+    variables = "".join(
+        f"          {name}: ${{{{ secrets.{name} }}}}  {TODO} create this secret\n" for name in setup.gocdnext_tokens
+    )
     path = f"          path: {setup.folder}\n" if setup.folder else ""
     return f"""\
 # Audits this repository on a schedule, and saves each run in {setup.place}.
@@ -46,7 +49,7 @@ jobs:
         with:
           command: audit
 {path}{token}        env:
-          AUDITOR_NOTIFY_URL: ${{{{ secrets.AUDITOR_NOTIFY_URL }}}}
+{variables}          AUDITOR_NOTIFY_URL: ${{{{ secrets.AUDITOR_NOTIFY_URL }}}}
       - if: always() && steps.auditor.outputs.report != ''
         uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02  # v4.6.2
         with:

@@ -15,7 +15,8 @@ def text(setup: Setup) -> str:
     out the current commit itself.
     """
     # upstream: klinux/gocdnext server/internal/cron/project.go, since 0.93
-    secrets = "    secrets: [GITHUB_TOKEN]\n" if setup.github else ""
+    names = [*(["GITHUB_TOKEN"] if setup.github else []), *setup.gocdnext_tokens]
+    secrets = f"    secrets: [{', '.join(names)}]\n" if names else ""
     folder = f"      - cd {setup.folder}\n" if setup.folder else ""
     report = f"{setup.folder}/report.html" if setup.folder else "report.html"
     return f"""\

@@ -129,7 +129,7 @@ def _uses_servers(store: Store, run: Run) -> bool:
         tree = msgspec.json.decode(store.content(run.month, run.evidence.tree), type=Tree)
         members = msgspec.json.decode(store.content(run.month, tree.members[""]))
         assessable = members["assessable"]
-        return any(not servers().isdisjoint(names) for names in assessable.values())
+        return any(not servers(aspect).isdisjoint(names) for aspect, names in assessable.items())
     except reevaluate.MALFORMED as error:
         raise InvalidBundle(f"Run {run.number}: its data is damaged: {error}") from None
 

@@ -43,8 +43,12 @@ SHOWN = 5
 """Maximum number of examples."""
 REDACTED = "a secret was removed from a response"
 CLUSTERS = "responses of running clusters are not compared"
+WITHOUT_GIT = (
+    "pipelines, approvers, secrets and deployments of gocdnext depend on the Git history, which is not in a bundle"
+)
 SERVER_KINDS = tuple(kind for kind in KINDS if not can_be_in_files(kind))
 """Fact types that only servers provide."""
+_PROJECT_KINDS = ("server_project", "server_secret", "server_pipeline", "server_gate")
 LATER_KINDS = frozenset({"deployment"})
 """Fact types that earlier versions did not read."""
 LATER_FIELDS = frozenset({("image_signature", "run"), ("image_attestation", "run")})
@@ -68,9 +72,13 @@ class ReplayResult(Struct, kw_only=True):
     """Reason why nothing can be compared."""
 
 
-def servers() -> set[str]:
-    """Return the collectors that read fact types from servers."""
-    with_access = {name: collector for name, collector in collectors.load_all().items() if collector.access is not None}
+def servers(aspect: str = "") -> set[str]:
+    """Return the collectors that read fact types from servers. For `design`, omit those that then read pipeline files."""
+    with_access = {
+        name: collector
+        for name, collector in collectors.load_all().items()
+        if collector.access is not None and not (aspect == "design" and collector.PIPELINES)
+    }
     return {name for name, collector in with_access.items() if not set(SERVER_KINDS).isdisjoint(collector.KINDS)}
 
 
@@ -90,7 +98,11 @@ def replay(folder: Path) -> ReplayResult:
     missing_files += [
         gap.reason for gap in collected.gaps if _is_redacted(gap.reason, ResponseStore(folder / ANSWERS, replay=True))
     ]
-    comparison = _Comparison(evidence, collected, missing_files)
+    if any(task.compares_with_git for task in create_tasks(replace(configuration, sources=server_sources))):
+        comparison = _Comparison(_without_git(evidence, collected), collected, missing_files)
+        comparison.skip(WITHOUT_GIT)
+    else:
+        comparison = _Comparison(evidence, collected, missing_files)
     data = path.read_bytes()
     if MARK.encode() not in data and hashlib.sha256(data).hexdigest() != evidence.configuration.sha256:
         comparison.add_difference(f"the hash of {config.NAME} does not match the evidence", firm=True)
@@ -112,12 +124,33 @@ def _collect(evidence: Evidence, configuration: config.Configuration, folder: Pa
     builder, tasks = EvidenceBuilder(), create_tasks(configuration)
     context = steps.with_attestation_sources(context, tasks)
     for task in tasks:
+        if (collect := task.collector.collect_without_git) is not None:
+            if task.reads_server:
+                builder.run(replace(task, collector=replace(task.collector, collect=collect)), context)
+            continue
         if "workload" in task.collector.NEEDS:
             workloads = [*evidence.workload.items(), *evidence.live.workload.items()]
             images = resolve.production_images(workloads, evidence.chart, evidence.job, evidence.gaps, evidence.scope)
             context = replace(context, scope=evidence.scope, images=list(images))
         builder.run(task, context)
     return builder
+
+
+def _without_git(evidence: Evidence, replayed: EvidenceBuilder) -> Evidence:
+    """Return the evidence without the facts and gaps of a gocdnext server that cannot be read again without a clone."""
+    projects = [*evidence.server_project, *(gap.path for gap in evidence.gaps if gap.kind == "server_project")]
+    repositories = {name.partition("#")[0] for name in projects}
+    replayed_gaps = {(gap.kind, gap.path) for gap in replayed.gaps}
+
+    def needs_git(gap: Gap) -> bool:
+        kind = gap.kind.partition(".")[0]
+        if kind == "deployment":  # GitHub can have deployments of the same repository
+            return gap.path.partition("#")[0] in repositories and (gap.kind, gap.path) not in replayed_gaps
+        return kind in _PROJECT_KINDS
+
+    facts: dict[str, Any] = {kind: {} for kind in _PROJECT_KINDS}
+    facts["deployment"] = {name: fact for name, fact in evidence.deployment.items() if fact.product != "gocdnext"}
+    return replace(evidence, **facts, gaps=[gap for gap in evidence.gaps if not needs_git(gap)])
 
 
 class _Comparison:
@@ -146,9 +179,9 @@ class _Comparison:
             if gap.reason.startswith(UNRECORDED) or any(name in gap.reason for name in missing_files)
         ]
         if evidence.observed:
-            self._skip(CLUSTERS)
+            self.skip(CLUSTERS)
         for gap in self._missing_responses:
-            self._skip(REDACTED if gap.reason.endswith(DIGEST_MISMATCH) else gap.reason)
+            self.skip(REDACTED if gap.reason.endswith(DIGEST_MISMATCH) else gap.reason)
         # the list of images may be based on workloads and charts that became unreadable later
         self._has_vague_images = any(gap.kind.partition(".")[0] in {"workload", "chart"} for gap in evidence.gaps)
         self._has_redacted_ids = any(MARK in identity for kind in SERVER_KINDS for identity in replayed.facts[kind])
@@ -175,7 +208,7 @@ class _Comparison:
         fact: Any = self._replayed.facts[change.kind].get(change.id)
         redacted = fact is not None and MARK.encode() in encode(fact)
         if redacted and change.field and MARK.encode() in encode(getattr(fact, change.field)):
-            self._skip(REDACTED)
+            self.skip(REDACTED)
             return
         is_unexplained = self._is_firm(change.kind) and not redacted and not _explains(self._resolved_gaps, change)
         self.add_difference(_describe_change(change), firm=is_unexplained)
@@ -186,7 +219,8 @@ class _Comparison:
             self._has_vague_images and kind.startswith("image")
         )
 
-    def _skip(self, reason: str) -> None:
+    def skip(self, reason: str) -> None:
+        """Add a reason why a part is not compared."""
         if reason not in self._result.not_compared:
             self._result.not_compared.append(reason)
 

@@ -1,4 +1,4 @@
-"""Create the statements about the recorded deployments of an image's commit."""
+"""Create the statements about the deployments of an image's commit that GitHub recorded."""
 
 from __future__ import annotations
 
@@ -25,14 +25,16 @@ def describe_deployments(
     - `runs`: the URLs of the workflow runs that built or signed it.
     - `repositories`: OWNER/NAME of the repositories of these runs, in lower case.
     """
-    if "deployment" not in evidence.readable:
+    if "deployment" not in evidence.readable or "hosted_repository" not in evidence.readable:
         yield Statement(
             text="Its deployments are unknown",
             state="unknown",
             fix="Add a `github` source to auditor.yaml, and collect the evidence again.",
         )
         return
-    deployments = sorted(evidence.deployment.items(), key=lambda item: item[1].when)
+    deployments = sorted(
+        (item for item in evidence.deployment.items() if item[1].product != "gocdnext"), key=lambda item: item[1].when
+    )
     own = [
         (identity, deployment)
         for identity, deployment in deployments

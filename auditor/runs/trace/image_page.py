@@ -21,6 +21,7 @@ from auditor.policy import change_text
 from auditor.readers.text.images import split
 from auditor.reports.words import plural
 from auditor.runs.trace.deployments import describe_deployments
+from auditor.runs.trace.gocdnext import describe_gocdnext_deployments
 from auditor.runs.trace.images import PROVENANCE_HINT, short_name
 from auditor.runs.trace.page import Page, Section, Statement
 
@@ -197,11 +198,7 @@ class _ImageTrace(Struct, frozen=True, dict=True):
         """Yield the pipelines that publish the image with their jobs, and the production deployments from their
         repositories."""
         jobs = self.evidence.job
-        publishing: dict[str, set[str]] = {}
-        for job in jobs.values():
-            for publication in job.publishes or ():
-                if self._is_repository(publication.image):
-                    publishing.setdefault(job.pipeline, set()).add(publication.tag_kind)
+        publishing = self._publishing
         releasing = [name for name, kinds in publishing.items() if "release" in kinds]
         for pipeline in sorted(releasing or publishing):
             pipeline_jobs = [job for job in jobs.values() if job.pipeline == pipeline]
@@ -218,11 +215,24 @@ class _ImageTrace(Struct, frozen=True, dict=True):
             yield Statement(text="The pipeline that released it is unknown", state="unknown", fix=PIPELINE_HINT)
 
     def deployments(self) -> Iterator[Statement]:
-        """Yield the recorded deployments of an image that GitHub Actions built, with their approvers."""
+        """Yield the recorded deployments of the image, with their approvers."""
+        publishers = {pipeline.partition("#")[0] for pipeline in self._publishing}
+        yield from describe_gocdnext_deployments(self.evidence, self.image, self._commits, publishers)
         runs = [match for run in self._runs if (match := _WORKFLOW_RUN.fullmatch(run))]
-        if runs or any(deployment.commit in self._commits for deployment in self.evidence.deployment.values()):
+        on_github = (deployment for deployment in self.evidence.deployment.values() if deployment.product != "gocdnext")
+        if runs or any(deployment.commit in self._commits for deployment in on_github):
             repositories = {run[1].lower() for run in runs}
             yield from describe_deployments(self.evidence, self._commits, [run[0] for run in runs], repositories)
+
+    @cached_property
+    def _publishing(self) -> dict[str, set[str]]:
+        """Return the pipelines that publish the image, each with the types of its tags."""
+        publishing: dict[str, set[str]] = {}
+        for job in self.evidence.job.values():
+            for publication in job.publishes or ():
+                if self._is_repository(publication.image):
+                    publishing.setdefault(job.pipeline, set()).add(publication.tag_kind)
+        return publishing
 
     @cached_property
     def _runs(self) -> list[str]:

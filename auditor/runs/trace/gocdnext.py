@@ -1,0 +1,117 @@
+"""Create the statements about the deployments of an image by gocdnext: the run, its release, and each approval."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from typing import Literal
+
+from auditor.model.evidence import Evidence
+from auditor.model.facts.deployments import Deployment, DeploymentApproval
+from auditor.model.facts.images import Image
+from auditor.model.record import is_within
+from auditor.policy import deployment_text
+from auditor.runs.trace.page import Statement
+
+
+def describe_gocdnext_deployments(
+    evidence: Evidence, image: Image, commits: Collection[str], repositories: Collection[str]
+) -> Iterator[Statement]:
+    """Yield the deployments of an image, oldest first. Yield nothing if no server was read for it.
+
+    `commits`: the commits that it was built from. `repositories`: those with a pipeline that publishes it.
+    """
+    deployments = sorted(
+        (item for item in evidence.deployment.items() if item[1].product == "gocdnext"), key=lambda item: item[1].when
+    )
+    own = [item for item in deployments if _deploys(*item, image, commits, repositories)]
+    later = [] if own else [item for item in deployments if not set(commits).isdisjoint(item[1].commits or ())]
+    if later:
+        yield Statement(text="Its commit reached production with another version, which may have another image")
+    for identity, deployment in own or later:
+        yield from _describe(evidence, identity, deployment)
+    if "server_project" not in evidence.readable:
+        return
+    projects = [*evidence.server_project, *(gap.path for gap in evidence.gaps if gap.kind == "server_project")]
+    read = {_repository(name) for name in projects}.intersection(repositories)
+    read |= {_repository(identity) for identity, _ in own}
+    gaps = [gap for gap in evidence.gaps if gap.kind == "deployment" and _repository(gap.path) in read]
+    for gap in gaps:
+        yield Statement(text=f"Deployments may be missing: {gap.reason}", state="unknown", fix=gap.hint)
+    if read and not (own or later or gaps):
+        yield Statement(
+            text="gocdnext has no record of a production deployment of its digest, tag or commit in the audit period",
+            state="unknown",
+            fix="To include earlier deployments, change `since` of the `gocdnext` source in auditor.yaml.",
+        )
+
+
+def _repository(identity: str) -> str:
+    return identity.partition("#")[0]
+
+
+def _deploys(
+    identity: str, deployment: Deployment, image: Image, commits: Collection[str], repositories: Collection[str]
+) -> bool:
+    """Return whether a deployment is one of the image. A recorded digest decides. A tag counts only in a repository
+    that publishes the image, because others use the same tags."""
+    version = deployment.version
+    if "sha256:" in version and image.digest:
+        return version.endswith(image.digest)
+    if image.tag and version == f"{image.repository}:{image.tag}":
+        return True
+    if image.tag and version == image.tag and any(is_within(identity, name) for name in repositories):
+        return True
+    return (deployment.release_commit or deployment.commit) in commits
+
+
+def _describe(evidence: Evidence, identity: str, deployment: Deployment) -> Iterator[Statement]:
+    starters = f", started by {' and '.join(deployment.started_by)}" if deployment.started_by else ""
+    gaps = {gap.reason: gap for gap in evidence.gaps if gap.path == identity and gap.kind.startswith("deployment.")}
+    problems = list(_problems(deployment))
+    yield Statement(
+        text=f"{deployment_text.title(deployment)} on {_moment(deployment.when)}{starters}",
+        state="fail" if problems or _has_author_approval(deployment) else "" if gaps else "pass",
+        place=deployment.page,
+        page=deployment.page,
+    )
+    if deployment.release_run:
+        commit = f" from commit {deployment.release_commit[:7]}" if deployment.release_commit else ""
+        text = f"This version was released to staging{commit}"
+        yield Statement(text=text, place=deployment.release_run, page=deployment.release_run)
+    for approval in deployment.approvals or ():
+        yield _describe_approval(deployment, approval)
+    yield from (Statement(text=text, state="fail") for text in problems)
+    for gap in gaps.values():
+        text = f"A part of this deployment is unknown: {gap.reason.removesuffix('.')}"
+        yield Statement(text=text, state="unknown", fix=gap.hint)
+
+
+def _describe_approval(deployment: Deployment, approval: DeploymentApproval) -> Statement:
+    reason = deployment_text.objection(deployment, approval)
+    state: Literal["", "pass", "fail"] = "fail" if approval.author else "pass"
+    if not approval.author and (reason or approval.author is None):
+        state = ""
+    text = f"{approval.by} approved {approval.gate} on {_moment(approval.when)}"
+    return Statement(text=f"{text} ({reason})" if reason else text, state=state)
+
+
+def _has_author_approval(deployment: Deployment) -> bool:
+    return any(approval.author for approval in deployment.approvals or ())
+
+
+def _problems(deployment: Deployment) -> Iterator[str]:
+    """Yield what the controls for deployments report, except approvals of authors."""
+    for gate in (deployment.gates or ()) if deployment.approvals is not None else ():
+        people = {entry.by for entry in deployment.approvals or () if entry.gate == gate.name and not entry.machine}
+        if len(people) < gate.required:
+            yield f"{gate.name} has {len(people)} of {gate.required} required approvals from different people"
+    details = [remark.message for remark in deployment.bypass_details]
+    if deployment.bypass:
+        yield from (f"The deployment {detail}" for detail in details or ["bypassed its approval gate"])
+    yield from (f"The deployment {remark.message}" for remark in deployment.freezes or ())
+    yield from (remark.message for remark in deployment.early_approvals or ())
+
+
+def _moment(time: str) -> str:
+    """Return `2026-12-13 18:00:08 UTC` for a time in UTC."""
+    return f"{time[:10]} {time[11:19]} UTC"
