@@ -38,10 +38,17 @@ PUBLIC_FIELDS = {
     *("image_attestation.builder", "image_attestation.commits", "image_attestation.described"),
     *("image_attestation.invocation", "image_attestation.predicate", "image_attestation.predicate_type"),
     *("image_attestation.problems", "image_attestation.source"),
+    *("ci_server.url", "deployment.approvals.commit", "deployment.approvals.gate", "deployment.approvals.when"),
+    *("deployment.gates.name", "deployment.product", "deployment.release_commit", "deployment.release_run"),
+    *("deployment.version", "server_gate.groups", "server_gate.name", "server_pipeline.name"),
+    *("server_pipeline.starts.branches", "server_pipeline.starts.cause", "server_pipeline.starts.event"),
+    *("server_pipeline.starts.paths", "server_pipeline.starts.sender", "server_pipeline.starts.sender_cause"),
+    *("server_pipeline.starts.source", "server_pipeline.starts.types", "server_project.name"),
+    *("server_secret.name", "server_secret.written"),
     *("tag_bypass.lets_off", "tag_bypass.target", "tag_bypass.way"),
     *("tag_rule.name", "tag_rule.repository", "tag_rule.tags"),
 }
-"""Text fields from GitHub and registries that may be published, such as the names of branches and tags."""
+"""Text fields from GitHub, gocdnext and registries that may be published, such as the names of branches and tags."""
 
 
 @functools.cache

@@ -50,12 +50,13 @@ def _render_statement(statement: Statement) -> str:
         else '<span class="sign"></span>'
     )
     text = _escape(statement.text)
-    if statement.page.startswith("https://"):
+    is_link = statement.page.startswith("https://")
+    if is_link:
         text = f'<a href="{escape(escape_url(statement.page))}" rel="noreferrer">{text}</a>'
     details = "".join(
         f"<small>{_escape(detail)}</small>"
         for detail in (
-            "" if statement.place == statement.page else statement.place,
+            "" if is_link and statement.place == statement.page else statement.place,
             statement.fix and f"Fix: {statement.fix}",
         )
         if detail
