@@ -118,7 +118,7 @@ def _sources() -> Iterator[tuple[str, str]]:
     for control in library.controls.values():
         for aspect in control.aspects:
             reason = selection.skip_reason(control, aspect, configuration.resolved.controls, assessable, readable)
-            if reason and reason not in other_systems:
+            if reason and reason.removesuffix(".url") not in other_systems:
                 missing.setdefault(reason, set()).add(control.id)
     for reason, controls in sorted(missing.items(), key=lambda item: -len(item[1])):
         step = " in auditor.yaml" if re.search(r"sources\.\S+$", reason) else ""

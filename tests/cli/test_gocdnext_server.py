@@ -220,6 +220,30 @@ def test_check_does_not_read_the_server(auditor, team, tmp_path):
 
 
 @pytest.mark.slow
+def test_check_with_evidence_that_lacks_the_server(auditor, team, tmp_path):
+    """Pipeline files in the evidence do not stand for the server."""
+    team.write_config({"url": ""})
+    auditor("collect", "-o", tmp_path / "evidence.json")
+    team.write_config()
+    git(team, "add", "--force", "auditor.yaml")
+    git(team, "commit", "--message=Add the configuration")
+    git(team, "update-ref", "refs/remotes/origin/main", "HEAD")
+    git(team, "checkout", "-b", "change")
+    path = team.folder / PROD
+    path.write_text(path.read_text().replace(team.tag, "v9.0.0"))
+    got = auditor("check", "--base", "main", "--evidence", tmp_path / "evidence.json", "--all", "--format", "json")
+    assert {status for key, status in statuses(got).items() if key[0] == "credentials.auth_enabled"} == {"unknown"}
+
+
+@pytest.mark.slow
+def test_bundle_without_url_needs_no_responses(auditor, team):
+    team.write_config({"url": ""}, store={"place": "../runs"})
+    auditor("audit")
+    auditor("export", "--store", "../runs", "-o", "../bundle.zip")
+    assert "All evidence comes from files." in auditor("verify", "../bundle.zip").out
+
+
+@pytest.mark.slow
 def test_diff_reports_a_new_breach(auditor, team, tmp_path):
     auditor("audit", "--format", f"json={tmp_path / 'old.json'}")
     team.apply({PROD: {"jobs": {"approve-prod": {"approval": {"required": 1}}}}})
