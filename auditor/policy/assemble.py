@@ -192,9 +192,8 @@ def _results(evidence: Evidence, evaluation: Evaluation, controls: Mapping[str, 
     rows = [(entry, row, waiver) for entry in evaluation.results for row, waiver in entry.rows]
     object_ids = objects.object_ids(evidence, (failure.at for _, row, _ in rows for failure in row.failures))
     results = [_result(evidence, entry, row, waiver, controls, object_ids) for entry, row, waiver in rows]
-    required = evidence.configuration.controls.require
     for identity, skipped in evaluation.skipped.items():
-        if selection.matches_any(identity, required):
+        if selection.is_required(identity, skipped.values(), evidence.configuration.controls):
             for aspect, reason in skipped.items():
                 if not any(entry.control.id == identity for entry in evaluation.results):
                     reasons = [

@@ -95,6 +95,13 @@ def _missing_option(control: Control, sources: list[str], readable: Collection[s
     return ""
 
 
+def is_required(identity: str, reasons: Iterable[str], selection: Selection) -> bool:
+    """Return whether `controls.require` requires a control that was not evaluated for these reasons. Only its ID, and no
+    glob, requires a control that only lacks the gocdnext server, because most users of such a glob have none."""
+    lacks_server = all(reason == "requires sources.gocdnext.url" for reason in reasons)
+    return identity in selection.require if lacks_server else matches_any(identity, selection.require)
+
+
 def is_enforced(control: Control, selection: Selection, as_of: str) -> bool:
     """Return whether a finding affects the exit code."""
     return not matches_any(control.id, selection.advise) and not (

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="auditor my-org: 93 of 96 controls evaluated" tests="471" failures="88" errors="29">
+<testsuites name="auditor my-org: 93 of 104 controls evaluated" tests="478" failures="88" errors="29">
   <testsuite name="Image signatures" tests="41" failures="7" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
     <testcase classname="signatures.admission_policy" name="production/prod|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
 kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod`.
@@ -848,7 +848,7 @@ How to fix it: Build and attest the image in a workflow of another repository, a
     <testcase classname="attestations.isolated_builder" name="my-org/pay#release/attest-slsa (design)"/>
     <testcase classname="attestations.isolated_builder" name="my-org/shop#release/attest-slsa (design)"/>
   </testsuite>
-  <testsuite name="Separation of duties" tests="74" failures="15" errors="11" skipped="1" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Separation of duties" tests="78" failures="15" errors="11" skipped="5" timestamp="2026-11-24T14:30:00">
     <testcase classname="duties.gate_quorum" name="my-org/shop#prod/deploy-prod (design)"><failure message="Too few people are needed to approve changes to production. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`." type="critical">Too few people are needed to approve changes to production
 my-org/shop/.gocdnext/prod.yaml:14: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
 my-org/shop/.gocdnext/prod.yaml:22: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
@@ -962,16 +962,16 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
 pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="duties.production_gated" name="my-org/shop#prod/smoke-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Every job that changes production waits for an approval
 pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
-    <testcase classname="duties.author_excluded" name="my-org/pay#prod/deploy-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Check that the approver groups on the server contain no authors." type="unknown">Production approvals come from a second person
-gate.author_excluded of my-org/pay#prod/approve-prod is unknown: gocdnext 0.93 files cannot exclude authors from approving. Check that the approver groups on the server contain no authors.</error></testcase>
-    <testcase classname="duties.author_excluded" name="my-org/pay#prod/migrate-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Check that the approver groups on the server contain no authors." type="unknown">Production approvals come from a second person
-gate.author_excluded of my-org/pay#prod/approve-prod is unknown: gocdnext 0.93 files cannot exclude authors from approving. Check that the approver groups on the server contain no authors.</error></testcase>
-    <testcase classname="duties.author_excluded" name="my-org/pay#prod/smoke-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Check that the approver groups on the server contain no authors." type="unknown">Production approvals come from a second person
-gate.author_excluded of my-org/pay#prod/approve-prod is unknown: gocdnext 0.93 files cannot exclude authors from approving. Check that the approver groups on the server contain no authors.</error></testcase>
-    <testcase classname="duties.author_excluded" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Check that the approver groups on the server contain no authors." type="unknown">Production approvals come from a second person
-gate.author_excluded of my-org/shop#prod/approve-sre is unknown: gocdnext 0.93 files cannot exclude authors from approving. Check that the approver groups on the server contain no authors.</error></testcase>
-    <testcase classname="duties.author_excluded" name="my-org/shop#prod/smoke-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Check that the approver groups on the server contain no authors." type="unknown">Production approvals come from a second person
-gate.author_excluded of my-org/shop#prod/approve-sre is unknown: gocdnext 0.93 files cannot exclude authors from approving. Check that the approver groups on the server contain no authors.</error></testcase>
+    <testcase classname="duties.author_excluded" name="my-org/pay#prod/deploy-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url`, so that the approver groups on the server are read." type="unknown">Production approvals come from a second person
+gate.author_excluded of my-org/pay#prod/approve-prod is unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url`, so that the approver groups on the server are read.</error></testcase>
+    <testcase classname="duties.author_excluded" name="my-org/pay#prod/migrate-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url`, so that the approver groups on the server are read." type="unknown">Production approvals come from a second person
+gate.author_excluded of my-org/pay#prod/approve-prod is unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url`, so that the approver groups on the server are read.</error></testcase>
+    <testcase classname="duties.author_excluded" name="my-org/pay#prod/smoke-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url`, so that the approver groups on the server are read." type="unknown">Production approvals come from a second person
+gate.author_excluded of my-org/pay#prod/approve-prod is unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url`, so that the approver groups on the server are read.</error></testcase>
+    <testcase classname="duties.author_excluded" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url`, so that the approver groups on the server are read." type="unknown">Production approvals come from a second person
+gate.author_excluded of my-org/shop#prod/approve-sre is unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url`, so that the approver groups on the server are read.</error></testcase>
+    <testcase classname="duties.author_excluded" name="my-org/shop#prod/smoke-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url`, so that the approver groups on the server are read." type="unknown">Production approvals come from a second person
+gate.author_excluded of my-org/shop#prod/approve-sre is unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url`, so that the approver groups on the server are read.</error></testcase>
     <testcase classname="duties.gate_approvers" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Production approvals are assigned to named groups
 pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="duties.gate_approvers" name="my-org/shop#prod/smoke-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Production approvals are assigned to named groups
@@ -1024,6 +1024,10 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="duties.dismissal_restricted" name="my-org/pay@main (implementation)"/>
     <testcase classname="duties.dismissal_restricted" name="my-org/shop@main (implementation)"/>
     <testcase classname="duties.quorum_overrides" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
+    <testcase classname="duties.approvals_after_evidence" name="* (operation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
+    <testcase classname="duties.approvers_staffed" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
+    <testcase classname="duties.author_exclusion_in_force" name="* (operation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
+    <testcase classname="duties.freezes_respected" name="* (operation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
   </testsuite>
   <testsuite name="Branch protection" tests="42" failures="3" errors="0" skipped="0" timestamp="2026-11-24T14:30:00">
     <testcase classname="branches.no_bypass" name="my-org/shop@main (implementation)"><failure message="Unauthorized people, apps or workflows can bypass branch protection. For branch `main`, everyone with role `admin` can bypass these rules: pull requests, approvals, code owner reviews, dismissal of stale approvals, approval of the last push, status checks and linear history." type="high">Unauthorized people, apps or workflows can bypass branch protection
@@ -1081,7 +1085,7 @@ example with `git push origin --delete BRANCH`. To delete branches automatically
     <testcase classname="branches.small_changes" name="my-org/pay@main/b62014981129 (operation)"/>
     <testcase classname="branches.small_changes" name="my-org/shop@main/09c1b67427ec (operation)"/>
   </testsuite>
-  <testsuite name="Pipelines" tests="48" failures="8" errors="2" skipped="2" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Pipelines" tests="49" failures="8" errors="2" skipped="3" timestamp="2026-11-24T14:30:00">
     <testcase classname="pipelines.pr_never_publishes" name="my-org/shop#pr (design)"><failure message="Unreviewed code can publish, deploy or use production secrets. Pipeline `pr` publishes `ghcr.io/my-org/shop:pr-${CI_PULL_REQUEST_KEY}`." type="critical">Unreviewed code can publish, deploy or use production secrets
 my-org/shop/.gocdnext/pr.yaml:55: Pipeline `pr` publishes `ghcr.io/my-org/shop:pr-${CI_PULL_REQUEST_KEY}`.
 How to fix it: Set `push` of job `build` to `false`.
@@ -1195,10 +1199,11 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="pipelines.failure_notified" name="my-org/mail#deploy.yml (design)"/>
     <testcase classname="pipelines.failure_notified" name="my-org/pay#prod (design)"/>
     <testcase classname="pipelines.failure_notified" name="my-org/shop#main (design)"/>
-    <testcase classname="pipelines.honoured_keys" name="* (implementation)"><skipped message="not evaluated: requires the run history on GitHub, which is not supported or data from the gocdnext server, which is not supported">not evaluated: requires the run history on GitHub, which is not supported or data from the gocdnext server, which is not supported</skipped></testcase>
-    <testcase classname="pipelines.production_manual_only" name="* (implementation)"><skipped message="not evaluated: requires the run history on GitHub, which is not supported or data from the gocdnext server, which is not supported">not evaluated: requires the run history on GitHub, which is not supported or data from the gocdnext server, which is not supported</skipped></testcase>
+    <testcase classname="pipelines.definition_drift" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
+    <testcase classname="pipelines.production_manual_only" name="* (implementation)"><skipped message="not evaluated: requires the run history on GitHub, which is not supported or sources.gocdnext.url">not evaluated: requires the run history on GitHub, which is not supported or sources.gocdnext.url</skipped></testcase>
+    <testcase classname="pipelines.reviewed_definition_only" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
   </testsuite>
-  <testsuite name="Credentials" tests="71" failures="5" errors="9" skipped="1" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Credentials" tests="73" failures="5" errors="9" skipped="3" timestamp="2026-11-24T14:30:00">
     <testcase classname="credentials.not_on_argv" name="my-org/shop#prod/smoke-prod (design)"><failure message="Secrets can leak through process lists, logs or image history. Job `smoke-prod` passes secret `PROD_SMOKE_TOKEN` as a command-line argument: `curl -fsS --retry 5 -H Authorization: Bearer ${PROD_SMOKE_TOKEN} https://shop.example.com/healthz`." type="high">Secrets can leak through process lists, logs or image history
 my-org/shop/.gocdnext/prod.yaml:91: Job `smoke-prod` passes secret `PROD_SMOKE_TOKEN` as a command-line argument: `curl -fsS --retry 5 -H Authorization: Bearer ${PROD_SMOKE_TOKEN} https://shop.example.com/healthz`.
 How to fix it: Pass the secret through standard input, a file or an environment variable.
@@ -1339,7 +1344,9 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="credentials.trust_condition" name="my-org/pay/infra/trust.tf#google_service_account_iam_member.deployer (design)"/>
     <testcase classname="credentials.workload_identity" name="my-org/mail#deploy.yml/deploy (design)"/>
     <testcase classname="credentials.workload_identity" name="my-org/pay#prod/deploy-prod (design)"/>
+    <testcase classname="credentials.auth_enabled" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
     <testcase classname="credentials.rotated" name="* (implementation)"><skipped message="not evaluated: requires `secrets: true` under sources.kubernetes">not evaluated: requires `secrets: true` under sources.kubernetes</skipped></testcase>
+    <testcase classname="credentials.server_secrets_rotated" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
   </testsuite>
   <testsuite name="Audit integrity" tests="9" failures="3" errors="0" skipped="2" timestamp="2026-11-24T14:30:00">
     <testcase classname="audit.cluster_matches_files" name="production/ClusterPolicy/require-cosign-signature (implementation)"><failure message="The cluster has drifted from its manifests. ClusterPolicy `require-cosign-signature` differs from its manifest: `spec.validationFailureActionOverrides[0].namespaces[1]` is prod in the cluster, but not set in signatures.yaml." type="medium">The cluster has drifted from its manifests

@@ -28,6 +28,9 @@ class ServerProject(Fact, frozen=True, kw_only=True):
     """Slug of the project."""
     pull_request_definitions: bool | None
     """Whether a pull request runs the pipeline files of its own branch, which nobody has reviewed."""
+    earlier_uses: list[Remark] = []
+    """Times in the audit period when this was on, each as "from 2026-12-08 15:00 to 2026-12-10 09:00 UTC". Listed only
+    if it is off today, and if the audit log could be read."""
 
 
 class ServerSecret(Fact, frozen=True, kw_only=True):
@@ -71,7 +74,8 @@ class ServerPipeline(Fact, frozen=True, kw_only=True):
 
 
 class ServerGate(Fact, frozen=True, kw_only=True):
-    """An approval gate before a production job, as a gocdnext server applies it today.
+    """An approval gate before a production job, as a gocdnext server applies it today. If the server lacks a gate of
+    the default branch, the groups in Git count.
 
     ID: `REPOSITORY#PIPELINE/JOB`.
     """
@@ -79,7 +83,7 @@ class ServerGate(Fact, frozen=True, kw_only=True):
     name: str
     """Name of the job."""
     required: int
-    """Number of required approvals."""
+    """Number of required approvals: on the server or in Git, whichever is higher."""
     groups: list[str]
     """Groups that can approve."""
     people: list[str] | None

@@ -3,7 +3,8 @@
 # description: |
 #   - A gocdnext project can allow pull requests from the same repository to run the pipeline files of their
 #     own branch. Anyone who can push a branch then decides which jobs run, before any review.
-#   - The control evaluates today's setting of the project (`pr-head-config`), not earlier ones.
+#   - The control evaluates today's setting of the project (`pr-head-config`). If the audit log can be read,
+#     it also fails if the setting was turned on and off again in the audit period.
 #   - Reading the setting requires the role `maintainer`. With a lower role, the result is unknown.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
@@ -18,7 +19,7 @@
 #   apart: true
 #   subjects: [server_project.name]
 #   subjects_description: projects on the gocdnext server
-#   reads: [server_project.pull_request_definitions]
+#   reads: [server_project.pull_request_definitions, server_project.earlier_uses]
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC8.1]
@@ -45,6 +46,16 @@ failures contains {"subject": id, "message": message, "at": project.at} if {
 		project.name, "before anyone has reviewed them",
 	])
 }
+
+failures contains {"subject": id, "message": message, "at": use.at, "fix": _review} if {
+	some id, project in _projects
+	some use in project.earlier_uses
+	message := sprintf("In project `%v`, pull requests ran the pipeline files of their own branch %v.", [
+		project.name, use.message,
+	])
+}
+
+_review := "Review the pull requests that changed pipeline files in that time, and add a waiver."
 
 _projects[id] := project if {
 	some id, project in input.server_project

@@ -24,6 +24,14 @@ test_fail_files_of_the_pull_request if {
 	])}
 }
 
+test_fail_turned_on_earlier if {
+	use := {"message": "from 2026-11-02 15:00 to 2026-11-03 09:00 UTC", "at": {"source": "s"}}
+	_messages({"earlier_uses": [use]}) == {concat(" ", [
+		"In project `pay`, pull requests ran the pipeline files of their own branch",
+		"from 2026-11-02 15:00 to 2026-11-03 09:00 UTC.",
+	])}
+}
+
 test_unknown_setting if {
 	_subjects({"pull_request_definitions": null}) == {_id}
 	count(_messages({"pull_request_definitions": null})) == 0

@@ -42,11 +42,12 @@ class AuditLog:
     def __init__(self, events: Iterable[Event]) -> None:
         self._by_subject: dict[tuple[str, str], list[Event]] = defaultdict(list)
         for event in sorted({event.id: event for event in events}.values(), key=lambda event: event.when):
-            for subject in {event.target_id, *map(event.detail, ("run_id", "project_id", "user_id"))} - {""}:
+            for subject in {event.target_id, *map(event.detail, ("run_id", "project_id", "slug", "user_id"))} - {""}:
                 self._by_subject[event.action, subject].append(event)
 
     def find(self, subject: str, *actions: str) -> list[Event]:
-        """Return the events of these actions about a job, run, project, environment or user with this ID."""
+        """Return the events of these actions about a job, run, project, environment or user with this ID, or
+        about the project with this slug."""
         events = [event for action in actions for event in self._by_subject.get((action, subject), ())]
         return sorted(events, key=lambda event: event.when)
 
@@ -61,6 +62,8 @@ class Admin:
         self.groups = Once(self._read_groups)
         """Returns the groups by name."""
         self._log = Once(self._read_log)
+        self.additions = Once(self._read_additions)
+        """Returns all events that added a member to a group, however old they are."""
         self._members: dict[str, Once[list[Member]]] = {}
 
     def _read_users(self) -> dict[str, User]:
@@ -88,6 +91,10 @@ class Admin:
         parameters: dict[str, str | int] = {"from": f"{source.start:%Y-%m-%dT%H:%M:%SZ}", "limit": 500}
         path = path_of("admin", "audit", **parameters)
         return AuditLog(source.responses.paged(path, "events", Event, "actor_email", "/admin/audit"))
+
+    def _read_additions(self) -> AuditLog:
+        path = path_of("admin", "audit", action="group.member_add", limit=500)
+        return AuditLog(self.source().responses.paged(path, "events", Event, "actor_email", "/admin/audit"))
 
     def log(self, start: datetime, end: datetime) -> AuditLog:
         """Return the audit log if it covers these times."""

@@ -54,6 +54,7 @@ def write(source: AdminSource, url: str) -> bytes:
     admin.users()
     for group in admin.groups().values():
         admin.members(group)
+    admin.additions()
     admin.log(source.start, source.end)
     return _indent(AdminFile(1, url, source.start, source.end, recorder.responses)) + b"\n"
 

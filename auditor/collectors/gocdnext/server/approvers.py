@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.collectors import Yielded
 from auditor.collectors.gocdnext.pipeline import Approval
@@ -33,7 +34,7 @@ class _Pool(Struct):
 
 
 def gate_facts(project: Project, deployed: Sequence[AuthoredCommit]) -> Iterator[Yielded]:
-    """Yield each gate that a production job on the server waits for. `deployed`: the commits that were deployed in the
+    """Yield each gate that a production job waits for, on the server or in Git. `deployed`: the commits that were deployed in the
     audit period."""
     writers = Once(partial(_find_writers, project, deployed))
     for name in project.pipelines:
@@ -43,19 +44,34 @@ def gate_facts(project: Project, deployed: Sequence[AuthoredCommit]) -> Iterator
         except Missing as error:
             yield error.gap("server_gate", identity)
             continue
-        gates = {gate.name: gate for job in definition.production_jobs for gate in definition.gates_before(job)}
-        for gate in gates.values():
-            assert gate.approval is not None
-            fields = Fields("server_gate", f"{identity}/{gate.name}")
-            yield fields.identity, _build_gate(gate.name, gate.approval, definition, project, writers, fields)
+        current, reviewed = _production_gates(definition), _gates_in_git(project, name)
+        for gate, approval in (reviewed | current).items():
+            fields = Fields("server_gate", f"{identity}/{gate}")
+            at = definition.locate(approval.at if gate in current else definition.pipeline.at)
+            required = max(approval.required or 1, reviewed.get(gate, approval).required or 1)
+            yield fields.identity, _build_gate(gate, replace(approval, required=required), at, project, writers, fields)
             yield from fields.gaps
 
 
+def _production_gates(definition: Definition) -> dict[str, Approval]:
+    gates = (gate for job in definition.production_jobs for gate in definition.gates_before(job))
+    return {gate.name: gate.approval for gate in gates if gate.approval is not None}
+
+
+def _gates_in_git(project: Project, pipeline: str) -> dict[str, Approval]:
+    """Return the gates of the default branch. The server applies them again after the next push."""
+    try:
+        definition = project.repository.pipelines().get(pipeline)
+    except Missing:  # `server_pipeline.differences` has the gap
+        return {}
+    return {} if definition is None else _production_gates(definition)
+
+
 def _build_gate(
-    name: str, approval: Approval, definition: Definition, project: Project, writers: Once[list[Writer]], fields: Fields
+    name: str, approval: Approval, at: At, project: Project, writers: Once[list[Writer]], fields: Fields
 ) -> ServerGate:
     required = approval.required or 1
-    pool = Once(lambda: _find_pool(approval, definition.locate(approval.at), project))
+    pool = Once(lambda: _find_pool(approval, at, project))
 
     def list_people() -> list[str]:
         project.server.people().require_distinct([account for account, _ in pool().people.values()], required)
@@ -63,7 +79,7 @@ def _build_gate(
 
     people = fields.read("people", list_people)
     return ServerGate(
-        at=definition.locate(approval.at),
+        at=at,
         origin="live",
         name=name,
         required=required,
@@ -104,7 +120,8 @@ def _find_pool(approval: Approval, at: At, project: Project) -> _Pool:
         else:
             pool.people[person] = account, location
             continue
-        pool.not_counted.append(Remark(message=reason, at=location))
+        if all(remark.message != reason for remark in pool.not_counted):
+            pool.not_counted.append(Remark(message=reason, at=location))
     return pool
 
 

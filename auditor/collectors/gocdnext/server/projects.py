@@ -74,6 +74,8 @@ class Server:
             return Project(self, repository, *self._detail(self.config.project))
         name = repository.name.rpartition("/")[2].lower()
         likely = [p for p in self.projects() if p.slug.lower() == name or repository.contains(_latest_commit(p))]
+        if not repository.urls and len(self.projects()) == 1:
+            likely = self.projects()
         for project in [*likely, *(self.projects() if repository.urls else ())]:
             detail, document = self._detail(project.slug)
             url = normalize_url(detail.scm_source.url) if detail.scm_source is not None else ""
@@ -177,6 +179,14 @@ class Project:
     def is_in_period(self, time: datetime) -> bool:
         """Return whether a time is in the audit period."""
         return self.server.start <= time <= self.server.end
+
+    def logged_events(self, action: str) -> list[records.Event]:
+        """Return the events about this project in the audit period. Return [] if the audit log cannot be read."""
+        try:
+            events = self.server.admin.log(self.server.start, self.server.start).find(self.slug, action)
+        except Missing:
+            return []
+        return [event for event in events if self.is_in_period(event.when)]
 
     def require_current_checkout(self) -> None:
         """Raise Missing if the server has built a commit of the default branch that the clone does not contain."""

@@ -115,6 +115,7 @@ class JobRun(Entry, kw_only=True):
     started_at: Time | None = None
     finished_at: Time | None = None
     approval_gate: bool = False
+    approvers: list[str] | None = None
     approval_required: int = 1
     approval_quorum_label: str = ""
     awaiting_since: Time | None = None

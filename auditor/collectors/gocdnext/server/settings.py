@@ -13,7 +13,7 @@ from auditor.collectors.gocdnext.server.missing import Fields, Missing
 from auditor.collectors.gocdnext.server.projects import Project, Server
 from auditor.model.facts.ci_server import CiServer, ServerProject, ServerSecret
 from auditor.model.place import At
-from auditor.model.record import ORGANIZATION
+from auditor.model.record import ORGANIZATION, Remark
 from auditor.readers.text.times import format_time
 
 MAX_SKEW = 300
@@ -59,7 +59,23 @@ def project_facts(project: Project) -> Iterator[Yielded]:
         at, enabled = document.at("enabled"), setting.enabled
     except Missing as error:
         yield error.gap("server_project.pull_request_definitions", identity)
-    yield identity, ServerProject(at=at, origin="live", name=project.slug, pull_request_definitions=enabled)
+    earlier = [] if enabled else list(_earlier_uses(project))
+    fact = ServerProject(
+        at=at, origin="live", name=project.slug, pull_request_definitions=enabled, earlier_uses=earlier
+    )
+    yield identity, fact
+
+
+def _earlier_uses(project: Project) -> Iterator[Remark]:
+    """Yield each time in which the setting was on. An event that turns it off does not show that it was on before."""
+    start = None
+    for event in project.logged_events("project_trust_same_repo_pr_config.set"):
+        if (event.metadata or {}).get("enabled") is True:
+            start = start or event
+        elif start is not None:
+            times = (f"{entry.when.astimezone(UTC):%Y-%m-%d %H:%M}" for entry in (start, event))
+            yield Remark(message="from {} to {} UTC".format(*times), at=start.location)
+            start = None
 
 
 def secret_facts(project: Project) -> Iterator[Yielded]:

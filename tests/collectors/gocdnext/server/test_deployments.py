@@ -7,7 +7,12 @@ from tests.gocdnext_server.auditing import audit
 from tests.gocdnext_server.team import PROD, RELEASE
 
 ONE_APPROVAL = {PROD: {"jobs": {"approve-prod": {"approval": {"required": 1}}}}}
-NO_GATE = {PROD: {"jobs": {"approve-prod": None, "preflight": {"needs": None}}}}
+NO_GATE = {
+    PROD: {
+        "stages": ["evidence", "preflight", "deploy", "verify"],
+        "jobs": {"approve-prod": None, "preflight": {"needs": None}},
+    }
+}
 NO_MARKER = {PROD: {"jobs": {"deploy-prod": {"deploy": None}}}}
 NO_EVIDENCE_JOB = {PROD: {"stages": ["gate", "preflight", "deploy", "verify"], "jobs": {"check-stage": None}}}
 
@@ -212,6 +217,28 @@ def service_account_in_scope(team):
     team.deploy(voters=["carol", "release-bot"])
 
 
+def approvers_named_past_git(team):
+    approval = {"approver_groups": None, "approvers": ["Carol", "gina@my-org.example"]}
+    team.hire("gina")
+    team.apply({PROD: {"jobs": {"approve-prod": {"approval": approval}}}})
+    team.deploy(voters=["carol", "gina"])
+    team.apply()
+
+
+def group_swapped(team):
+    team.server.rename_group("sre", "old")
+    team.server.add_group("sre", team.hire("gina"))
+    team.deploy(voters=["carol", "gina"])
+    team.server.delete_group("sre")
+    team.server.rename_group("old", "sre")
+
+
+def pull_request_files_for_a_day(team):
+    team.server.set_pr_head_config(True)
+    later(team, days=1)
+    team.server.set_pr_head_config(False)
+
+
 def automatic_run(team):
     team.server.set_cron("once", ["prod"])
     team.server.fire_cron("once")
@@ -233,6 +260,9 @@ def automatic_run(team):
         (freeze_lifted_briefly, "freezes_respected prod-1", "briefly lifted"),
         (approved_before_the_release, "approvals_after_evidence prod-1", "before job `smoke-stage` finished"),
         (service_account_in_scope, "deployments_approved prod-1", "not a person"),
+        (approvers_named_past_git, "no_gate_bypass prod-1", "gina@my-org.example, whom the server named"),
+        (group_swapped, "no_gate_bypass prod-1", "joined a group that no longer exists"),
+        (pull_request_files_for_a_day, "reviewed_definition_only my-app", "their own branch from 2026-10-26"),
         (automatic_run, "production_manual_only prod", "A schedule started run 1"),
     ],
 )
@@ -283,6 +313,25 @@ def test_a_rerun_without_a_marker_is_found_by_the_times_of_later_jobs(team):
     team.rerun_job(team.deploy(), "deploy-prod")
 
     assert audit(team).having("fail") == ["no_gate_bypass prod-1"]
+
+
+def test_an_early_member_who_leaves_just_after_approving_did_not_join_for_it(team):
+    team.day(28)
+    team.deploy()
+    team.server.remove_member("sre", team.account("erin"))
+
+    assert "no_gate_bypass prod-1" in audit(team, gocdnext={"since": "3d"}).having("pass")
+
+
+def test_deployments_may_be_missing_after_an_environment_was_deleted(team):
+    team.deploy()
+    environment = team.server.project.environments.pop("production")
+    team.server.record(team.account("erin"), "environment.delete", "environment", environment.id, {"slug": "my-app"})
+
+    found = audit(team)
+
+    assert "deployments_approved prod-1" in found.having("pass")
+    assert "no_gate_bypass environments" in found.having("unknown")
 
 
 def test_the_approvals_of_a_deleted_run_are_unknown(team):

@@ -113,13 +113,13 @@ def test_a_project_that_is_renamed_while_it_is_read_hides_no_breach(team, reques
 @pytest.mark.parametrize("hide_totals", [False, True])
 def test_runs_are_read_in_pages_until_the_period_starts(team, hide_totals):
     team.deploy()
-    team.server.add_old_runs(3000, team.now - timedelta(days=30))
+    team.server.add_old_runs(1500, team.now - timedelta(days=1))
     team.server.faults.hide_totals = hide_totals
 
     found = audit(team)
 
     assert found.having("unknown") == []
-    assert 1 < sum("/runs?" in str(request) for request in team.server.requests) < 6
+    assert sum("/runs?" in str(request) for request in team.server.requests) == 5  # 36 days of hourly runs
 
 
 def test_a_rejected_token_ends_the_run(team):

@@ -1,7 +1,8 @@
 """Thirty simulated days, with each role, without a breach and with one breach of each control."""
 
+from auditor.readers.http.response_store import ResponseStore
 from tests.gocdnext_server.accounts import ADMIN, MAINTAINER, VIEWER
-from tests.gocdnext_server.auditing import CONTROLS, audit
+from tests.gocdnext_server.auditing import CONTROLS, audit, audit_file
 from tests.gocdnext_server.team import PROD
 
 ALL = {control.partition(".")[2] for control in CONTROLS}
@@ -87,8 +88,14 @@ def test_each_breach_in_thirty_days_is_reported_once(team):
         "reviewed_definition_only my-app",
         "server_secrets_rotated COSIGN_PASSWORD",
     ]
-    for result in found.results:
-        print(*(finding.message for finding in result.findings), sep="\n", end="\n" * bool(result.findings))
+    for control, text in {
+        "author_exclusion_in_force": "by dave@my-org.example, who wrote the deployed commit",
+        "deployments_approved": "came from 2 accounts of one person",
+        "approvals_after_evidence": "before job `check-stage` finished",
+        "no_gate_bypass": "was a rerun of the job by erin@my-org.example, without a new approval",
+        "freezes_respected": "started during the freeze of `prod`",
+    }.items():
+        assert text in found.text(control)
 
 
 def test_without_authentication_that_control_fails_and_no_approval_is_trusted(team):
@@ -100,3 +107,12 @@ def test_without_authentication_that_control_fails_and_no_approval_is_trusted(te
     assert found.controls("fail") == {"auth_enabled"}
     assert found.controls("unknown") == NEED_ADMIN
     assert found.controls("pass").isdisjoint(NEED_ADMIN)
+
+
+def test_without_a_server_only_its_id_requires_a_control_of_the_server(team):
+    def unknown(*required):
+        path = team.write_config({"url": ""}, controls={"select": CONTROLS, "require": list(required)})
+        return audit_file(path, "2026-11-24T14:30:00Z", "", ResponseStore(team.folder / "unused")).controls("unknown")
+
+    assert unknown("credentials.*") == {"author_excluded"}
+    assert unknown("credentials.auth_enabled") == {"author_excluded", "auth_enabled"}

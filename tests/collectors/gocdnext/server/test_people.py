@@ -72,6 +72,14 @@ def test_viewers_disabled_accounts_and_missing_groups_do_not_staff_a_gate(team):
         assert text in found.text("approvers_staffed")
 
 
+def test_a_gate_needs_the_people_that_git_requires_even_if_the_server_requires_fewer(team):
+    for name in ("dave", "erin", "frank"):
+        team.server.disable(team.account(name))
+    team.apply({PROD: {"jobs": {"approve-prod": {"approval": {"required": 1}}}}})
+
+    assert audit(team).controls("fail") == {"approvers_staffed", "definition_drift"}
+
+
 def test_a_gate_without_lists_lets_every_maintainer_approve(team):
     team.merge("alice", {PROD: {"jobs": {"approve-prod": {"approval": {"approver_groups": None}}}}})
 
@@ -111,7 +119,9 @@ def test_a_contributor_whom_only_github_names_is_a_writer(team):
     change = Change(at=At(source=""), branch="", commit=solo, when="", entered="pull request", accounts=["bob-gh"])
     changes = {
         "my-org/my-app@main/1": change,
-        "my-org/my-app@main/2": msgspec.structs.replace(change, commit=shared, accounts=["bob-gh", "csmith", "ci[bot]"]),
+        "my-org/my-app@main/2": msgspec.structs.replace(
+            change, commit=shared, accounts=["bob-gh", "csmith", "ci[bot]"]
+        ),
     }
     place = RepositoryRoot("my-org/my-app", team.folder, team.folder)
     context = CollectContext(team.folder, "", Scope(), [place], changes=changes)

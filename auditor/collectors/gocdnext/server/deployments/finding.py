@@ -116,6 +116,7 @@ class Finder:
             for deployment in self._listed(environment)
         ]
         self._check_definitions()
+        self._check_deleted_environments()
         unlisted = self._unlisted({deployment.run_id for deployment in listed})
         found = sorted([*listed, *unlisted], key=lambda deployment: deployment.when)
         latest: dict[str, PastDeployment] = {}
@@ -184,6 +185,12 @@ class Finder:
                 self.add_gap(
                     name, Missing(reason, "Add `deploy:` with its environment to each job that deploys.", source)
                 )
+
+    def _check_deleted_environments(self) -> None:
+        """Add a gap if an environment was deleted, because its deployments are deleted with it."""
+        for event in self.project.logged_events("environment.delete")[-1:]:
+            reason = f"An environment was deleted on {event.when:%Y-%m-%d}, so some deployments may be missing."
+            self.add_gap("environments", Missing(reason, source=event.location.source))
 
     def _unlisted(self, listed_runs: set[str]) -> Iterator[PastDeployment]:
         """Yield the runs in which a job changed production without an entry in the list of an environment."""

@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 
 from msgspec import Struct
 
+from auditor.collectors.gocdnext.pipeline import Approval
 from auditor.collectors.gocdnext.server.admin import AuditLog
 from auditor.collectors.gocdnext.server.approvers import APPROVING_ROLES, is_listed
 from auditor.collectors.gocdnext.server.deployments.approvals import Vote
@@ -50,6 +51,8 @@ def find_joining(vote: Vote, server: Server) -> Remark | None:
     groups = [server.admin.groups().get(name.text.strip()) for name in approval.groups]
     memberships = [right for group in groups if group and (right := _find_membership(vote, group, log, server))]
     if not memberships:
+        if (detail := _find_other_right(vote, approval, log, server)) is not None:
+            return detail
         raise Missing(
             f"Cannot tell why {server.people().person(vote.account)} could approve `{vote.gate.job.name}`: neither its "
             "groups in Git nor the audit log show such a member at that time.",
@@ -58,6 +61,24 @@ def find_joining(vote: Vote, server: Server) -> Remark | None:
         )
     is_joined = all(_is_for_approval(right, vote) for right in memberships)
     return _describe(memberships[0], vote, server) if is_joined else None
+
+
+def _find_other_right(vote: Vote, approval: Approval, log: AuditLog, server: Server) -> Remark | None:
+    """Return how a person outside of the groups in Git could approve: the run named them, or they joined a group that
+    was deleted since."""
+    names = {name.casefold() for name in vote.gate.job.approvers or ()}
+    in_git = {approver.text.strip().casefold() for approver in approval.approvers}
+    if not (names - in_git).isdisjoint({vote.account.id, vote.account.name.casefold()}):
+        person = server.people().person(vote.account)
+        message = f"was approved by {person}, whom the server named as an approver, unlike the pipeline file in Git"
+        return Remark(message=message, at=vote.gate.job.location)
+    existing = {group.id for group in server.admin.groups().values()}
+    for event in log.find(vote.user_id, "group.member_add"):
+        deleted = next((entry.when for entry in log.find(event.target_id, "group.delete")), None)
+        right = _Right("joined a group that no longer exists", event.when, deleted, event.location)
+        if event.target_id not in existing and event.when <= vote.when and _is_for_approval(right, vote):
+            return _describe(right, vote, server)
+    return None
 
 
 def _find_membership(vote: Vote, group: Group, log: AuditLog, server: Server) -> _Right | None:
@@ -79,12 +100,14 @@ def _find_membership(vote: Vote, group: Group, log: AuditLog, server: Server) ->
     if removed is None or before:
         return None
     if removed.when - vote.when <= TEMPORARY:
-        raise Missing(
-            f"{server.people().person(vote.account)} left group `{group.name}` just after approving, and the audit log "
-            "does not show when they joined.",
-            "Set a longer `sources.gocdnext.since`.",
-            removed.location.source,
-        )
+        additions = server.admin.additions().find(vote.user_id, "group.member_add")
+        if not any(event.target_id == group.id and event.when <= vote.when for event in additions):
+            raise Missing(
+                f"{server.people().person(vote.account)} left group `{group.name}` just after approving, and the audit "
+                "log does not show when they joined.",
+                "Ask an administrator of gocdnext why events are missing.",
+                removed.location.source,
+            )
     return _Right(gained, None, removed.when, removed.location)
 
 
