@@ -118,7 +118,7 @@ def _sources() -> Iterator[tuple[str, str]]:
     for control in library.controls.values():
         for aspect in control.aspects:
             reason = selection.skip_reason(control, aspect, configuration.resolved.controls, assessable, readable)
-            if reason and reason.removesuffix(".url") not in other_systems:
+            if reason := _without_sources(reason, other_systems):
                 missing.setdefault(reason, set()).add(control.id)
     for reason, controls in sorted(missing.items(), key=lambda item: -len(item[1])):
         step = " in auditor.yaml" if re.search(r"sources\.\S+$", reason) else ""
@@ -132,12 +132,21 @@ def _sources() -> Iterator[tuple[str, str]]:
 
 
 def _unused_pipeline_sources(run: list[Task]) -> set[str]:
-    """Return the reasons that name another CI system than the configured one. A repository needs only one."""
+    """Return the sources of other CI systems than the configured one. A repository needs only one."""
     from auditor import collectors
 
     systems = {name for name, collector in collectors.load_all().items() if collector.PIPELINES}
     configured = {task.name for task in run} & systems
-    return {f"requires sources.{name}" for name in systems - configured} if configured else set()
+    return {f"sources.{name}" for name in systems - configured} if configured else set()
+
+
+def _without_sources(reason: str, sources: set[str]) -> str:
+    """Return a reason without the alternatives that are one of these sources or its `url`; "" if no other remains."""
+    if not reason.startswith("requires "):
+        return reason
+    alternatives = reason.removeprefix("requires ").split(" or ")
+    remaining = [name for name in alternatives if name.removesuffix(".url") not in sources]
+    return f"requires {' or '.join(remaining)}" if remaining else ""
 
 
 def _missing_paths(run: list[Task], root: Path) -> Iterator[tuple[str, str]]:
