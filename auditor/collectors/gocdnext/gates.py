@@ -36,7 +36,7 @@ def gate_facts(
         at = approval.author_excluded_at or approval.at
         reason = _NO_AUTHOR_EXCLUSION if version == "0.93" else "`exclude_pr_author` is neither true nor false."
         hint = (
-            "Set `sources.gocdnext.url`, so that the approver groups on the server are read."
+            "Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`."
             if version == "0.93"
             else "Set `exclude_pr_author` to true."
         )
