@@ -21,6 +21,7 @@ from auditor.evidence.collected import Output
 from auditor.evidence.context import AttestationReader, ChartInstallation, CollectContext, FileServer
 from auditor.model.control import Aspect
 from auditor.model.gap import Gap
+from auditor.model.readings import Interruption, Reading, Wanted
 from auditor.model.record import Fact, Record
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.document import Document
@@ -168,6 +169,9 @@ class Collector(Struct, frozen=True):
     collect_without_git: Callable[[Any, CollectContext], Iterator[Yielded]] | None = None
     """Yields the facts that follow from the responses alone, for a collector that compares its server with the Git
     history. `auditor verify` then compares only these facts, and `auditor check` does not read the server."""
+    read_changes: Callable[[Any, CollectContext, Wanted], Iterator[Reading | Interruption]] | None = None
+    """Yields what the register of changes needs, from `Wanted.start` to `context.as_of`: first what the server deletes
+    soonest, then the changes month by month, newest first. Raises UsageError if the server rejects the credentials."""
     without_credentials: Callable[[], str] = lambda: ""
     """Returns a message if there are no credentials for the server, otherwise ""."""
     grants: Callable[..., str] = lambda: ""

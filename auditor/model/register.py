@@ -1,0 +1,160 @@
+"""The register of changes: one row for each change to a production branch, with its tests. All formats render it."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from auditor.model.assessment import Sample
+from auditor.model.readings import CheckResult, Contributor, Mismatch, Review, Topic
+from auditor.model.record import Record
+
+REGISTER_VERSION = "1"
+TestName = Literal["requested", "approved", "approved_as_merged", "tested", "under_rule", "deployed_with_approval"]
+TestStatus = Literal["pass", "fail", "waived", "unknown", "pending", "not_applicable"]
+"""`fail`: a deviation; `pending`: the change is not deployed yet."""
+RowStatus = Literal["fail", "waived", "unknown", "pass"]
+
+
+class Origin(Record, frozen=True, kw_only=True):
+    """How a value is known."""
+
+    how: Literal["observed", "reconstructed"]
+    """`observed`: a reading followed the event closely, and an earlier one preceded it. `reconstructed`: it was read
+    later, from what the source still had."""
+    on: str
+    """Date of the reading (YYYY-MM-DD)."""
+    source: str
+    """Name of the source, such as "GitHub's pull requests"."""
+
+    def __str__(self) -> str:
+        return f"observed on {self.on}" if self.how == "observed" else f"reconstructed on {self.on} from {self.source}"
+
+
+class TestResult(Record, frozen=True, kw_only=True):
+    """The result of one test of a change."""
+
+    status: TestStatus
+    detail: str
+    """What was found, as one or two sentences. For `unknown`, the reason with its date."""
+    origin: Origin | None = None
+    """How the values of this test are known. `null` if they are unknown."""
+    waiver: str = ""
+    """For `waived`: the reason, who requested the waiver, and who approved it."""
+
+
+class RowRelease(Record, frozen=True, kw_only=True):
+    """The first release that contains a change."""
+
+    tag: str
+    page: str
+    origin: Origin
+
+
+class RowDeployment(Record, frozen=True, kw_only=True):
+    """The first successful deployment to a production environment that contains a change."""
+
+    environment: str
+    when: str
+    approvers: list[str] | None
+    """`null` if they are unknown."""
+    page: str
+    origin: Origin
+
+
+class Row(Record, frozen=True, kw_only=True):
+    """A change. A value is `null` if it is unknown; the test that uses it states why."""
+
+    id: str
+    """`REPOSITORY#NUMBER`, or `REPOSITORY@BRANCH/COMMIT` for a push. The sample is drawn from these IDs."""
+    repository: str
+    branch: str
+    number: int
+    """Number of the pull request. 0 for a push."""
+    commit: str
+    title: str | None
+    page: str
+    tickets: list[str] | None
+    contributors: list[Contributor] | None
+    reviews: list[Review] | None
+    """Approvals, also those after the merge."""
+    merged_by: str
+    merged_at: str
+    checks: list[CheckResult] | None
+    """The required checks. Those that were not reported are `pending`."""
+    rule: str | None
+    """The rules in force at the merge, such as "`main`: 1 approval, check `test`". Empty if there were none."""
+    release: RowRelease | None
+    digest: str = ""
+    deployments: list[RowDeployment]
+    unknown: dict[Literal["release", "deployment"], str] = {}
+    """Why it is unknown whether the change was released or deployed. Otherwise, a missing value means "not yet"."""
+    tests: dict[TestName, TestResult]
+    status: RowStatus
+    """The worst status of the tests. A contradiction is a deviation."""
+    origin: Origin
+    """How the change itself is known."""
+    sampled: bool = False
+
+
+class Contradiction(Record, frozen=True, kw_only=True):
+    """A stored value for which the source later returned another one. The register keeps the first."""
+
+    row: str
+    """ID of the change. Empty if it concerns none."""
+    message: str
+    """Both values with the dates of their readings, as a sentence."""
+    found_on: str
+
+
+class Completeness(Record, frozen=True, kw_only=True):
+    """Whether three sources agree on the changes of a branch in the period."""
+
+    repository: str
+    branch: str
+    changes: int
+    in_commits: int | None
+    """Changes that the commits of the branch contain. `null` if they could not be read."""
+    in_activity: int | None
+    in_pull_requests: int | None
+    pushes: int
+    """Changes without a pull request, which the merged pull requests cannot contain."""
+    mismatches: list[Mismatch] = []
+    unread: list[str] = []
+    """Sources that could not be compared, each as a sentence."""
+    not_read: list[tuple[str, str]] = []
+    """Parts of the period that are not read yet, each with its first and last date."""
+
+
+class SourceReach(Record, frozen=True, kw_only=True):
+    """How far back the register has data about a topic."""
+
+    repository: str
+    topic: Topic
+    source: str
+    start: str
+    """First date. Empty if there is no data."""
+    missing: str = ""
+    """What is missing in the period, and why. Empty if nothing is."""
+
+
+class Register(Record, frozen=True, kw_only=True):
+    """The changes of an organization in a period."""
+
+    format: str = REGISTER_VERSION
+    organization: str
+    start: str
+    """First date of the period."""
+    end: str
+    """Last date of the period."""
+    first_read_on: str
+    last_read_on: str
+    ticket_pattern: str = ""
+    standard_authors: list[str] = []
+    rows: list[Row]
+    """Oldest first."""
+    completeness: list[Completeness]
+    sources: list[SourceReach]
+    contradictions: list[Contradiction] = []
+    notices: list[str] = []
+    """Why the last reading of a repository stopped, each as a sentence."""
+    sample: Sample | None = None
