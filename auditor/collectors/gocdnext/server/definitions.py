@@ -81,6 +81,12 @@ class Definition:
         """Return the jobs whose commands could not be analyzed, so that they may change production."""
         return [name for name, job in self.jobs.items() if job.touches is None]
 
+    @cached_property
+    def incomplete_on_server(self) -> set[str]:
+        """Return the jobs whose effects the YAML of the server can hide, because it lacks notifications and
+        `id_tokens`."""
+        return {name for name, job in self.jobs.items() if job.notification or job.id_tokens}
+
     def marked_environment(self, name: str) -> str:
         """Return the environment in the `deploy` marker of a job, or ""."""
         job = self.pipeline.jobs.get(name)

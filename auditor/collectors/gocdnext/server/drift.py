@@ -7,16 +7,19 @@ commands and variables, are compared but not printed.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Mapping
 
-from auditor.collectors.gocdnext.pipeline import Job, Start, Text
+from auditor.collectors.gocdnext.pipeline import Job, Material, Pipeline, Start, Text
 from auditor.collectors.gocdnext.scalars import duration
 from auditor.collectors.gocdnext.server.definitions import POLICY_PREFIX, Definition
+from auditor.collectors.gocdnext.starts import normalize_url
 from auditor.model.place import At
 from auditor.model.record import Remark
 
-_VERSION = re.compile(r"@(?!sha256:)(?=[^/]*$)")
+_POLICY_JOB_PREFIX = f"{POLICY_PREFIX}_"
+"""Only compliance policies can add jobs with this prefix. Any file can contain a job such as `_compliance-scan`."""
+_UNQUOTED_NULLS = {"Null", "NULL"}
+"""Values of pipeline variables that the server writes without quotes, so that they are read as empty."""
 
 
 def compare(server: Definition, git: Definition, default_branch: str) -> list[Remark]:
@@ -40,10 +43,9 @@ def only_on_server(server: Definition) -> list[Remark]:
 
 
 def _trigger_differences(server: Definition, git: Definition, default_branch: str) -> Iterator[Remark]:
-    is_governed = any(name.startswith(POLICY_PREFIX) for name in server.pipeline.jobs)  # policies remove path filters
     actual, expected = (
         {
-            _describe_start(start, default_branch, paths=not is_governed): start
+            _describe_start(start, default_branch): start
             for start in definition.pipeline.starts
             if start.cause not in {"manual", "poll"}  # always possible; not reconstructed
         }
@@ -56,22 +58,45 @@ def _trigger_differences(server: Definition, git: Definition, default_branch: st
     for text in sorted(expected.keys() - actual.keys()):
         message = f"Pipeline `{name}` starts on {text} in Git, but not on the server."
         yield Remark(message=message, at=server.locate(server.pipeline.at))
-    if _schedules(server) != _schedules(git) and _schedules(server) and _schedules(git):
-        message = f"Pipeline `{name}` has another schedule on the server than in Git."
-        yield Remark(message=message, at=server.locate(server.pipeline.at))
+    if actual.keys() == expected.keys():
+        yield from _material_differences(server, git)
 
 
-def _describe_start(start: Start, default_branch: str, *, paths: bool) -> str:
+def _material_differences(server: Definition, git: Definition) -> Iterator[Remark]:
+    """Yield the differences between triggers with the same events and branches."""
+    for kind, subject in (("cron", "schedule"), ("git", "`git` material"), ("upstream", "`upstream` material")):
+        actual, expected = (
+            {
+                _material_key(material): material.at
+                for material in definition.pipeline.materials
+                if material.kind == kind
+            }
+            for definition in (server, git)
+        )
+        if actual.keys() != expected.keys():
+            at = next((at for key, at in actual.items() if key not in expected), server.pipeline.at)
+            message = f"Pipeline `{server.pipeline.name}` has another {subject} on the server than in Git."
+            yield Remark(message=message, at=server.locate(at))
+
+
+def _material_key(material: Material) -> tuple[str, ...]:
+    """Return what a material reacts to, with the defaults that the server adds."""
+    fields = _filled_texts(material.fields)
+    if material.kind == "git":
+        events = sorted(set(map(_text, material.on))) or ["push"]
+        return normalize_url(fields.get("url", "")), fields.get("branch", "main"), *events
+    if material.kind == "upstream":
+        return fields.get("pipeline", ""), fields.get("stage", ""), fields.get("status", "success")
+    return (fields.get("expression", ""),)
+
+
+def _describe_start(start: Start, default_branch: str) -> str:
     text = f"`{start.cause}`"
     if start.upstream:
         text += f" of `{start.upstream}`"
     if start.branches is not None:
         text += f" for {_list(start.branches or [default_branch or 'main'])}"
-    return f"{text} with the paths {_list(start.paths)}" if paths and start.paths else text
-
-
-def _schedules(definition: Definition) -> set[str]:
-    return {_text(material.fields.get("expression")) for material in definition.pipeline.materials} - {""}
+    return f"{text} with the paths {_list(start.paths)}" if start.paths else text
 
 
 def _deploys(definition: Definition) -> bool:
@@ -79,24 +104,39 @@ def _deploys(definition: Definition) -> bool:
 
 
 def _pipeline_differences(server: Definition, git: Definition) -> Iterator[Remark]:
-    """Yield the differences in the order of stages and in the variables, which can select what is deployed."""
+    """Yield the differences in the settings that apply to all jobs. Variables can select what is deployed."""
     if not (_deploys(server) or _deploys(git)):
         return
     name, at = server.pipeline.name, server.locate(server.pipeline.at)
     actual, expected = ([stage.text for stage in definition.pipeline.stages] for definition in (server, git))
     if [stage for stage in actual if stage in expected] != [stage for stage in expected if stage in actual]:
         yield Remark(message=f"The stages of pipeline `{name}` have another order on the server than in Git.", at=at)
-    variables, reviewed = _texts(server.pipeline.variables), _texts(git.pipeline.variables)
+    settings, reviewed_settings = _pipeline_settings(server.pipeline), _pipeline_settings(git.pipeline)
+    for key in (key for key in settings if settings[key] != reviewed_settings[key]):
+        yield Remark(message=f"Pipeline `{name}` has a different `{key}` on the server than in Git.", at=at)
+    variables, reviewed = _variables(server.pipeline), _variables(git.pipeline)
     for key in sorted(key for key in {*variables, *reviewed} if variables.get(key) != reviewed.get(key)):
         written = server.pipeline.variables.get(key)
         message = f"Variable `{key}` of pipeline `{name}` has another value on the server than in Git."
         yield Remark(message=message, at=at if written is None else server.locate(written.at))
 
 
+def _pipeline_settings(pipeline: Pipeline) -> dict[str, object]:
+    return {
+        "concurrency": pipeline.concurrency,
+        "supersede": pipeline.supersede,
+        "services": sorted((service.name, _text(service.image)) for service in pipeline.services),
+    }
+
+
+def _variables(pipeline: Pipeline) -> dict[str, str]:
+    return {key: "" if text in _UNQUOTED_NULLS else text for key, text in _texts(pipeline.variables).items()}
+
+
 def _relevant_jobs(server: Definition, git: Definition) -> list[str]:
     """Return the jobs to compare: all jobs of a production pipeline, otherwise its gates and deployments."""
     is_production = bool(server.production_jobs or git.production_jobs)
-    names = [name for name in {**git.pipeline.jobs, **server.pipeline.jobs} if not name.startswith(POLICY_PREFIX)]
+    names = [name for name in {**git.pipeline.jobs, **server.pipeline.jobs} if not name.startswith(_POLICY_JOB_PREFIX)]
     return [name for name in names if is_production or _is_relevant(server, name) or _is_relevant(git, name)]
 
 
@@ -139,6 +179,8 @@ def _value_differences(label: str, actual: Job, expected: Job, server: Definitio
         )
         yield Remark(message=message, at=locate(key))
     contents, reviewed_contents = _contents(actual), _contents(expected)
+    if _text(expected.profile) and not _text(expected.image):
+        reviewed_contents.pop("image", None)  # the server inserts the default image of the runner profile
     for key in (key for key in reviewed_contents if contents[key] != reviewed_contents[key]):
         yield Remark(message=f"{label} has a different `{key}` on the server than in Git.", at=locate(key))
 
@@ -151,6 +193,8 @@ def _settings(job: Job) -> dict[str, str]:
         "needs": _list(map(_text, job.needs)),
         "secrets": _list(map(_text, job.secrets)) if approval is None else "",
         "cluster": _list([_text(job.cluster)]),
+        "agent.profile": _list([_text(job.profile)]),
+        "docker": "`true`" if job.docker else "",
         "deploy.environment": _list([_text(deploy.environment)]) if deploy is not None else "",
         "environment": _list([_text(job.environment)]) if deploy is None else "",
     }
@@ -169,18 +213,31 @@ def _contents(job: Job) -> dict[str, object]:
     if job.is_gate:
         timeout = _text(job.timeout).lower()
         return {"timeout": "never" if timeout in {"never", "off"} else duration(timeout) if timeout else None}
-    is_plugin = bool(_text(job.uses)) or (job.settings is not None and not job.script)  # also in the legacy form
+    plugin, inputs = _plugin(job)
     deploy = job.deploy
     return {
-        "uses": _VERSION.sub(":", _text(job.uses) or _text(job.image)) if is_plugin else "",
-        "image": "" if is_plugin else _text(job.image),
-        "with": _texts({**(job.settings or {}), **job.inputs}) if is_plugin else {},
-        "script": [line.strip() for entry in job.script for line in entry.text.split("\n") if line.strip()],
+        "uses": plugin if "@sha256:" in plugin else plugin.replace("@", ":"),
+        "image": "" if plugin else _text(job.image),
+        "with": _texts(inputs),
+        "script": "\n".join(entry.text for entry in job.script).strip(),
+        "needs_artifacts": [
+            (_text(need.from_pipeline), _text(need.from_job), _text(need.dest), *map(_text, need.paths))
+            for need in job.needs_artifacts
+        ],
         "variables": _texts(job.variables),
         "deploy.version": (_text(deploy.version), _text(deploy.revision)) if deploy is not None else ("", ""),
-        "deploy.target": _texts(deploy.target or {}) if deploy is not None else {},
+        "deploy.target": _filled_texts(deploy.target or {}) if deploy is not None else {},
         "parallel": {name: [*map(_text, values)] for name, values in (job.matrix or {}).items()},
     }
+
+
+def _plugin(job: Job) -> tuple[str, Mapping[str, Text]]:
+    """Return the plugin of a job, or "", and its inputs. `with` applies only to `uses`, and `settings` to `image`."""
+    if _text(job.uses):
+        return _text(job.uses), job.inputs
+    if _text(job.image) and job.settings is not None and not job.script:
+        return _text(job.image), job.settings
+    return "", {}
 
 
 def _text(value: Text | None) -> str:
@@ -188,7 +245,12 @@ def _text(value: Text | None) -> str:
 
 
 def _texts(values: Mapping[str, Text]) -> dict[str, str]:
-    return {key: _text(value) for key, value in values.items() if _text(value)}
+    """Return all values. An empty one has an effect, because it overrides a default."""
+    return {key: _text(value) for key, value in values.items()}
+
+
+def _filled_texts(values: Mapping[str, Text]) -> dict[str, str]:
+    return {key: text for key, text in _texts(values).items() if text}
 
 
 def _list(names: Iterable[str]) -> str:

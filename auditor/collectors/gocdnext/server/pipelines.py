@@ -62,13 +62,19 @@ def pipeline_facts(project: Project, deployed: set[str]) -> Iterator[Yielded]:
 
 
 def _is_production(project: Project, name: str) -> bool:
-    definition = project.definition(name)
-    if not definition.production_jobs and definition.unread_jobs:
-        reason = f"It is unknown whether job `{definition.unread_jobs[0]}` of pipeline `{name}` changes production."
-        raise Missing(
-            reason, "Add `deploy:` with its environment to each job that deploys.", definition.document.source
-        )
-    return bool(definition.production_jobs)
+    """Return whether a pipeline changes production. Git provides the parts that the YAML of the server lacks."""
+    server = project.definition(name)
+    if server.production_jobs:
+        return True
+    unread = server.unread_jobs
+    if (git := project.repository.pipelines().get(name)) is not None:
+        if git.incomplete_on_server.intersection(git.production_jobs):
+            return True
+        unread = unread or [job for job in git.unread_jobs if job in git.incomplete_on_server]
+    if unread:
+        reason = f"It is unknown whether job `{unread[0]}` of pipeline `{name}` changes production."
+        raise Missing(reason, "Add `deploy:` with its environment to each job that deploys.", server.document.source)
+    return False
 
 
 def _differences(project: Project, name: str) -> list[Remark]:
