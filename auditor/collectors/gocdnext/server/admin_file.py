@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import UTC
 from pathlib import Path
 from typing import Any, Literal
 
@@ -90,7 +91,8 @@ def read(path: Path, url: str, context: CollectContext) -> AdminSource:
         raise Missing(reason, COLLECT_AGAIN, document.source) from None
     if file.url.lower() != url.lower():
         raise Missing(f"{name} is from another server than {url}.", COLLECT_AGAIN, document.source)
-    return AdminSource(_SavedResponses(name, file, context), file.start, file.collected, name)
+    start, end = file.start.astimezone(UTC), file.collected.astimezone(UTC)
+    return AdminSource(_SavedResponses(name, file, context), start, end, name)
 
 
 def _indent(value: Any) -> bytes:

@@ -87,3 +87,13 @@ def test_a_proxy_receives_only_its_own_token(team, monkeypatch):
     monkeypatch.setenv("GOCDNEXT_ADMIN_TOKEN", ADMIN)
 
     assert audit(team, VIEWER, proxy).controls("unknown") == NEED_MAINTAINER
+
+
+def test_the_times_of_a_file_can_have_another_offset(team, save):
+    team.deploy()
+    path = save(team.now)
+    data = path.read_bytes()
+    path.write_bytes(data.replace(b'"start": "2026-09-25T00:00:00Z"', b'"start": "2026-09-25T05:30:00+05:30"'))
+
+    assert path.read_bytes() != data
+    assert audit(team, VIEWER, FILE).controls("unknown") == NEED_MAINTAINER
