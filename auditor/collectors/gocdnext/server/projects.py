@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 from functools import partial
+from itertools import islice
 
 from auditor.collectors.gocdnext import PIPELINES, Config
 from auditor.collectors.gocdnext.server import admin_file, records
@@ -76,14 +77,24 @@ class Server:
         likely = [p for p in self.projects() if p.slug.lower() == name or repository.contains(_latest_commit(p))]
         if not repository.urls and len(self.projects()) == 1:
             likely = self.projects()
-        for project in [*likely, *(self.projects() if repository.urls else ())]:
-            detail, document = self._detail(project.slug)
-            url = normalize_url(detail.scm_source.url) if detail.scm_source is not None else ""
-            is_same = url in repository.urls if repository.urls and url else project in likely
-            if is_same and (project.config_path.strip("/") or PIPELINES) == repository.config_path:
-                return Project(self, repository, detail, document)
+
+        def reads_repository(project: records.Project) -> bool:
+            if (project.config_path.strip("/") or PIPELINES) != repository.config_path:
+                return False
+            source = self._detail(project.slug)[0].scm_source
+            url = normalize_url(source.url) if source is not None else ""
+            return url in repository.urls if repository.urls and url else project in likely
+
+        slugs = sorted(project.slug for project in likely if reads_repository(project))
+        if not slugs and repository.urls:
+            slugs = [project.slug for project in islice(filter(reads_repository, self.projects()), 1)]
+        if len(slugs) == 1:
+            return Project(self, repository, *self._detail(slugs[0]))
+        files = f"`{repository.config_path}` of {repository.name}"
         raise Missing(
-            f"No project in gocdnext reads `{repository.config_path}` of {repository.name}.",
+            f"The projects `{slugs[0]}` and `{slugs[1]}` in gocdnext both read {files}."
+            if slugs
+            else f"No project in gocdnext reads {files}.",
             "Set `sources.gocdnext.project` to the slug of the project.",
         )
 

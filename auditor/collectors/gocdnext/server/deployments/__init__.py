@@ -12,7 +12,7 @@ from datetime import UTC, timedelta
 
 from auditor.collectors import Yielded
 from auditor.collectors.gocdnext.server.deployments.approvals import Vote, actor, read_votes
-from auditor.collectors.gocdnext.server.deployments.commits import deployed_commits
+from auditor.collectors.gocdnext.server.deployments.commits import deployed_commits, previous_of_pipeline
 from auditor.collectors.gocdnext.server.deployments.finding import ADD_MARKER, Finder, PastDeployment, started_jobs
 from auditor.collectors.gocdnext.server.deployments.freezes import Freezes
 from auditor.collectors.gocdnext.server.deployments.gates import Passage, find_passage, require_history
@@ -138,7 +138,7 @@ class _Builder:
     def _find_commits(self) -> list[AuthoredCommit]:
         if self.deployment.is_repeat:
             return []
-        commits = deployed_commits(self.deployment, self.all.staging, self.project.repository)
+        commits = deployed_commits(self.deployment, self.deployment.previous, self.all.staging, self.project.repository)
         self.all.commits += commits
         return commits
 
@@ -176,11 +176,7 @@ class _Builder:
     def _build_approval(self, vote: Vote) -> DeploymentApproval:
         people = self.server.people()
         is_machine = people.is_machine(vote.account)
-        commit = (
-            ""
-            if is_machine
-            else self.fields.read("approvals.author", lambda: people.find_commit(vote.account, self.writers()))
-        )
+        commit = "" if is_machine else self.fields.read("approvals.author", lambda: self._find_own_commit(vote))
         return DeploymentApproval(
             by=people.person(vote.account),
             gate=vote.gate.job.name,
@@ -190,6 +186,24 @@ class _Builder:
             commit=commit or "",
             at=vote.location,
         )
+
+    def _find_own_commit(self, vote: Vote) -> str:
+        """Return a deployed commit that the approver wrote, "" if there is none. Another pipeline can deploy another
+        part of the repository, so its deployment does not show that a commit was already in production."""
+        people, repository = self.server.people(), self.project.repository
+        if commit := people.find_commit(vote.account, self.writers()):
+            return commit
+        previous = previous_of_pipeline(self.deployment)
+        if previous is not self.deployment.previous:
+            commits = deployed_commits(self.deployment, previous, self.all.staging, repository)
+            if commit := people.find_commit(vote.account, repository.writers(commits)):
+                raise Missing(
+                    f"Cannot tell whether this pipeline or another one first deployed commit {commit[:7]}, which an "
+                    "approver wrote.",
+                    "If the pipelines deploy different services, give each its own `deploy.environment`.",
+                    vote.location.source,
+                )
+        return ""
 
     def _early_approvals(self) -> list[Remark]:
         return self.all.staging.early_approvals(self.deployment, self.votes()) if self.votes() else []

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Callable
 from datetime import timedelta
 
 from msgspec import Struct
@@ -16,6 +17,8 @@ from auditor.readers.http.client import MAX_PAGES, RETRY_HINT
 
 RETRY_WINDOW = timedelta(hours=24)
 """How long an approval covers another attempt after a failed one."""
+FAILED = frozenset({"failed", "canceled"})
+"""The statuses of jobs and attempts that ended without success."""
 
 
 class AttemptList(Struct, frozen=True):
@@ -56,31 +59,47 @@ class AttemptGroup(Struct):
     attempts: list[Attempt]
     is_repeat: bool
     """Whether it deploys a run again."""
+    retries: int = 0
+    """Number of attempts that replace a failed one."""
 
     @property
     def first(self) -> Attempt:
         return self.attempts[0]
 
+    @property
+    def failures(self) -> list[Attempt]:
+        return [attempt for attempt in self.attempts if attempt.status in FAILED]
 
-def group_attempts(attempts: list[Attempt]) -> list[AttemptGroup]:
-    """Return the deployments of an environment, oldest first."""
+    @property
+    def statuses(self) -> list[str]:
+        """Return the status of each attempt, without the failures that were retried."""
+        others = [attempt for attempt in self.attempts if attempt.status not in FAILED]
+        return [attempt.status for attempt in (*others, *self.failures[self.retries :])]
+
+
+def group_attempts(attempts: list[Attempt], count_abandoned: Callable[[str], int]) -> list[AttemptGroup]:
+    """Return the deployments of an environment, oldest first.
+
+    An attempt does not name its job. `count_abandoned` returns how many jobs of a run failed and never ran again, so
+    that their failures do not make the rerun of another job a retry.
+    """
     groups: list[AttemptGroup] = []
     by_run: dict[str, list[AttemptGroup]] = defaultdict(list)
     for attempt in attempts:
         earlier = by_run[attempt.run_id] if attempt.run_id else []
         if earlier and not attempt.is_rollback and attempt.attempt == 0:  # another job of the run
             earlier[0].attempts.append(attempt)
-        elif earlier and earlier[-1] is groups[-1] and _is_retry(attempt, groups[-1].attempts[-1]):
+        elif earlier and earlier[-1] is groups[-1] and _is_retry(attempt, groups[-1], count_abandoned):
             groups[-1].attempts.append(attempt)
+            groups[-1].retries += 1
         else:
             groups.append(AttemptGroup([attempt], is_repeat=bool(earlier) or attempt.is_rollback))
             earlier.append(groups[-1])
     return groups
 
 
-def _is_retry(attempt: Attempt, previous: Attempt) -> bool:
-    return (
-        not attempt.is_rollback
-        and previous.status in {"failed", "canceled"}
-        and attempt.created_at - previous.created_at <= RETRY_WINDOW
-    )
+def _is_retry(attempt: Attempt, group: AttemptGroup, count_abandoned: Callable[[str], int]) -> bool:
+    remaining = len(group.failures) - group.retries
+    if attempt.is_rollback or not remaining or attempt.created_at - group.failures[-1].created_at > RETRY_WINDOW:
+        return False
+    return group.is_repeat or remaining > count_abandoned(attempt.run_id or "")

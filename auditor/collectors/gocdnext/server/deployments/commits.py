@@ -15,9 +15,19 @@ FIRST_DEPLOYMENT = timedelta(days=90)
 """If no earlier deployment is known, the commits of this time before a deployment count as deployed by it."""
 
 
-def deployed_commits(deployment: PastDeployment, staging: Staging, repository: Repository) -> list[AuthoredCommit]:
-    """Return the commits of the run and of its release that the previous deployment lacked. Raises Missing."""
-    history, previous = repository.history(), deployment.previous
+def previous_of_pipeline(deployment: PastDeployment) -> PastDeployment | None:
+    """Return the last successful deployment of the same pipeline to the environment. Raises Missing."""
+    pipeline, previous = deployment.context().run.pipeline_name, deployment.previous
+    while previous is not None and previous.run_id and previous.context().run.pipeline_name != pipeline:
+        previous = previous.previous
+    return previous
+
+
+def deployed_commits(
+    deployment: PastDeployment, previous: PastDeployment | None, staging: Staging, repository: Repository
+) -> list[AuthoredCommit]:
+    """Return the commits of the run and of its release that a previous deployment lacked. Raises Missing."""
+    history = repository.history()
     release = staging.release_of(deployment)
     newest = dict.fromkeys([deployment.context().commit, *([release.commit] if release is not None else [])])
     try:

@@ -13,7 +13,7 @@ from auditor.analysis.production.declared import matches_any
 from auditor.analysis.production.names import names_production, undeclared_reason
 from auditor.collectors.gocdnext.server.admin import LOOKBACK
 from auditor.collectors.gocdnext.server.definitions import Definition
-from auditor.collectors.gocdnext.server.deployments.attempts import AttemptGroup, group_attempts, read_attempts
+from auditor.collectors.gocdnext.server.deployments.attempts import FAILED, AttemptGroup, group_attempts, read_attempts
 from auditor.collectors.gocdnext.server.missing import Missing, Once
 from auditor.collectors.gocdnext.server.projects import Project
 from auditor.collectors.gocdnext.server.records import Attempt, Environment, JobRun, Run
@@ -143,11 +143,11 @@ class Finder:
         except Missing as error:
             self.add_gap(f"environments/{environment.name}", error)
             return
-        for group in group_attempts(found.attempts):
+        for group in group_attempts(found.attempts, partial(self._count_abandoned, environment.name)):
             yield PastDeployment(
                 environment=environment.name,
                 times=[attempt.created_at for attempt in group.attempts],
-                outcome=_outcome([group.attempts[-1].status]),
+                outcome=_outcome(group.statuses),
                 location=group.first.location,
                 context=self.context_of(group.first.run_id),
                 run_id=group.first.run_id or "",
@@ -155,6 +155,18 @@ class Finder:
                 is_repeat=group.is_repeat or (not found.is_complete and self._is_old_run(group, found.attempts[0])),
                 environment_id=environment.id,
             )
+
+    def _count_abandoned(self, environment: str, run_id: str) -> int:
+        """Return how many jobs of a run failed to deploy to an environment and never ran again."""
+        try:
+            context = self.context_of(run_id)()
+        except Missing:  # the approvals of the deployment are then unknown
+            return 0
+        return sum(
+            job.status in FAILED and not job.attempt
+            for _, job in started_jobs(context.run, context.deploying_jobs())
+            if any(definition.marked_environment(job.name) == environment for definition in context.definitions)
+        )
 
     def _is_old_run(self, group: AttemptGroup, oldest: Attempt) -> bool:
         """Return whether a later attempt belongs to a run whose first attempt is older than the list."""
@@ -229,6 +241,6 @@ def started_jobs(run: Run, names: dict[str, str]) -> list[tuple[datetime, JobRun
 
 
 def _outcome(statuses: list[str]) -> Outcome:
-    if any(status in {"failed", "canceled"} for status in statuses):
+    if any(status in FAILED for status in statuses):
         return "failed"
     return "succeeded" if all(status == "success" for status in statuses) else "running"

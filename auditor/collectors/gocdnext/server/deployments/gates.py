@@ -78,8 +78,10 @@ def _check_job(
     expected = _expected_gates(job, deployment)
     in_run = {gate.name: gate for gate in context.run.jobs if gate.approval_gate}
     earlier = [gate for gate in in_run.values() if gate.name in expected or _precedes(gate, job, context)]
+    is_approved = False
     for gate in earlier:
         if gate.decision == "approved" and gate.decided_at is not None and gate.decided_at <= started:
+            is_approved = True
             if all(passed.job is not gate for passed in out.gates):
                 out.gates.append(_passed_gate(gate, gate.decided_at, expected, context, project))
         elif gate.decision == "rejected":
@@ -94,7 +96,7 @@ def _check_job(
             require_history(context)
         message = f"started without approval gate `{removed[0]}`, which the pipeline file in Git required"
         out.add_bypass("unapproved", Remark(message=message, at=at))
-    elif not out.gates and not out.bypass:
+    elif not is_approved and not out.bypass:
         _check_deploy_target(deployment, project)
         out.add_bypass("unapproved", Remark(message="started without an approval gate", at=at))
 
