@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from datetime import datetime
 from typing import TYPE_CHECKING
 
@@ -43,12 +44,12 @@ class History(Commits):
 
     def contains(self, commit: str) -> bool:
         """Return whether the clone contains the commit with this full hash."""
-        return bool(_HASH.fullmatch(commit)) and to_object_id(commit) in self._store
+        with _reading_objects():
+            return bool(_HASH.fullmatch(commit)) and to_object_id(commit) in self._store
 
     def between(self, newest: str, excluded: Iterable[str] = (), since: datetime | None = None) -> list[AuthoredCommit]:
         """Return `newest` and its ancestors, newest first, without `excluded` and their ancestors, and without commits
         before `since`."""
-        from dulwich.errors import MissingCommitError
         from dulwich.walk import Walker
 
         ends = [newest, *excluded]
@@ -57,7 +58,7 @@ class History(Commits):
                 hint = FETCH_HISTORY if self.shallow else "Run `git fetch` in the checkout."
                 raise Unreadable(f"the commit {commit[:12]} is not in this clone", hint)
         parents = Parents(self)
-        try:
+        with _reading_objects():
             walker = Walker(
                 self._store,
                 [to_object_id(newest)],
@@ -66,8 +67,6 @@ class History(Commits):
                 get_parents=lambda commit: parents.get_parents(commit.id, commit),
             )
             commits = [entry.commit for entry in walker]
-        except (KeyError, MissingCommitError):
-            raise Unreadable("commits are missing in this clone", "Run `git fsck` to find them.") from None
         if any(commit.id in parents.shallows for commit in commits):
             raise Unreadable("this is a shallow clone, so earlier commits are missing", FETCH_HISTORY)
         return [AuthoredCommit(commit.id.decode(), _authors(commit)) for commit in commits]
@@ -78,10 +77,12 @@ class History(Commits):
 
         current = self._read_commit(commit)
         before = self._read_commit(current.parents[0].decode()).tree if current.parents else None
-        try:
-            entries = [entry for change in tree_changes(self._store, before, current.tree) for entry in change[1:]]
-        except KeyError:
-            raise self._missing_object_error(commit) from None
+        with _reading_objects():
+            try:
+                changes = list(tree_changes(self._store, before, current.tree))
+            except KeyError:
+                raise self._missing_object_error(commit) from None
+        entries = [entry for change in changes for entry in change[1:]]
         names = [os.fsdecode(entry.path) for entry in entries if entry is not None and entry.path]
         return all(name == path or name.startswith(f"{path}/") for name in names)
 
@@ -105,6 +106,18 @@ class History(Commits):
             for entry in entries
             if entry.mode & 0o170000 == FILE
         }
+
+
+@contextmanager
+def _reading_objects() -> Iterator[None]:
+    """Raise Unreadable for the various errors that dulwich raises for a damaged repository."""
+    try:
+        yield
+    except Unreadable:
+        raise
+    except Exception as error:
+        reason = f"objects in this clone are missing or damaged ({type(error).__name__})"
+        raise Unreadable(reason, "Run `git fsck` to find them.") from None
 
 
 def _authors(commit: Commit) -> tuple[Author, ...]:

@@ -73,7 +73,7 @@ class Repository:
         """Return whether the clone is known to contain a commit."""
         try:
             return self.history().contains(commit)
-        except Missing:
+        except (Missing, Unreadable):
             return False
 
     def parse(self, document: Document, path: str) -> Definition:

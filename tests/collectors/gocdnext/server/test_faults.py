@@ -145,3 +145,26 @@ def test_an_unknown_project_is_a_gap(team):
 def test_invalid_options_name_their_line(team, options, message):
     with pytest.raises(ConfigurationError, match=rf"auditor.yaml:\d+: .*{message}"):
         audit(team, gocdnext=options)
+
+
+def test_a_damaged_commit_makes_only_the_authors_unknown(team):
+    team.deploy()
+    commit = team.commits[1]
+    path = team.folder / ".git/objects" / commit[:2] / commit[2:]
+    path.unlink()
+    path.write_bytes(b"damaged")
+
+    found = audit(team)
+
+    assert found.controls("unknown") == {"author_excluded", "author_exclusion_in_force"}
+    assert "freezes_respected" in found.controls("pass")
+
+
+def test_a_password_in_the_url_of_a_project_is_not_in_the_evidence(team):
+    team.deploy()
+    team.server.project.url = "https://ci:s3cr3t-of-the-url@github.com/my-org/my-app"
+
+    found = audit(team)
+
+    assert found.having("unknown") == []
+    assert not [source for source in found.evidence.sources.values() if "s3cr3t" in repr(source)]
