@@ -170,13 +170,35 @@ def _run_controls(
     rows: _Results = {}
     for control, aspect in chosen:
         output = outputs.pop((control.id, aspect))
-        rows[control.id, aspect] = fold(control, output, indexes[origin_for(control, aspect)]), len(output.subjects)
+        origin = origin_for(control, aspect)
+        unrelated = _gaps_of_other_products(evidence, control)
+        index = _evidence_index(evidence, origin, unrelated) if unrelated else indexes[origin]
+        rows[control.id, aspect] = fold(control, output, index), len(output.subjects)
     return rows
 
 
-def _evidence_index(evidence: Evidence, origin: str) -> EvidenceIndex:
-    """Return the containers, and the gaps that affect evidence of this origin."""
-    gaps = [(number, gap) for number, gap in enumerate(evidence.gaps) if concerns_origin(gap, evidence, origin)]
+def _gaps_of_other_products(evidence: Evidence, control: Control) -> set[int]:
+    """Return the gaps in the deployments of other servers, if a control evaluates only those of gocdnext. A gap without
+    a response can be about any server."""
+    if "deployment.product" not in control.subjects or set(control.sources) != {"gocdnext"}:
+        return set()
+    return {
+        number
+        for number, gap in enumerate(evidence.gaps)
+        if gap.kind.partition(".")[0] == "deployment"
+        and (source := evidence.sources.get(gap.source)) is not None
+        and source.kind == "live"
+        and source.collector not in control.sources
+    }
+
+
+def _evidence_index(evidence: Evidence, origin: str, without: Collection[int] = ()) -> EvidenceIndex:
+    """Return the containers, and the gaps that affect evidence of this origin. `without`: numbers of gaps to omit."""
+    gaps = [
+        (number, gap)
+        for number, gap in enumerate(evidence.gaps)
+        if number not in without and concerns_origin(gap, evidence, origin)
+    ]
     return EvidenceIndex(evidence.containers, gaps, evidence.readable)
 
 

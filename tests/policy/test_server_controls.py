@@ -1,5 +1,7 @@
 """Test when the controls for the gocdnext server are evaluated, and which gaps affect them."""
 
+import yaml
+
 from tests import auditing, patching
 
 BASE = auditing.FIXTURES / "base" / "gocdnext-server"
@@ -41,3 +43,24 @@ def test_only_controls_that_read_the_server_have_results_for_it(tmp_path):
     """A control that reads only files must not be `not_applicable` for the live system or for past activity."""
     report = audit(tmp_path, "    - duties.*\n", '    - "*"\n')
     assert {result.status for result in report.results if result.aspect != "design"} == {"pass"}
+
+
+def test_unread_deployments_on_github_do_not_affect_controls_only_for_gocdnext(tmp_path):
+    """The controls that evaluate the deployments of both CI systems are unknown."""
+    folder = auditing.lay(BASE, None, tmp_path / "tree")
+    github = auditing.FIXTURES / "base" / "github"
+    answers = yaml.safe_load((github / "answers.yaml").read_text()) | yaml.safe_load(
+        (BASE / "answers.yaml").read_text()
+    )
+    answers["GET /repos/my-org/pay/deployments?per_page=1"] = {"status": 403, "body": {"message": "Not accessible"}}
+    (folder / "answers.yaml").write_text(yaml.safe_dump(answers))
+    config = yaml.safe_load((folder / "auditor.yaml").read_text())
+    config["sources"]["github"] = yaml.safe_load((github / "auditor.yaml").read_text())["sources"]["github"]
+    (folder / "auditor.yaml").write_text(yaml.safe_dump(config))
+
+    unknown = auditing.controls_with(auditing.audit(folder), "unknown")
+
+    assert unknown >= {"duties.deployments_approved", "duties.no_gate_bypass"}
+    assert unknown.isdisjoint(
+        {"duties.approvals_after_evidence", "duties.author_exclusion_in_force", "duties.freezes_respected"}
+    )
