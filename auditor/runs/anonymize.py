@@ -48,6 +48,7 @@ NAME_FIELDS = frozenset(
         "risk_path.ownerships.owners",
         "rule_file.judged",
         "rule_file.ownerships.owners",
+        "server_gate.approvers",
         "server_gate.authors.message",
         "server_gate.people",
         "tag_bypass.actor",

@@ -220,6 +220,22 @@ def test_check_does_not_read_the_server(auditor, team, tmp_path):
 
 
 @pytest.mark.slow
+def test_check_with_evidence_does_not_apply_the_result_of_other_groups(auditor, team, tmp_path):
+    """The evidence shows that no author is in the earlier groups, but not who is in a new one."""
+    git(team, "add", "--force", "auditor.yaml")
+    git(team, "commit", "--message=Add the configuration")
+    git(team, "update-ref", "refs/remotes/origin/main", "HEAD")
+    auditor("collect", "--public", "-o", tmp_path / "evidence.json")
+    git(team, "checkout", "-b", "change")
+    path = team.folder / PROD
+    original = path.read_text()
+    for old, new, expected in ((team.tag, "v9.0.0", "pass"), ("release-approvers", "developers", "unknown")):
+        path.write_text(original.replace(old, new))
+        got = auditor("check", "--base", "main", "--evidence", tmp_path / "evidence.json", "--all", "--format", "json")
+        assert {status for key, status in statuses(got).items() if key[0] == "duties.author_excluded"} == {expected}
+
+
+@pytest.mark.slow
 def test_check_with_evidence_that_lacks_the_server(auditor, team, tmp_path):
     """Pipeline files in the evidence do not stand for the server."""
     team.write_config({"url": ""})

@@ -86,6 +86,8 @@ class ServerGate(Fact, frozen=True, kw_only=True):
     """Number of required approvals: on the server or in Git, whichever is higher."""
     groups: list[str]
     """Groups that can approve."""
+    approvers: list[str] = []
+    """Users who can approve without a group."""
     people: list[str] | None
     """People who can approve: they have an enabled account with the role `maintainer` or `admin`. A person with several
     accounts is listed once."""
@@ -94,3 +96,5 @@ class ServerGate(Fact, frozen=True, kw_only=True):
     authors: list[Remark] | None
     """People in `people` who wrote a commit in the audit period. The message is the name of the person, and the location
     is their membership."""
+    groups_with_authors: list[str] = []
+    """Groups in `groups` through which one of `authors` can approve."""

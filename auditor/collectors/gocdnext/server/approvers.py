@@ -34,8 +34,8 @@ class _Pool(Struct):
 
 
 def gate_facts(project: Project, deployed: Sequence[AuthoredCommit]) -> Iterator[Yielded]:
-    """Yield each gate that a production job waits for, on the server or in Git. `deployed`: the commits that were deployed in the
-    audit period."""
+    """Yield each gate that a production job waits for, on the server or in Git. `deployed`: the commits that were
+    deployed in the audit period."""
     writers = Once(partial(_find_writers, project, deployed))
     for name in project.pipelines:
         identity = f"{project.repository.name}#{name}"
@@ -78,16 +78,29 @@ def _build_gate(
         return sorted(pool().people)
 
     people = fields.read("people", list_people)
+    authors = fields.read("authors", lambda: _find_authors(pool(), writers(), project))
+    groups = [group.text.strip() for group in approval.groups]
     return ServerGate(
         at=at,
         origin="live",
         name=name,
         required=required,
-        groups=[group.text.strip() for group in approval.groups],
+        groups=groups,
+        approvers=[approver.text for approver in approval.approvers],
         people=people,
         not_counted=[] if people is None else pool().not_counted,
-        authors=fields.read("authors", lambda: _find_authors(pool(), writers(), project)),
+        authors=authors,
+        groups_with_authors=[group for group in groups if authors and _contains_author(group, authors, project)],
     )
+
+
+def _contains_author(name: str, authors: list[Remark], project: Project) -> bool:
+    """Return whether one of the authors can approve as a member of a group."""
+    admin, people = project.server.admin, project.server.people()
+    group = admin.groups().get(name)
+    users = [admin.users()[member.user_id] for member in admin.members(group)] if group is not None else []
+    active = [user for user in users if user.disabled_at is None and user.role in APPROVING_ROLES]
+    return not {people.person(Account.of(user)) for user in active}.isdisjoint(author.message for author in authors)
 
 
 def is_listed(user: User, approval: Approval) -> bool:

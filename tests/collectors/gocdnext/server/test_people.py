@@ -133,3 +133,21 @@ def test_a_contributor_whom_only_github_names_is_a_writer(team):
         ("bob@my-org.example", shared),
         ("csmith", shared),
     ]
+
+
+@pytest.mark.parametrize(
+    ("author", "lists", "status"),
+    [
+        ("alice", {"approver_groups": ["sre", "release-approvers"]}, "pass"),
+        ("alice", {"approver_groups": ["sre", "developers"]}, "unknown"),
+        ("alice", {"approvers": ["alice@my-org.example"]}, "unknown"),
+        ("alice", {"approver_groups": None}, "unknown"),
+        ("erin", {"approver_groups": ["release-approvers"]}, "unknown"),
+        ("erin", {"approver_groups": ["sre", "developers"]}, "fail"),
+        ("erin", {"approver_groups": None}, "fail"),
+    ],
+)
+def test_the_lists_on_the_server_decide_other_lists_only_if_an_author_remains(team, author, lists, status):
+    team.merge(author, {PROD: {"jobs": {"approve-prod": {"approval": lists}}}}, webhook=False)
+
+    assert "author_excluded deploy-prod" in audit(team).having(status)
