@@ -19,6 +19,7 @@ LOOKBACK = timedelta(days=30)
 MAX_AGE = timedelta(days=7)
 """The age up to which the groups in a file count as the current ones."""
 COLLECT_AGAIN = "Ask an administrator to run `auditor collect --source gocdnext --admin-only` again."
+MISSING_EVENTS_HINT = "Ask an administrator of gocdnext why events are missing."
 
 
 class AdminSource(Struct, frozen=True):

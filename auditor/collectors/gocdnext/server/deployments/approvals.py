@@ -6,6 +6,7 @@ from datetime import datetime
 
 from msgspec import Struct
 
+from auditor.collectors.gocdnext.server.admin import MISSING_EVENTS_HINT
 from auditor.collectors.gocdnext.server.deployments.gates import PassedGate
 from auditor.collectors.gocdnext.server.missing import Missing
 from auditor.collectors.gocdnext.server.people import ANONYMOUS, Account
@@ -40,7 +41,7 @@ def read_votes(gate: PassedGate, server: Server) -> list[Vote]:
         raise Missing(
             f"The audit log is incomplete: it contains {len(votes)} of the {gate.job.approval_required} approvals of "
             f"`{gate.job.name}` on {gate.decided:%Y-%m-%d}.",
-            "Ask an administrator of gocdnext why events are missing.",
+            MISSING_EVENTS_HINT,
             gate.job.location.source,
         )
     return list(votes.values())

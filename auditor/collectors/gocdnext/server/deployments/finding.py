@@ -22,7 +22,7 @@ from auditor.model.place import At
 
 Outcome = Literal["succeeded", "failed", "running"]
 ADD_MARKER = "Add `deploy: {environment: production}` to the job."
-UNMARKED = "production"
+DEFAULT_ENVIRONMENT = "production"
 """The environment of a job that names none."""
 
 
@@ -225,7 +225,7 @@ class Finder:
             started = started_jobs(context.run, deploying)
             if started:
                 yield PastDeployment(
-                    environment=next(filter(None, (deploying[job.name] for _, job in started)), UNMARKED),
+                    environment=next(filter(None, (deploying[job.name] for _, job in started)), DEFAULT_ENVIRONMENT),
                     times=[time for time, _ in started],
                     outcome=_outcome([job.status for _, job in started]),
                     location=started[0][1].location,

@@ -15,6 +15,7 @@ from msgspec import Struct
 
 from auditor.analysis.production.declared import matches_any
 from auditor.analysis.production.names import names_production
+from auditor.collectors.gocdnext.server.admin import MISSING_EVENTS_HINT
 from auditor.collectors.gocdnext.server.deployments.finding import Finder, PastDeployment
 from auditor.collectors.gocdnext.server.deployments.texts import moment, time_of_day
 from auditor.collectors.gocdnext.server.missing import Missing, Once
@@ -92,9 +93,7 @@ class Freezes:
                 reason = (
                     f"The audit log does not show when the freeze of `{freeze.name}` from {moment(freeze.start)} ended."
                 )
-                raise Missing(
-                    reason, "Ask an administrator of gocdnext why events are missing.", freeze.location.source
-                )
+                raise Missing(reason, MISSING_EVENTS_HINT, freeze.location.source)
         return list(violations.values())
 
     def _applies(self, name: str, deployment: PastDeployment) -> bool:

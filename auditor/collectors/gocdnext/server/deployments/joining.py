@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from msgspec import Struct
 
 from auditor.collectors.gocdnext.pipeline import Approval
-from auditor.collectors.gocdnext.server.admin import AuditLog
+from auditor.collectors.gocdnext.server.admin import MISSING_EVENTS_HINT, AuditLog
 from auditor.collectors.gocdnext.server.approvers import APPROVING_ROLES, is_listed
 from auditor.collectors.gocdnext.server.deployments.approvals import Vote
 from auditor.collectors.gocdnext.server.deployments.texts import time_of_day
@@ -105,7 +105,7 @@ def _find_membership(vote: Vote, group: Group, log: AuditLog, server: Server) ->
             raise Missing(
                 f"{server.people().person(vote.account)} left group `{group.name}` just after approving, and the audit "
                 "log does not show when they joined.",
-                "Ask an administrator of gocdnext why events are missing.",
+                MISSING_EVENTS_HINT,
                 removed.location.source,
             )
     return _Right(gained, None, removed.when, removed.location)
