@@ -17,8 +17,10 @@ from auditor.model.facts.actions import Touch
 from auditor.model.place import At
 from auditor.readers.text.document import Document
 
-POLICY_PREFIX = "_compliance"
-"""The beginning of the names of pipelines, stages and jobs that the compliance policies of the server add."""
+POLICY_PIPELINE = "_compliance"
+"""The pipeline that the server adds for its compliance policies."""
+POLICY_PREFIX = "_compliance_"
+"""The beginning of the names of stages and jobs that these policies add."""
 
 
 class Definition:

@@ -16,7 +16,6 @@ from auditor.collectors.gocdnext.starts import normalize_url
 from auditor.model.place import At
 from auditor.model.record import Remark
 
-_POLICY_JOB_PREFIX = f"{POLICY_PREFIX}_"
 """Only compliance policies can add jobs with this prefix. Any file can contain a job such as `_compliance-scan`."""
 _UNQUOTED_NULLS = {"Null", "NULL"}
 """Values of pipeline variables that the server writes without quotes, so that they are read as empty."""
@@ -136,7 +135,7 @@ def _variables(pipeline: Pipeline) -> dict[str, str]:
 def _relevant_jobs(server: Definition, git: Definition) -> list[str]:
     """Return the jobs to compare: all jobs of a production pipeline, otherwise its gates and deployments."""
     is_production = bool(server.production_jobs or git.production_jobs)
-    names = [name for name in {**git.pipeline.jobs, **server.pipeline.jobs} if not name.startswith(_POLICY_JOB_PREFIX)]
+    names = [name for name in {**git.pipeline.jobs, **server.pipeline.jobs} if not name.startswith(POLICY_PREFIX)]
     return [name for name in names if is_production or _is_relevant(server, name) or _is_relevant(git, name)]
 
 

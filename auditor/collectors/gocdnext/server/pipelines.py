@@ -66,12 +66,10 @@ def _is_production(project: Project, name: str) -> bool:
     server = project.definition(name)
     if server.production_jobs:
         return True
-    unread = server.unread_jobs
-    if (git := project.repository.pipelines().get(name)) is not None:
-        if git.incomplete_on_server.intersection(git.production_jobs):
-            return True
-        unread = unread or [job for job in git.unread_jobs if job in git.incomplete_on_server]
-    if unread:
+    git = project.repository.pipelines().get(name)
+    if git is not None and git.incomplete_on_server.intersection(git.production_jobs):
+        return True
+    if unread := project.unread_jobs(name):
         reason = f"It is unknown whether job `{unread[0]}` of pipeline `{name}` changes production."
         raise Missing(reason, "Add `deploy:` with its environment to each job that deploys.", server.document.source)
     return False

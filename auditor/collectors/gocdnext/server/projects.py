@@ -11,7 +11,7 @@ from auditor.collectors.gocdnext import PIPELINES, Config
 from auditor.collectors.gocdnext.server import admin_file, records
 from auditor.collectors.gocdnext.server.admin import Admin, AdminSource, log_start
 from auditor.collectors.gocdnext.server.api import TOKEN, Api, entries_of, path_of
-from auditor.collectors.gocdnext.server.definitions import POLICY_PREFIX, Definition
+from auditor.collectors.gocdnext.server.definitions import POLICY_PIPELINE, Definition
 from auditor.collectors.gocdnext.server.missing import Missing, Once
 from auditor.collectors.gocdnext.server.people import People
 from auditor.collectors.gocdnext.server.repository import Repository
@@ -116,7 +116,7 @@ class Project:
             repository.urls.add(normalize_url(detail.scm_source.url))
             repository.default_branch = repository.default_branch or detail.scm_source.default_branch
         pipelines = entries_of(document, self.path(), "pipelines", records.ProjectPipeline)
-        self.pipelines = {entry.name: entry for entry in pipelines if entry.name != POLICY_PREFIX}
+        self.pipelines = {entry.name: entry for entry in pipelines if entry.name != POLICY_PIPELINE}
         self._definitions = {name: Once(partial(self._read_definition, name)) for name in self.pipelines}
         self.recent_runs = Once(lambda: list(self._list_runs()))
         """Returns the runs that can have deployed in the audit period, newest first."""
@@ -129,6 +129,14 @@ class Project:
     def definition(self, name: str) -> Definition:
         """Return the definition that the server runs for a pipeline."""
         return self._definitions[name]()
+
+    def unread_jobs(self, name: str) -> list[str]:
+        """Return the jobs of a pipeline whose effects are unknown. Git provides the parts that the YAML of the server
+        lacks."""
+        if unread := self.definition(name).unread_jobs:
+            return unread
+        git = self.repository.pipelines().get(name)
+        return [] if git is None else [job for job in git.unread_jobs if job in git.incomplete_on_server]
 
     def readable_definitions(self) -> Iterator[Definition]:
         """Yield the definitions on the server and those of the default branch, as far as they can be read."""

@@ -36,8 +36,10 @@ def deployed_commits(
             commits = [entry for commit in newest for entry in history.between(commit, since=since)]
         else:
             before = previous.context().commit
-            commits = [entry for commit in newest for entry in history.between(commit, [before])]
             earlier_release = staging.release_of(previous)
+            if release is not None and release is earlier_release:
+                return history.between(deployment.context().commit, [before])
+            commits = [entry for commit in newest for entry in history.between(commit, [before])]
             if release is not None and earlier_release is not None:
                 # Commits between the previous release and its deployment are first built by this release.
                 built = history.between(release.commit, [earlier_release.commit])

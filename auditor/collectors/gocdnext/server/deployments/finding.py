@@ -182,6 +182,7 @@ class Finder:
         for name in self.project.pipelines:
             try:
                 definition = self.project.definition(name)
+                unread = [] if definition.deploying_jobs else self.project.unread_jobs(name)
             except Missing as error:
                 self.add_gap(name, error)
                 continue
@@ -192,8 +193,8 @@ class Finder:
                     "each of its deployments."
                 )
                 self.add_gap(name, Missing(reason, ADD_MARKER, source))
-            elif not deploying and definition.unread_jobs:
-                reason = f"It is unknown whether job `{definition.unread_jobs[0]}` of pipeline `{name}` deploys."
+            elif unread:
+                reason = f"It is unknown whether job `{unread[0]}` of pipeline `{name}` deploys."
                 self.add_gap(
                     name, Missing(reason, "Add `deploy:` with its environment to each job that deploys.", source)
                 )
