@@ -16,7 +16,6 @@ from auditor.collectors.gocdnext.starts import normalize_url
 from auditor.model.place import At
 from auditor.model.record import Remark
 
-"""Only compliance policies can add jobs with this prefix. Any file can contain a job such as `_compliance-scan`."""
 _UNQUOTED_NULLS = {"Null", "NULL"}
 """Values of pipeline variables that the server writes without quotes, so that they are read as empty."""
 
