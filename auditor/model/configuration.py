@@ -113,7 +113,8 @@ class Selection(Record, frozen=True, kw_only=True):
     advise: list[str] = []
     """Controls that are reported, but do not affect the exit code."""
     require: list[str] = []
-    """Controls whose result is unknown, instead of not evaluated, if no source for them is configured."""
+    """Controls whose result is unknown, instead of not evaluated, if no source for them is configured. A glob does
+    not require controls that only lack `sources.gocdnext.url`: list their IDs."""
     parameters: dict[str, dict[str, Any]] = {}
     """Limits of controls: control ID -> parameter -> value."""
 
