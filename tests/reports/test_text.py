@@ -14,6 +14,7 @@ from rich.cells import cell_len
 from rich.console import Console
 
 import auditor.reports.json as json_format
+from auditor.model.gap import Gap
 from auditor.model.report import Reason, Report
 from auditor.reports import shared, text
 from auditor.reports.text.summary import command_for
@@ -373,3 +374,32 @@ def test_unknown_results_are_grouped_by_reason() -> None:
     ]
     page = shown(minimal.make(unread), 140)
     assert "UNKNOWN: 9 results of 1 control\n    9  duties.gate_quorum: the file is not valid YAML. mend it\n" in page
+
+
+def test_unknown_results_with_the_same_cause_are_grouped() -> None:
+    """A missing permission affects every deployment. The complete report lists them all, but explains it once."""
+    subjects = [f"my-org/app#deployments/production/prod-{number}" for number in range(4)]
+    gaps = [
+        Gap(kind="deployment.approvals", path=subject, reason=reason, hint="Use another token.")
+        for subject, reason in zip(subjects, [*["The role is too low."] * 3, "The log has a hole."], strict=True)
+    ]
+    results = [
+        minimal.result("duties.gate_quorum", "unknown", subject, about=f"Run {index}", reasons=[Reason(gap=index)])
+        for index, subject in enumerate(subjects)
+    ]
+    page = shown(minimal.make(results, gaps=gaps), 200, verbose=True)
+    assert "".join(f"  {subject}\n" for subject in subjects[:3]) + "  The role is too low.\n" in page
+    assert page.count("The role is too low.") == 1
+    assert f"Run 3\n  deployment.approvals of {subjects[3]} is unknown: The log has a hole." in page
+
+
+def test_summary_of_a_few_controls_has_whole_messages() -> None:
+    """The end of a message about a deployment names the person."""
+    message = (
+        "Deployment `prod-2` of `sha256:01537f435b1b` to `production` on 2026-11-25 was approved by its author dana."
+    )
+    results = [
+        minimal.result(control, "fail", findings=[minimal.finding(message)])
+        for control in ("duties.gate_quorum", "signatures.admission_policy")
+    ]
+    assert " ".join(shown(minimal.make(results), 100).split()).count(message) == 2

@@ -18,19 +18,22 @@ _SHORTEST = 45
 """Minimum width of a message that has its location on the same line."""
 _MOST_LINES = 4
 """Number of lines after which even the most important message is shortened."""
+_FEW = 3
+"""Maximum number of controls that all have room for long messages."""
 _SENTENCE = re.compile(r"(?<=\.)\s+(?=[A-Z`])")
 
 
 def lines(report: Report, controls: list[view.EvaluatedControl], width: int, fixes: int) -> Iterator[Line]:
     """Yield failed controls of the same severity with their first finding. The first `fixes` controls also have
-    their fix. Long texts are shortened to one line, except for the first control and in a first report."""
+    their fix. Long texts are shortened to one line, except for the first control, in a first report, and if there are
+    only a few controls."""
     if not controls:
         return
     yield EMPTY
     yield Line(Text.assemble((f"{controls[0].definition.severity.upper()}: ", "bold red"), count_controls(controls)))
     for number, control in enumerate(controls):
         yield from headline(report, control, width)
-        most = _MOST_LINES if number == 0 or report.shown_step else 1
+        most = _MOST_LINES if number == 0 or report.shown_step or len(controls) <= _FEW else 1
         yield from _finding(report, control.results[0], width, most)
         if number < fixes:
             fix = shorten_digests(first_step(shared.fixes(report, control.results[0])[0], width - 8))

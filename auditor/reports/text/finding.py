@@ -86,7 +86,12 @@ def location(report: Report, finding: Finding) -> Iterator[Line]:
 
 def unknown_reasons(report: Report, result: Result) -> Iterator[Line]:
     """Yield why a result is unknown, and what to do."""
-    for cause in shared.unknown_reasons(report, result):
+    return causes(shared.unknown_reasons(report, result))
+
+
+def causes(found: list[shared.Cause]) -> Iterator[Line]:
+    """Yield each cause with its location, and what to do."""
+    for cause in found:
         yield Line(Text.assemble(cause.text, (f"   {cause.location}" if cause.location else "", "cyan")), 2, 2)
         if cause.hint:
             yield Line(Text.assemble(("Fix: ", "dim"), cause.hint), 2, 2)

@@ -12,7 +12,7 @@ from auditor.model.control import SEVERITIES, Aspect, Status
 from auditor.model.report import Report, Result
 from auditor.reports import shared, view
 from auditor.reports.text import finding, heading, imported
-from auditor.reports.text.lines import COLORS, EMPTY, Line
+from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
 from auditor.reports.words import ASPECT_NAMES, KNOWN, one_line, plural, tally
 
 
@@ -72,24 +72,45 @@ def _control(
         for number, alike in enumerate(groups):
             if number or shown_fixes:
                 yield EMPTY
-            yield from finding.findings(
-                report, _summarize(alike), shown_excerpts, width, [one_line(result.subject) for result in alike]
-            )
+            subjects = [one_line(result.subject) for result in alike]
+            if len(alike) > 1 and _is_only_unknown(alike[0]):
+                yield from (unbroken(subject, 2, "bold") for subject in subjects)
+                yield from finding.causes(_shared_causes(report, alike[0]))
+            else:
+                yield from finding.findings(report, _summarize(alike), shown_excerpts, width, subjects)
         yield from finding.fix([text for text in texts if text not in shown_fixes])
         shown_fixes.update(texts or [""])
 
 
 def _group_alike(report: Report, results: list[Result]) -> list[list[Result]]:
     """Return the results in groups that differ only in the resource. Several calls of one workflow of GitHub Actions are
-    also a group, although the messages contain different images and calling jobs."""
+    also a group, although the messages contain different images and calling jobs. So are unknown results with the same
+    causes."""
     groups: dict[object, list[Result]] = {}
     for result in results:
         job = _called_job(result.subject)
         findings = tuple((job or (item.message, item.whole_fix), item.at) for item in result.findings)
-        groups.setdefault(
-            (result.status, result.about, findings, tuple(shared.unknown_reasons(report, result))), []
-        ).append(result)
+        key: object = (result.status, result.about, findings, tuple(shared.unknown_reasons(report, result)))
+        if _is_only_unknown(result):
+            key = tuple(_shared_causes(report, result))
+        groups.setdefault(key, []).append(result)
     return list(groups.values())
+
+
+def _is_only_unknown(result: Result) -> bool:
+    return result.status == "unknown" and not result.findings
+
+
+def _shared_causes(report: Report, result: Result) -> list[shared.Cause]:
+    """Return why a result is unknown, without the name of its own resource, so that other results can have the same
+    causes."""
+    causes = (
+        msgspec.structs.replace(cause, missing="")
+        if cause.missing.endswith(f" of {one_line(result.subject)}")
+        else cause
+        for cause in shared.unknown_reasons(report, result)
+    )
+    return list(dict.fromkeys(causes))
 
 
 def _called_job(subject: str) -> str:
