@@ -48,12 +48,15 @@ def command(
     from auditor.evidence.views import evidence_for_origin
     from auditor.runs.trace import (
         find_images,
+        find_versions,
         find_workloads,
         full_name,
         match_images,
+        match_versions,
         match_workloads,
         suggest_workloads,
         trace_image,
+        trace_version,
         trace_workload,
     )
 
@@ -70,6 +73,11 @@ def command(
         return _show(find_component(evidence, common.response_store(), component), html)
     images = find_images(evidence)
     matches = match_images(images, image)
+    versions = [] if matches else find_versions(evidence)
+    if deployed := match_versions(versions, image):
+        if len(deployed) > 1:
+            return _list_names(image, deployed, "deployed version", several=True)
+        return _show(trace_version(evidence, deployed[0]), html)
     running = {} if matches else find_workloads(all_evidence)
     if running:
         several = match_workloads(running, image)
@@ -77,6 +85,8 @@ def command(
             return _show(trace_workload(all_evidence, several[0]), html)
         if several or (similar := suggest_workloads(running, image)):
             return _list_names(image, several or similar, "workload", several=bool(several))
+    if versions and not (images or running):
+        return _list_names(image, versions, "deployed version", several=False)
     if len(matches) != 1:
         kind = "image or workload" if running else "image"
         offered = [*(full_name(images[name]) for name in matches or images), *running]

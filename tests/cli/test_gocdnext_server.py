@@ -357,3 +357,17 @@ def test_trace_shows_breaches_and_gaps(auditor, team, monkeypatch):
     states = {state for state, _ in trace(auditor, team)[0]}
     assert "unknown" in states
     assert "pass" not in states
+
+
+@with_breaches
+def test_trace_of_a_deployed_version_needs_no_source_for_images(auditor, team):
+    refused = auditor("trace", "other:v9")
+    assert refused.code == 2
+    assert "There is no deployed version `other:v9`" in refused.err
+    versions = re.findall(r"sha256:\w+", refused.err)
+    assert len(versions) == 2
+    pages = [auditor("trace", version[:19]).out for version in versions]
+    assert sorted("without a new approval" in " ".join(page.split()) for page in pages) == [False, True]
+    assert all("approved approve-prod on" in page and "sources.registry.images" in page for page in pages)
+    assert auditor("trace", f"ghcr.io/my-org/app@{versions[0]}").out == pages[0]
+    assert "matches 2 deployed versions" in auditor("trace", "sha256:").err

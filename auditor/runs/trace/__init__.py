@@ -4,6 +4,7 @@ A missing part is shown with the data source that provides it. The trace of a wo
 runs, and the traces of its images.
 """
 
+from auditor.runs.trace.gocdnext import find_versions, match_versions, trace_version
 from auditor.runs.trace.image_page import trace_image
 from auditor.runs.trace.images import find_images, full_name, match_images
 from auditor.runs.trace.page import Page, Section, Statement
@@ -15,11 +16,14 @@ __all__ = [
     "Section",
     "Statement",
     "find_images",
+    "find_versions",
     "find_workloads",
     "full_name",
     "match_images",
+    "match_versions",
     "match_workloads",
     "suggest_workloads",
     "trace_image",
+    "trace_version",
     "trace_workload",
 ]

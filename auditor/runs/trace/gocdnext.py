@@ -10,7 +10,7 @@ from auditor.model.facts.deployments import Deployment, DeploymentApproval
 from auditor.model.facts.images import Image
 from auditor.model.record import is_within
 from auditor.policy import deployment_text
-from auditor.runs.trace.page import Statement
+from auditor.runs.trace.page import Page, Section, Statement
 
 
 def describe_gocdnext_deployments(
@@ -20,9 +20,7 @@ def describe_gocdnext_deployments(
 
     `commits`: the commits that it was built from. `repositories`: those with a pipeline that publishes it.
     """
-    deployments = sorted(
-        (item for item in evidence.deployment.items() if item[1].product == "gocdnext"), key=lambda item: item[1].when
-    )
+    deployments = _deployments(evidence)
     own = [item for item in deployments if _deploys(*item, image, commits, repositories)]
     later = [] if own else [item for item in deployments if not set(commits).isdisjoint(item[1].commits or ())]
     if later:
@@ -34,15 +32,59 @@ def describe_gocdnext_deployments(
     projects = [*evidence.server_project, *(gap.path for gap in evidence.gaps if gap.kind == "server_project")]
     read = {_repository(name) for name in projects}.intersection(repositories)
     read |= {_repository(identity) for identity, _ in own}
-    gaps = [gap for gap in evidence.gaps if gap.kind == "deployment" and _repository(gap.path) in read]
-    for gap in gaps:
-        yield Statement(text=f"Deployments may be missing: {gap.reason}", state="unknown", fix=gap.hint)
+    gaps = _missing_deployments(evidence, read)
+    yield from gaps
     if read and not (own or later or gaps):
         yield Statement(
             text="gocdnext has no record of a production deployment of its digest, tag or commit in the audit period",
             state="unknown",
             fix="To include earlier deployments, change `since` of the `gocdnext` source in auditor.yaml.",
         )
+
+
+def find_versions(evidence: Evidence) -> list[str]:
+    """Return the versions that gocdnext deployed to production, such as digests or tags."""
+    return list(dict.fromkeys(deployment.version for _, deployment in _deployments(evidence) if deployment.version))
+
+
+def match_versions(versions: Collection[str], wanted: str) -> list[str]:
+    """Return the version with this name, or those with this digest. Reports show only the start of a digest, so that is
+    enough. A tag does not match an image name that ends with it, because other images use the same tags."""
+    if wanted in versions:
+        return [wanted]
+    digest = wanted.rpartition("@")[2]
+    if not digest.startswith("sha256:"):
+        return []
+    return [version for version in versions if version.rpartition("@")[2].startswith(digest)]
+
+
+def trace_version(evidence: Evidence, version: str) -> Page:
+    """Return the trace of a deployed version whose image is not in the evidence."""
+    own = [item for item in _deployments(evidence) if item[1].version == version]
+    image = Statement(
+        text="The image of this version and its signatures are unknown",
+        state="unknown",
+        fix="Add the image to `sources.registry.images` in auditor.yaml.",
+    )
+    deployed = [statement for item in own for statement in _describe(evidence, *item)]
+    deployed += _missing_deployments(evidence, {_repository(identity) for identity, _ in own})
+    return Page(name=version, as_of=evidence.as_of, sections=[Section("Image", [image]), Section("Deployed", deployed)])
+
+
+def _deployments(evidence: Evidence) -> list[tuple[str, Deployment]]:
+    """Return the deployments by gocdnext with their IDs, oldest first."""
+    return sorted(
+        (item for item in evidence.deployment.items() if item[1].product == "gocdnext"), key=lambda item: item[1].when
+    )
+
+
+def _missing_deployments(evidence: Evidence, repositories: Collection[str]) -> list[Statement]:
+    """Return why the lists of deployments of these repositories may be incomplete."""
+    return [
+        Statement(text=f"Deployments may be missing: {gap.reason}", state="unknown", fix=gap.hint)
+        for gap in evidence.gaps
+        if gap.kind == "deployment" and _repository(gap.path) in repositories
+    ]
 
 
 def _repository(identity: str) -> str:
