@@ -185,7 +185,7 @@ def _access(task: Task, configuration: Configuration, library: Library) -> Itera
                 controls = f" {_list_controls(access.kinds, library)}" if access.kinds else ""
                 yield _SIGNS[access.state], escape_controls(access.text) + controls
             else:
-                yield from _describe_access(access, library)
+                yield from _describe_access(access, task.name, library)
     except AuditorError as error:
         yield "✕", _with_hint(error)
 
@@ -199,7 +199,7 @@ def _list_controls(kinds: Iterable[str], library: Library) -> str:
     return ", ".join(sorted(names)) or "none"
 
 
-def _describe_access(access: Access, library: Library) -> Iterator[tuple[str, str]]:
+def _describe_access(access: Access, source: str, library: Library) -> Iterator[tuple[str, str]]:
     """Yield the result of an access check: what was read, missing permissions with the affected controls, and minimum
     permissions."""
     quota = "" if access.left is None else f", {access.left:,} left"

@@ -152,6 +152,13 @@ _with_authors(groups) := _document({"g": object.union(_not_excluded, {
 	"approving_authors": [{"message": name, "at": _membership} | some name in ["bo", "dana"]],
 })})
 
+test_fail_authors_once_for_all_jobs_behind_the_gate if {
+	one := _with_authors(["sre"])
+	doc := object.union(one, {"job": {sprintf("%v-2", [id]): job | some id, job in one.job}})
+	count(_github(doc)) == 1
+	count(data.controls.duties.author_excluded.subjects) == 1 with input as doc
+}
+
 test_fail_authors_in_the_groups_on_the_server if {
 	[failure] := _github(_with_authors(["release-approvers", "sre"]))
 	failure.message == concat(" ", [

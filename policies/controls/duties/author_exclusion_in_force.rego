@@ -73,4 +73,4 @@ failures contains {"subject": id, "message": message, "at": approval.at, "fix": 
 
 _work(approval) := "a deployed commit" if {
 	approval.commit == ""
-} else := sprintf("the deployed commit %v", [substring(approval.commit, 0, 7)])
+} else := sprintf("commit %v, which is part of it", [substring(approval.commit, 0, 7)])

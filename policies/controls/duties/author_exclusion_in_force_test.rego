@@ -25,7 +25,7 @@ test_pass_no_author if {
 
 test_fail_author_beside_enough_other_people if {
 	found := _messages(_with({"author": true, "commit": "9b1e44d0aaaa"}))
-	found == {"was approved at gate `approve-prod` by bo, who wrote the deployed commit 9b1e44d."}
+	found == {"was approved at gate `approve-prod` by bo, who wrote commit 9b1e44d, which is part of it."}
 }
 
 test_fail_author_without_a_commit if {

@@ -78,7 +78,6 @@ def test_each_breach_in_thirty_days_is_reported_once(team):
         "approvals_after_evidence prod-4",
         "approvers_staffed approve-prod",
         "author_excluded deploy-prod",
-        "author_excluded smoke-prod",  # it can roll back, so it is a production job too
         "author_exclusion_in_force prod-2",
         "definition_drift prod",
         "deployments_approved prod-3",
@@ -89,7 +88,7 @@ def test_each_breach_in_thirty_days_is_reported_once(team):
         "server_secrets_rotated COSIGN_PASSWORD",
     ]
     for control, text in {
-        "author_exclusion_in_force": "by dave@my-org.example, who wrote the deployed commit",
+        "author_exclusion_in_force": "by dave@my-org.example, who wrote commit",
         "deployments_approved": "came from 2 accounts of one person",
         "approvals_after_evidence": "before job `check-stage` finished",
         "no_gate_bypass": "was a rerun of the job by erin@my-org.example, without a new approval",
