@@ -63,9 +63,24 @@ package controls.duties.author_excluded
 import future.keywords.not
 
 subjects contains id if {
-	some id, job in data.lib.jobs.production
+	some id, job in _jobs
 	is_array(job.gates)
 	count(job.gates) > 0
+}
+
+_jobs[id] := job if {
+	some id, job in data.lib.jobs.production
+	not _repeats_finding(id, job)
+}
+
+# An author in an approver group is one finding, however many production jobs wait for the gate.
+_repeats_finding(id, job) if {
+	gates := data.lib.gates.deciding(job)
+	count(gates) > 0
+	count([gate | some gate in gates; count(data.lib.gates.approving_authors(gate)) > 0]) == count(gates)
+	some other_id, other in data.lib.jobs.production
+	other_id < id
+	other.gates == job.gates
 }
 
 # A job fails only if every gate that counts is known to let the author approve.
@@ -73,7 +88,7 @@ failures contains {
 	"subject": id, "message": message, "at": _location(gate), "absent": data.lib.gates.undecided(job),
 	"fix": advice.fix, "example": advice.example,
 } if {
-	some id, job in data.lib.jobs.production
+	some id, job in _jobs
 	gates := data.lib.gates.deciding(job)
 	count([weak | some weak in gates; _job_fault(job, weak) != ""]) == count(gates)
 	some gate in gates

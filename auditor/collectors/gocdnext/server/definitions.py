@@ -17,8 +17,10 @@ from auditor.model.facts.actions import Touch
 from auditor.model.place import At
 from auditor.readers.text.document import Document
 
-POLICY_PREFIX = "_compliance"
-"""The beginning of the names of pipelines, stages and jobs that the compliance policies of the server add."""
+POLICY_PIPELINE = "_compliance"
+"""The pipeline that the server adds for its compliance policies."""
+POLICY_PREFIX = "_compliance_"
+"""The beginning of the names of stages and jobs that these policies add."""
 
 
 class Definition:
@@ -80,6 +82,12 @@ class Definition:
     def unread_jobs(self) -> list[str]:
         """Return the jobs whose commands could not be analyzed, so that they may change production."""
         return [name for name, job in self.jobs.items() if job.touches is None]
+
+    @cached_property
+    def incomplete_on_server(self) -> set[str]:
+        """Return the jobs whose effects the YAML of the server can hide, because it lacks notifications and
+        `id_tokens`."""
+        return {name for name, job in self.jobs.items() if job.notification or job.id_tokens}
 
     def marked_environment(self, name: str) -> str:
         """Return the environment in the `deploy` marker of a job, or ""."""

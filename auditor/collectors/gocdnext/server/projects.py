@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 from functools import partial
+from itertools import islice
 
 from auditor.collectors.gocdnext import PIPELINES, Config
 from auditor.collectors.gocdnext.server import admin_file, records
 from auditor.collectors.gocdnext.server.admin import Admin, AdminSource, log_start
 from auditor.collectors.gocdnext.server.api import TOKEN, Api, entries_of, path_of
-from auditor.collectors.gocdnext.server.definitions import POLICY_PREFIX, Definition
+from auditor.collectors.gocdnext.server.definitions import POLICY_PIPELINE, Definition
 from auditor.collectors.gocdnext.server.missing import Missing, Once
 from auditor.collectors.gocdnext.server.people import People
 from auditor.collectors.gocdnext.server.repository import Repository
@@ -76,14 +77,24 @@ class Server:
         likely = [p for p in self.projects() if p.slug.lower() == name or repository.contains(_latest_commit(p))]
         if not repository.urls and len(self.projects()) == 1:
             likely = self.projects()
-        for project in [*likely, *(self.projects() if repository.urls else ())]:
-            detail, document = self._detail(project.slug)
-            url = normalize_url(detail.scm_source.url) if detail.scm_source is not None else ""
-            is_same = url in repository.urls if repository.urls and url else project in likely
-            if is_same and (project.config_path.strip("/") or PIPELINES) == repository.config_path:
-                return Project(self, repository, detail, document)
+
+        def reads_repository(project: records.Project) -> bool:
+            if (project.config_path.strip("/") or PIPELINES) != repository.config_path:
+                return False
+            source = self._detail(project.slug)[0].scm_source
+            url = normalize_url(source.url) if source is not None else ""
+            return url in repository.urls if repository.urls and url else project in likely
+
+        slugs = sorted(project.slug for project in likely if reads_repository(project))
+        if not slugs and repository.urls:
+            slugs = [project.slug for project in islice(filter(reads_repository, self.projects()), 1)]
+        if len(slugs) == 1:
+            return Project(self, repository, *self._detail(slugs[0]))
+        files = f"`{repository.config_path}` of {repository.name}"
         raise Missing(
-            f"No project in gocdnext reads `{repository.config_path}` of {repository.name}.",
+            f"The projects `{slugs[0]}` and `{slugs[1]}` in gocdnext both read {files}."
+            if slugs
+            else f"No project in gocdnext reads {files}.",
             "Set `sources.gocdnext.project` to the slug of the project.",
         )
 
@@ -105,7 +116,7 @@ class Project:
             repository.urls.add(normalize_url(detail.scm_source.url))
             repository.default_branch = repository.default_branch or detail.scm_source.default_branch
         pipelines = entries_of(document, self.path(), "pipelines", records.ProjectPipeline)
-        self.pipelines = {entry.name: entry for entry in pipelines if entry.name != POLICY_PREFIX}
+        self.pipelines = {entry.name: entry for entry in pipelines if entry.name != POLICY_PIPELINE}
         self._definitions = {name: Once(partial(self._read_definition, name)) for name in self.pipelines}
         self.recent_runs = Once(lambda: list(self._list_runs()))
         """Returns the runs that can have deployed in the audit period, newest first."""
@@ -118,6 +129,14 @@ class Project:
     def definition(self, name: str) -> Definition:
         """Return the definition that the server runs for a pipeline."""
         return self._definitions[name]()
+
+    def unread_jobs(self, name: str) -> list[str]:
+        """Return the jobs of a pipeline whose effects are unknown. Git provides the parts that the YAML of the server
+        lacks."""
+        if unread := self.definition(name).unread_jobs:
+            return unread
+        git = self.repository.pipelines().get(name)
+        return [] if git is None else [job for job in git.unread_jobs if job in git.incomplete_on_server]
 
     def readable_definitions(self) -> Iterator[Definition]:
         """Yield the definitions on the server and those of the default branch, as far as they can be read."""
