@@ -190,11 +190,16 @@ def _access(task: Task, configuration: Configuration, library: Library) -> Itera
         yield "✕", _with_hint(error)
 
 
-def _list_controls(kinds: Iterable[str], library: Library) -> str:
-    """Return the IDs of the controls that read one of these types or fields of facts."""
+def _list_controls(kinds: Iterable[str], library: Library, source: str = "") -> str:
+    """Return the IDs of the controls that read one of these types or fields of facts. With `source`, omit the controls
+    that evaluate only the deployments of another source."""
     from auditor.model.gap import contains_kind
 
-    controls = library.controls
+    controls = {
+        name: control
+        for name, control in library.controls.items()
+        if not source or source in control.sources or not contains_kind(control.subjects, "deployment")
+    }
     names = {name for kind in kinds for name in controls if contains_kind(controls[name].kinds(), kind)}
     return ", ".join(sorted(names)) or "none"
 
@@ -210,7 +215,7 @@ def _describe_access(access: Access, source: str, library: Library) -> Iterator[
     )
     for permission, kinds in sorted(access.missing.items()):
         risk = " (also allows changes: grant it only if you need these results)" if ": write" in permission else ""
-        yield "·", f"Missing permission {permission}{risk}. Unknown results: {_list_controls(kinds, library)}"
+        yield "·", f"Missing permission {permission}{risk}. Unknown results: {_list_controls(kinds, library, source)}"
     if access.least:
         yield "·", f"Minimum permissions to grant {access.grantees}: {', '.join(access.least)}"
     yield from (("·", f"{access.server}: {trouble}") for trouble in access.troubles)
