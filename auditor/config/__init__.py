@@ -18,6 +18,7 @@ from auditor.config import baseline
 from auditor.errors import ConfigurationError
 from auditor.model.configuration import (
     BuilderSpec,
+    ChangeSettings,
     CommonScope,
     DeclaredWaiver,
     Known,
@@ -36,6 +37,7 @@ from auditor.model.record import ORGANIZATION, Record
 from auditor.readers.text import files, redact
 from auditor.readers.text.decode import Mismatch, decode_node, did_you_mean
 from auditor.readers.text.durations import parse_duration
+from auditor.readers.text.regular_expressions import find_pattern_error
 from auditor.readers.text.yaml import Node, TextError, decode, parse, split_lines
 
 NAME = "auditor.yaml"
@@ -45,6 +47,7 @@ NAMES = (NAME, OTHER_NAME)
 MAX_ALTERNATIVES = 100
 _BRACES = re.compile(r"\{([^{}]*)\}")
 _ACCOUNT_NAME = re.compile(r"[A-Za-z0-9_*?\[\]-]+")
+_ACCOUNT_HINT = "Use the login of the account. The login of a GitHub App ends in `[bot]`."
 _WAIVER_HINT = "To waive only the changes of a bot, use `authors`, alone or with one of them."
 _Patterns = TypeVar("_Patterns", Production, Stage)
 
@@ -79,6 +82,7 @@ class Configuration(Struct, frozen=True):
     """Previous run, if the run store has a schedule."""
     omits_sources: bool = False
     """Whether `auditor.yaml` lacks the key `sources`, so that they are detected in its folder."""
+    changes: ChangeSettings | None = None
 
 
 class _Scope(CommonScope, frozen=True, kw_only=True):
@@ -99,6 +103,7 @@ class _Root(Record, frozen=True, kw_only=True):
     waivers: list[DeclaredWaiver] = []
     baseline: str = baseline.NAME
     store: StoreSettings | None = None
+    changes: ChangeSettings | None = None
     fail_on: str = "high"
     allow_unknown: list[str] = []
 
@@ -170,6 +175,7 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
             "Enter the name of your organization, such as my-org, or remove the key.",
         )
     _check_values(root, node)
+    _check_changes(root.changes or ChangeSettings(), node)
     folder = path.parent.resolve() if ".." in path.parts else path.absolute().parent  # IDs require one name per folder
     uri = path.name
     identity = source_id("configuration:" + uri)
@@ -212,7 +218,22 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         [] if alone else baseline.load(path.parent / root.baseline),
         root.store,
         omits_sources=node.get("sources") is None,
+        changes=root.changes,
     )
+
+
+def _check_changes(changes: ChangeSettings, node: Node) -> None:
+    """Raise Mismatch for an unusable ticket pattern or account name."""
+    if changes.ticket and (error := find_pattern_error(changes.ticket)):
+        hint = r"Write a regular expression for one ticket in single quotes, such as 'PAY-\d+' or '(PAY|OPS)-\d+'."
+        raise Mismatch(f"changes.ticket {error}", node.get("changes", "ticket") or node, hint)
+    for number, account in enumerate(changes.standard):
+        if not _ACCOUNT_NAME.fullmatch(account):
+            raise Mismatch(
+                f"changes.standard: `{account}` is not a valid account name",
+                node.get("changes", "standard", number) or node,
+                _ACCOUNT_HINT,
+            )
 
 
 def _check_people(scope: _Scope, node: Node) -> None:
@@ -302,11 +323,7 @@ def _check_values(root: _Root, node: Node) -> None:
             )
         for author in waiver.authors:
             if not _ACCOUNT_NAME.fullmatch(author):
-                raise Mismatch(
-                    f"`{author}` is not a valid account name",
-                    location,
-                    "Use the login of the account. The login of a GitHub App ends in `[bot]`.",
-                )
+                raise Mismatch(f"`{author}` is not a valid account name", location, _ACCOUNT_HINT)
         if waiver.expires and not baseline.is_date(waiver.expires):
             raise Mismatch(f"expires must be a date such as 2027-06-30, not `{waiver.expires}`", location)
 

@@ -155,6 +155,15 @@ class StoreSettings(Record, frozen=True, kw_only=True):
     """Former name -> current name of a repository, cluster or namespace."""
 
 
+class ChangeSettings(Record, frozen=True, kw_only=True):
+    """How the register of changes recognizes tickets and standard changes."""
+
+    ticket: str = ""
+    """Regular expression for a ticket in the title, description or branch name of a change, such as `PAY-[0-9]+`."""
+    standard: list[str] = []
+    """Accounts or globs, such as `renovate[bot]`. A change needs no ticket if all its contributors are listed."""
+
+
 class WaiverSpec(DeclaredWaiver, frozen=True, kw_only=True):
     """A waiver with its location."""
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Literal
 
 from auditor.model.assessment import Sample
+from auditor.model.configuration import WaiverSpec
 from auditor.model.readings import CheckResult, Contributor, Mismatch, Review, Topic
 from auditor.model.record import Record
 
@@ -13,6 +14,24 @@ TestName = Literal["requested", "approved", "approved_as_merged", "tested", "und
 TestStatus = Literal["pass", "fail", "waived", "unknown", "pending", "not_applicable"]
 """`fail`: a deviation; `pending`: the change is not deployed yet."""
 RowStatus = Literal["fail", "waived", "unknown", "pass"]
+
+
+class RegisterSettings(Record, frozen=True, kw_only=True):
+    """The settings from `auditor.yaml` that the tests of a change depend on."""
+
+    ticket: str = ""
+    """`changes.ticket`."""
+    standard: list[str] = []
+    """`changes.standard`."""
+    waivers: list[WaiverSpec] = []
+    waiver_days: int = 365
+    """Maximum number of days until a waiver expires."""
+    people: dict[str, list[str]] = {}
+    """`scope.people`."""
+    machine_accounts: list[str] = []
+    """`scope.machine_accounts`."""
+    renamed: dict[str, str] = {}
+    """`store.renamed`."""
 
 
 class Origin(Record, frozen=True, kw_only=True):

@@ -4,6 +4,7 @@
     runs/00000042.json           the record of a run (auditor/model/run.py), with the hash of the previous record
     contents/2026-12/ab/cdef…    compressed contents of the runs of a month, by their SHA-256
     pruned/2025-11.json          marks a month whose contents were removed
+    register/                    the readings for the register of changes (auditor/runs/register/storing.py)
 
 A run exists as soon as its record exists. The record is written last and atomically, so an interrupted run leaves only
 unused contents. If two runs are written at the same time, the second one takes the next number. Contents are grouped by

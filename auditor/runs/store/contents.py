@@ -9,13 +9,20 @@ from auditor.evidence.chunks import hash_content
 from auditor.runs.store.objects import Objects
 
 CONTENTS = "contents"
+REGISTER = "register"
+"""Folder of the register of changes. In place of a month, it selects the contents of readings, which are never pruned."""
 MAX_BATCH_SIZE = 4 * 1024 * 1024
 """Compressed bytes that are written together."""
 
 
+def content_folder(month: str) -> str:
+    """Return the folder with the contents of a month."""
+    return f"{REGISTER}/{CONTENTS}" if month == REGISTER else f"{CONTENTS}/{month}"
+
+
 def content_path(month: str, name: str) -> str:
     """Return the path of a content in the store."""
-    return f"{CONTENTS}/{month}/{name[:2]}/{name[2:]}"
+    return f"{content_folder(month)}/{name[:2]}/{name[2:]}"
 
 
 class ContentWriter:
@@ -24,7 +31,7 @@ class ContentWriter:
     def __init__(self, at: Objects, month: str) -> None:
         self.month, self.size = month, 0
         self._objects = at
-        self._existing = set(at.names(f"{CONTENTS}/{month}"))
+        self._existing = set(at.names(content_folder(month)))
         self._batch: list[tuple[str, bytes]] = []
         self._batch_size = 0
 

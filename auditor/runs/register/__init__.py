@@ -1,0 +1,17 @@
+"""The register of changes: store what was read, and test each change.
+
+storing.py      the readings in the run store
+planning.py     what must still be read
+facts.py        the first known value of each fact, and contradictions
+rules.py        the branch rules at a time
+shipping.py     the deployments and the release that contain a change
+requests.py, approvals.py, checks.py, deployments.py    the tests
+building.py     the rows and the sample
+completeness.py whether the sources agree, and how far back they reach
+"""
+
+from auditor.runs.register.building import build_register
+from auditor.runs.register.settings import register_settings
+from auditor.runs.register.storing import has_register, load_readings
+
+__all__ = ["build_register", "has_register", "load_readings", "register_settings"]

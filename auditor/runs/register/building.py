@@ -1,0 +1,209 @@
+"""Build the register of a period from the readings. The result depends on neither the clock nor the network."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from heapq import nsmallest
+from typing import Literal, get_args
+
+from msgspec.structs import replace
+
+from auditor.model.assessment import Sample
+from auditor.model.facts.hosting import UNKNOWN_ACCOUNT
+from auditor.model.readings import ChangeRecord, Reading
+from auditor.model.register import (
+    Completeness,
+    Contradiction,
+    Register,
+    RegisterSettings,
+    Row,
+    RowRelease,
+    RowStatus,
+    TestName,
+    TestResult,
+)
+from auditor.runs.assessment.sampling import sample_order
+from auditor.runs.register import intervals
+from auditor.runs.register.approvals import evaluate_approvals
+from auditor.runs.register.checks import evaluate_checks, required_results
+from auditor.runs.register.completeness import compare_sources, find_reach
+from auditor.runs.register.deployments import DeploymentTest
+from auditor.runs.register.facts import Branch, Change, Repository, combine
+from auditor.runs.register.people import People
+from auditor.runs.register.requests import Tickets
+from auditor.runs.register.rules import RuleHistory, describe_rules
+from auditor.runs.register.shipping import Listing, Shipping
+from auditor.runs.register.waivers import Waivers
+
+SAMPLE_NAME = "changes"
+"""The name in the sort key of the sample, in place of a control."""
+
+
+def build_register(
+    readings: Sequence[Reading],
+    settings: RegisterSettings,
+    *,
+    organization: str,
+    start: str,
+    end: str,
+    sample: Sample | None = None,
+    notices: Sequence[str] = (),
+) -> Register:
+    """Return the register from the date `start` to the date `end`. An empty date stands for the first or the last one
+    that was read."""
+    times = [reading.read_at for reading in readings]
+    last_read_at = max(times, default="")
+    starts = [span.start for reading in readings for span in reading.spans]
+    start = (start or min(starts or times, default=end or "1970-01-01"))[:10]
+    end = (end or max(last_read_at, start))[:10]
+    period = intervals.of_dates(start, end)
+    tickets, people, waivers = Tickets(settings), People(settings), Waivers(settings, last_read_at[:10] or end)
+    repositories = combine(readings, settings.renamed, tickets.search)
+    rows: list[Row] = []
+    completeness: list[Completeness] = []
+    contradictions: list[Contradiction] = []
+    for repository in repositories:
+        own: list[Row] = []
+        for name, branch in sorted(repository.branches.items()) or [("", Branch())]:
+            builder = _RowBuilder(repository, name, branch, tickets, people, waivers)
+            indexes = [i for i, change in enumerate(builder.line) if period[0] <= change.record.merged_at < period[1]]
+            own += map(builder.build, indexes)
+            records = [builder.line[index].record for index in indexes]
+            completeness.append(compare_sources(repository.name, name, branch, records, period, last_read_at))
+        contradictions += _assign_conflicts(repository, own, period)
+        rows += own
+    contradicted = {contradiction.row for contradiction in contradictions}
+    sampled = _draw_sample(rows, sample) if sample is not None else set()
+    return Register(
+        organization=organization,
+        start=start,
+        end=end,
+        first_read_on=min(times, default="")[:10],
+        last_read_on=last_read_at[:10],
+        ticket_pattern=settings.ticket,
+        standard_authors=settings.standard,
+        rows=[
+            replace(row, status="fail" if row.id in contradicted else row.status, sampled=row.id in sampled)
+            for row in sorted(rows, key=lambda row: row.merged_at)
+        ],
+        completeness=completeness,
+        sources=[reach for repository in repositories for reach in find_reach(repository, period)],
+        contradictions=contradictions,
+        notices=list(notices),
+        sample=sample,
+    )
+
+
+def _draw_sample(rows: list[Row], sample: Sample) -> set[str]:
+    identities = (row.id for row in rows)
+    return set(nsmallest(sample.size, identities, key=lambda row: sample_order(sample.seed, SAMPLE_NAME, row)))
+
+
+def _assign_conflicts(repository: Repository, rows: list[Row], period: intervals.Interval) -> Iterator[Contradiction]:
+    """Yield the contradictions that concern the rows or other events of the period."""
+    by_commit = {(row.branch, row.commit): row.id for row in rows}
+    for conflict in repository.conflicts.values():
+        branches = [conflict.branch] if conflict.branch else list(repository.branches)
+        keys = [(name, repository.branches[name].owners.get(conflict.commit, "")) for name in branches]
+        identities = [by_commit[key] for key in keys if key in by_commit]
+        for identity in identities:
+            yield Contradiction(row=identity, message=conflict.message, found_on=conflict.found_at[:10])
+        if not identities and period[0] <= conflict.when < period[1]:
+            message = f"{repository.name}: {conflict.message}"
+            yield Contradiction(row="", message=message, found_on=conflict.found_at[:10])
+
+
+class _RowBuilder:
+    """Builds the rows of a branch."""
+
+    def __init__(
+        self, repository: Repository, name: str, branch: Branch, tickets: Tickets, people: People, waivers: Waivers
+    ) -> None:
+        self.line = branch.line()
+        self._repository, self._name, self._branch = repository.name, name, branch
+        self._tickets, self._people, self._waivers = tickets, people, waivers
+        self._rules = RuleHistory(branch)
+        self._shipping = Shipping(repository, branch, self.line)
+        self._releases = Listing(repository, "releases")
+        self._deployments = DeploymentTest(
+            Listing(repository, "deployments"), people, waivers, has_deployments=bool(repository.deployments)
+        )
+
+    def build(self, index: int) -> Row:
+        """Return the row of the change with this index in `line`."""
+        change = self.line[index]
+        record, approvals = change.record, change.record.approvals
+        rules = self._rules.at(record.merged_at)
+        routes = self._shipping.deployments(index)
+        deployed = self._deployments.evaluate(record, routes)
+        approved, as_merged = evaluate_approvals(change, self._people)
+        review_control = "duties.changes_reviewed" if record.number else "duties.no_direct_pushes"
+        bypass = self._branch.bypasses.get(record.commit)
+        tests: dict[TestName, TestResult] = {
+            "requested": self._tickets.evaluate(change),
+            "approved": self._waive(approved, review_control, record),
+            "approved_as_merged": self._waive(as_merged, review_control, record),
+            "tested": evaluate_checks(change, rules),
+            "under_rule": self._rules.evaluate(rules, record.merged_at, bypass),
+            "deployed_with_approval": deployed.result,
+        }
+        if bypass is not None or rules.required:  # only a bypass merges a change without its required checks
+            tests["tested"] = self._waivers.apply(
+                tests["tested"], ["duties.bypasses_explained"], self._subject(record), record.merged_at
+            )
+        release, digest, release_doubt = self._find_release(index, change)
+        doubts: dict[Literal["release", "deployment"], str] = {"release": release_doubt, "deployment": deployed.unknown}
+        digests = [route.first.record.digest for route in routes if route.first is not None]
+        statuses = {result.status for result in tests.values()}
+        return Row(
+            id=f"{self._repository}#{record.number}" if record.number else self._subject(record),
+            repository=self._repository,
+            branch=self._name,
+            number=record.number,
+            commit=record.commit,
+            title=record.request.title if record.request is not None else None,
+            page=record.page,
+            tickets=self._tickets.of_change(record),
+            contributors=approvals.contributors if approvals is not None else None,
+            reviews=[*approvals.reviews, *record.late_reviews] if approvals is not None else None,
+            merged_by=record.merged_by,
+            merged_at=record.merged_at,
+            checks=required_results(record.checks, rules),
+            rule=describe_rules(rules),
+            release=release,
+            digest=next(filter(None, [digest, *digests]), ""),
+            deployments=deployed.deployments,
+            unknown={what: reason for what, reason in doubts.items() if reason},
+            tests=tests,
+            status=next((status for status in get_args(RowStatus) if status in statuses), "pass"),
+            origin=change.origin(),
+        )
+
+    def _subject(self, record: ChangeRecord) -> str:
+        """Return the ID of the fact `change`."""
+        return f"{self._repository}@{self._name}/{record.commit[:12]}"
+
+    def _waive(self, result: TestResult, control: str, record: ChangeRecord) -> TestResult:
+        if result.status != "fail":
+            return result
+        people = record.approvals.contributors if record.approvals is not None else []
+        accounts = [person.name if person.has_account else UNKNOWN_ACCOUNT for person in people]
+        if not record.number:
+            accounts.append(record.merged_by or UNKNOWN_ACCOUNT)
+        subject = self._subject(record)
+        return self._waivers.apply(result, [control], subject, record.merged_at, {subject: accounts})
+
+    def _find_release(self, index: int, change: Change) -> tuple[RowRelease | None, str, str]:
+        """Return the first release of a change and its digest, or why it is unknown whether there is one."""
+        route, merged_at = self._shipping.releases.get(index), change.record.merged_at
+        if route is not None and route.first is not None:
+            release, seen = route.first
+            if gap := self._releases.find_gap(merged_at, release.published):
+                return None, "", gap
+            origin = seen.origin(release.published, "GitHub's releases")
+            return RowRelease(tag=release.tag, page=release.page, origin=origin), release.digest, ""
+        if route is not None and route.uncertain:
+            tag = route.uncertain[0][0].tag
+            reason = "Its commit is not among the commits that were read from this branch."
+            return None, "", f"Release `{tag}` may contain the change. {reason}"
+        return None, "", self._releases.find_gap(merged_at, merged_at)

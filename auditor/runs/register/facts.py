@@ -1,0 +1,312 @@
+"""Combine the readings of each repository. The first known value of a fact remains, and a different one is a
+contradiction."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from typing import Literal
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor.model.readings import (
+    BranchRules,
+    BypassRecord,
+    ChangeRecord,
+    Coverage,
+    DeploymentRecord,
+    Reading,
+    ReleaseRecord,
+    Span,
+)
+from auditor.model.register import Origin
+from auditor.readers.text.times import seconds_between
+from auditor.runs.register import differences
+from auditor.runs.register.differences import Accounts, Difference, TicketSearch
+from auditor.runs.register.intervals import DAY
+
+Part = Literal["request", "approvals", "checks"]
+PARTS: tuple[Part, ...] = ("request", "approvals", "checks")
+OBSERVED_WITHIN = 7 * DAY
+"""Maximum seconds from an event to the reading that observes it."""
+_DELAY = 600
+"""Seconds for which a new change can be missing from GitHub's responses."""
+
+
+class Seen(Struct, frozen=True):
+    """The reading in which a value was first known."""
+
+    at: str
+    since: str
+    """Time of the first reading of the repository."""
+    accounts: frozenset[str]
+    """All accounts in the reading."""
+
+    def origin(self, event: str, source: str) -> Origin:
+        """Return how the value of an event at this time is known."""
+        is_observed = (
+            self.since < self.at and self.since <= event and seconds_between(event, self.at) <= OBSERVED_WITHIN
+        )
+        return Origin(how="observed" if is_observed else "reconstructed", on=self.at[:10], source=source)
+
+
+class Change(Struct):
+    """A change with the first known value of each part."""
+
+    record: ChangeRecord
+    seen: Seen
+    parts: dict[Part, Seen]
+    latest: ChangeRecord
+    """The record that was compared last."""
+
+    def origin(self, part: Part | None = None) -> Origin:
+        """Return how a part, or the change itself, is known."""
+        source = "GitHub's pull requests" if self.record.number else "GitHub's commits and activity"
+        seen = self.seen if part is None else self.parts.get(part, self.seen)
+        return seen.origin(self.record.merged_at, "GitHub's check runs" if part == "checks" else source)
+
+
+class Deployment(Struct):
+    """A deployment with its first known approvals."""
+
+    record: DeploymentRecord
+    seen: Seen
+    approvals_seen: Seen
+    last_read_at: str
+
+    @property
+    def source(self) -> str:
+        return "gocdnext's deployments" if self.record.product == "gocdnext" else "GitHub's deployments"
+
+    @property
+    def has_ended(self) -> bool:
+        """Return whether it was read so long after its start that no further job of its run is expected."""
+        return self.record.outcome != "running" and seconds_between(self.record.when, self.last_read_at) > DAY
+
+
+class Conflict(Struct, frozen=True):
+    """A contradiction, before it is assigned to a row."""
+
+    message: str
+    found_at: str
+    when: str
+    """Time of the event."""
+    commit: str = ""
+    branch: str = ""
+    """Empty for all branches that contain the commit."""
+
+
+class Branch(Struct):
+    """What is known about a production branch."""
+
+    changes: dict[str, Change] = {}
+    """By their last commit."""
+    owners: dict[str, str] = {}
+    """Commit -> the last commit of its change."""
+    spans: list[tuple[Span, Seen]] = []
+    rules: list[tuple[BranchRules, Seen]] = []
+    bypasses: dict[str, BypassRecord] = {}
+    """By commit."""
+    by_month: dict[str, list[str]] = {}
+
+    def line(self) -> list[Change]:
+        """Return the changes, oldest first."""
+        return sorted(self.changes.values(), key=lambda change: change.record.merged_at)
+
+
+class Repository:
+    """What is known about a repository."""
+
+    def __init__(self, name: str, find_tickets: TicketSearch) -> None:
+        self.name = name
+        self.branches: dict[str, Branch] = defaultdict(Branch)
+        self.releases: dict[str, tuple[ReleaseRecord, Seen]] = {}
+        self.deployments: dict[str, Deployment] = {}
+        self.coverage: list[tuple[Coverage, Seen]] = []
+        self.conflicts: dict[tuple[str, ...], Conflict] = {}
+        self._find_tickets = find_tickets
+        self._since = ""
+
+    def add(self, reading: Reading) -> None:
+        """Add a reading that was stored after the others."""
+        self._since = min(self._since or reading.read_at, reading.read_at)
+        seen = Seen(reading.read_at, self._since, differences.accounts_in(reading))
+        for span in reading.spans:
+            self._add_span(span, seen)
+        for rules in reading.rules:
+            self.branches[rules.branch].rules.append((rules, seen))
+        for bypass in reading.bypasses:
+            self.branches[bypass.branch].bypasses.setdefault(bypass.commit, bypass)
+        for release in reading.releases:
+            self._add_release(release, seen)
+        for deployment in reading.deployments:
+            self._add_deployment(deployment, seen)
+        self.coverage += [(coverage, seen) for coverage in reading.coverage]
+
+    def _contradict(self, difference: Difference, first: Seen, later: Seen, when: str, *where: str) -> None:
+        """Record a contradiction, unless an earlier reading had the same one. `where`: the commit and the branch."""
+        message = (
+            f"{difference.what} was {difference.first} when read on {first.at[:10]}, "
+            f"but {difference.later} on {later.at[:10]}."
+        )
+        self.conflicts.setdefault(
+            (*where, difference.what, difference.later), Conflict(message, later.at, when, *where)
+        )
+
+    def _add_span(self, span: Span, seen: Seen) -> None:
+        branch = self.branches[span.branch]
+        listed = {commit for record in span.changes for commit in (record.commit, *record.commits)}
+        for commit in branch.by_month.get(span.start[:7], ()):
+            change = branch.changes.get(commit)
+            if change is not None and commit not in listed and _must_list(span, seen, change.record):
+                difference = Difference(differences.name_change(change.record), f"on `{span.branch}`", "missing")
+                self._contradict(difference, change.seen, seen, change.record.merged_at, commit, span.branch)
+        for record in _oldest_first(span.changes):
+            if record.commit in branch.changes:
+                self._update_change(span.branch, record, seen)
+            elif record.commit not in branch.owners:  # without the activity log, each commit of a push is a change
+                self._add_change(span.branch, record, seen)
+        branch.spans.append((span, seen))
+
+    def _add_change(self, name: str, record: ChangeRecord, seen: Seen) -> None:
+        branch = self.branches[name]
+        earlier = next((before for span, before in branch.spans if _must_list(span, before, record)), None)
+        if earlier is not None and record.entered != "unknown":
+            difference = Difference(differences.name_change(record), "missing", f"on `{name}`")
+            self._contradict(difference, earlier, seen, record.merged_at, record.commit, name)
+        parts = {part: seen for part in PARTS if getattr(record, part) is not None}
+        branch.changes[record.commit] = Change(record, seen, parts, record)
+        _index(branch, record)
+
+    def _update_change(self, name: str, later: ChangeRecord, seen: Seen) -> None:
+        branch = self.branches[name]
+        change = branch.changes[later.commit]
+        if later == change.latest:
+            return
+        change.latest = later
+        if change.record.entered == "unknown" and later.entered != "unknown":
+            kept = {part: getattr(change.record, part) for part in PARTS if later.number == change.record.number}
+            change.record = replace(later, **{part: value for part, value in kept.items() if value is not None})
+            change.parts = {
+                part: change.parts.get(part, seen) if part in kept else seen
+                for part in PARTS
+                if getattr(change.record, part) is not None
+            }
+            change.seen = seen
+            _index(branch, change.record)
+        first = change.record
+        accounts = Accounts(change.seen.accounts, seen.accounts)
+        for part, difference in differences.of_change(first, later, accounts, self._find_tickets):
+            before = change.seen if part is None else change.parts[part]
+            self._contradict(difference, before, seen, first.merged_at, first.commit, name)
+        if later.number == first.number:
+            change.record = _complete(first, later)
+            change.parts = {part: seen for part in PARTS if getattr(later, part) is not None} | change.parts
+
+    def _add_release(self, later: ReleaseRecord, seen: Seen) -> None:
+        first, before = self.releases.setdefault(later.tag, (later, seen))
+        if first == later:
+            return
+        for difference in differences.of_release(first, later):
+            self._contradict(difference, before, seen, first.published, first.commit)
+        if not first.commit:
+            self.releases[later.tag] = (later, seen)
+        elif not first.digest and first.commit == later.commit:
+            self.releases[later.tag] = (replace(first, digest=later.digest), before)
+
+    def _add_deployment(self, later: DeploymentRecord, seen: Seen) -> None:
+        later = replace(later, id=f"{self.name}#{later.id.partition('#')[2]}") if "#" in later.id else later
+        known = self.deployments.setdefault(later.id, Deployment(later, seen, seen, seen.at))
+        first = known.record
+        if first == later and known.has_ended:
+            return
+        accounts = Accounts(known.approvals_seen.accounts, seen.accounts)
+        for difference in differences.of_deployment(first, later, accounts, has_ended=known.has_ended):
+            self._contradict(difference, known.seen, seen, first.when, first.commit)
+        outcome = first.outcome if known.has_ended else later.outcome
+        known.record = replace(first, outcome=outcome, commit=first.commit or later.commit)
+        known.record = replace(known.record, digest=first.digest or later.digest)
+        if later.approvers is not None and (first.outcome == "running" or _knows_more(first, later)):
+            known.record = replace(later, outcome=outcome, commit=known.record.commit, digest=known.record.digest)
+            known.approvals_seen = seen
+        elif first.approvers is None and later.unread is not None and later.unread.deleted:
+            known.record = replace(known.record, unread=later.unread)
+        known.last_read_at = seen.at
+
+
+def _knows_more(first: DeploymentRecord, later: DeploymentRecord) -> bool:
+    """Return whether a later record has the same approvers, or any if they were unknown, and fewer unknown values."""
+    if first.approvers is None:
+        return True
+    if [approver.by for approver in first.approvers] != [approver.by for approver in later.approvers or ()]:
+        return False
+
+    def count_unknown(record: DeploymentRecord) -> int:
+        return (record.unread is not None) + sum(approver.author is None for approver in record.approvers or ())
+
+    return count_unknown(later) < count_unknown(first)
+
+
+def _oldest_first(changes: list[ChangeRecord]) -> list[ChangeRecord]:
+    """Return the changes of a span in the order of the branch, which decides between those of the same second."""
+    return changes[::-1] if changes and changes[0].merged_at > changes[-1].merged_at else changes
+
+
+def _index(branch: Branch, record: ChangeRecord) -> None:
+    """Record the commits of a change. It replaces changes of unknown origin that consist of these commits."""
+    for commit in record.commits:
+        other = branch.changes.get(commit)
+        if commit != record.commit and other is not None and other.record.entered == "unknown":
+            del branch.changes[commit]
+    branch.owners |= dict.fromkeys([*record.commits, record.commit], record.commit)
+    branch.by_month.setdefault(record.merged_at[:7], []).append(record.commit)
+
+
+def _must_list(span: Span, seen: Seen, record: ChangeRecord) -> bool:
+    """Return whether a span was read so that it must contain this change."""
+    if not span.start <= record.merged_at < span.end or record.entered == "unknown":
+        return False
+    is_compared = "pull requests" not in span.unread if record.number else not span.unread
+    return is_compared and seconds_between(record.merged_at, seen.at) > _DELAY
+
+
+def _complete(first: ChangeRecord, later: ChangeRecord) -> ChangeRecord:
+    """Return the first record, with the values that only the later one knows."""
+    values = {part: getattr(later, part) for part in PARTS if getattr(first, part) is None}
+    if first.approvals is not None and later.approvals is not None:
+        proven = {(review.by, review.when): review for review in later.approvals.reviews}
+        reviews = [
+            replace(review, authorized=other.authorized, proof=other.proof)
+            if review.authorized is None and (other := proven.get((review.by, review.when)))
+            else review
+            for review in first.approvals.reviews
+        ]
+        values["approvals"] = replace(first.approvals, reviews=reviews)
+    times = {review.when for review in first.late_reviews}
+    late = [*first.late_reviews, *(review for review in later.late_reviews if review.when not in times)]
+    record = replace(first, **values, late_reviews=late, merged_by=first.merged_by or later.merged_by)
+    reasons = first.unread | {part: why for part, why in later.unread.items() if why.deleted}
+    reasons |= {part: why for part, why in first.unread.items() if why.deleted}
+    return replace(record, unread={part: why for part, why in reasons.items() if getattr(record, part) is None})
+
+
+def current_name(repository: str, renamed: Mapping[str, str]) -> str:
+    """Return the name of a repository after all renames of the repository or its owner."""
+    for _ in renamed:
+        owner, _, name = repository.partition("/")
+        repository = renamed.get(repository) or f"{renamed.get(owner, owner)}/{name}"
+    return repository
+
+
+def combine(
+    readings: Iterable[Reading], renamed: Mapping[str, str], find_tickets: TicketSearch = lambda _: []
+) -> list[Repository]:
+    """Return what is known about each repository, sorted by name."""
+    repositories: dict[str, Repository] = {}
+    for reading in readings:
+        name = current_name(reading.repository, renamed)
+        if name.lower() not in repositories:
+            repositories[name.lower()] = Repository(name, find_tickets)
+        repositories[name.lower()].add(reading)
+    return [repository for _, repository in sorted(repositories.items())]

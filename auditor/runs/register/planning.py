@@ -1,0 +1,79 @@
+"""Determine what must be read for the register, from the readings that are stored."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from auditor.model.readings import Reading, Span, Wanted
+from auditor.readers.text.times import seconds_between
+from auditor.runs.register import intervals
+from auditor.runs.register.completeness import not_read
+from auditor.runs.register.facts import Branch, Deployment, combine, current_name
+from auditor.runs.register.intervals import DAY, Interval
+
+READ_AGAIN = 14 * DAY
+"""Changes of this many seconds are always read again, to find late reviews and contradictions."""
+FIRST_AUDIT = 90 * DAY
+"""How far back an audit reads if there is no register yet. GitHub keeps checks this long."""
+_RESUME = 3 * 3600
+"""For this many seconds, an interrupted reading continues before anything older than `READ_AGAIN` is repeated."""
+
+
+def plan(
+    earlier: Sequence[Reading], new: Sequence[Reading], renamed: Mapping[str, str], start: str, as_of: str
+) -> Wanted:
+    """Return what to read from `start` on. `new` are the readings of this command, which are never repeated."""
+    stored: dict[str, list[Interval]] = {}
+    settled = set()
+    for repository in combine(earlier, renamed):
+        for name, branch in repository.branches.items():
+            stored[f"{repository.name}@{name}"] = _settled_times(branch, start, as_of)
+        settled |= {identity for identity, entry in repository.deployments.items() if _is_settled(entry)}
+    for reading in new:
+        for span in reading.spans:
+            stored.setdefault(f"{reading.repository}@{span.branch}", []).append((span.start, span.end))
+        settled |= {deployment.id for deployment in reading.deployments if deployment.approvers is not None}
+    merged = {branch: intervals.merge(times) for branch, times in stored.items()}
+    return Wanted(start=start, stored=merged, settled_deployments=frozenset(settled))
+
+
+def _settled_times(branch: Branch, start: str, as_of: str) -> list[Interval]:
+    recent = intervals.midnight(intervals.shift(as_of, -READ_AGAIN))
+    is_interrupted = bool(not_read(branch, (start, recent)))
+    return [
+        (span.start, min(span.end, recent))
+        for span, seen in branch.spans
+        if _is_complete(span, branch) or (is_interrupted and seconds_between(seen.at, as_of) < _RESUME)
+    ]
+
+
+def _is_complete(span: Span, branch: Branch) -> bool:
+    """Return whether reading a span again cannot reveal a value that is unknown."""
+    records = (change.record for record in span.changes if (change := branch.changes.get(record.commit)))
+    reasons = [*span.unread.values(), *(reason for record in records for reason in record.unread.values())]
+    return all(reason.deleted for reason in reasons)
+
+
+def _is_settled(deployment: Deployment) -> bool:
+    record = deployment.record
+    is_known = record.approvers is not None if record.unread is None else record.unread.deleted
+    return is_known and deployment.has_ended
+
+
+def start_of_update(readings: Sequence[Reading], renamed: Mapping[str, str], as_of: str) -> str:
+    """Return from when an audit reads: early enough to leave no gap after the readings of the past year."""
+    read: dict[tuple[str, str], list[Interval]] = {}
+    for reading in readings:
+        for span in reading.spans:
+            read.setdefault((current_name(reading.repository, renamed), span.branch), []).append((span.start, span.end))
+    oldest = intervals.shift(as_of, -365 * DAY)
+    ends = [next((end for _, end in intervals.merge(times) if end > oldest), as_of) for times in read.values()]
+    recent = intervals.shift(as_of, -(READ_AGAIN if ends else FIRST_AUDIT))
+    return intervals.midnight(min([recent, *ends]))
+
+
+def is_covered(readings: Sequence[Reading], renamed: Mapping[str, str], period: Interval) -> bool:
+    """Return whether the changes of a period are stored for all branches in the register."""
+    repositories = combine(readings, renamed)
+    branches = [branch for repository in repositories for branch in repository.branches.values() or [Branch()]]
+    return bool(branches) and not any(not_read(branch, period) for branch in branches)

@@ -1,0 +1,84 @@
+"""The test "requested": a change refers to a ticket, or is a standard change."""
+
+from __future__ import annotations
+
+import re
+
+from auditor.model.readings import ChangeRecord
+from auditor.model.register import RegisterSettings, TestResult
+from auditor.policy.waivers import matches_any
+from auditor.runs.register.facts import Change
+from auditor.runs.register.words import explain, join_names, unknown
+
+_NOT_CONFIGURED = TestResult(
+    status="not_applicable",
+    detail=r"No ticket pattern is configured. Add one to auditor.yaml, such as `changes: {ticket: 'PAY-\d+'}`.",
+)
+
+
+class Tickets:
+    """The settings under `changes`."""
+
+    def __init__(self, settings: RegisterSettings) -> None:
+        self._pattern = re.compile(settings.ticket) if settings.ticket else None
+        self._standard = [account.lower() for account in settings.standard]
+
+    def search(self, text: str) -> list[str]:
+        """Return the tickets in a text."""
+        return [match[0] for match in self._pattern.finditer(text) if match[0]] if self._pattern else []
+
+    def of_change(self, record: ChangeRecord) -> list[str] | None:
+        """Return the tickets of a change. None if they are unknown."""
+        if record.request is None:
+            return None
+        texts = (record.request.title, record.request.text, record.request.head_branch)
+        return list(dict.fromkeys(ticket for text in texts for ticket in self.search(text)))
+
+    def evaluate(self, change: Change) -> TestResult:
+        """Return whether a change was requested."""
+        if self._pattern is None:
+            return _NOT_CONFIGURED
+        record, request = change.record, change.record.request
+        places = _places(record)
+        found = {place: tickets for place, text in places.items() if (tickets := self.search(text))}
+        edited = request.edited if request is not None else ""
+        for place, tickets in found.items():
+            if not edited or place == "branch name":
+                detail = f"The {place} refers to {join_names(tickets)}."
+                return TestResult(status="pass", detail=detail, origin=change.origin("request"))
+        if names := self._standard_authors(record):
+            detail = f"A standard change by {join_names(names)} needs no ticket."
+            return TestResult(status="pass", detail=detail, origin=change.origin("approvals"))
+        if request is None:
+            return unknown(explain(record.unread.get("request")))
+        for place, tickets in found.items():
+            return unknown(
+                f"The {place} refers to {join_names(tickets)}, but the pull request was edited on {edited[:10]}, after "
+                f"the merge. It was first read on {change.origin('request').on}."
+            )
+        if self._standard and record.approvals is None and record.number:
+            reason = explain(record.unread.get("approvals"))
+            return unknown(f"There is no ticket, and it is unknown whether this is a standard change. {reason}")
+        if record.entered == "unknown":
+            return unknown("The commit message refers to no ticket, and it is unknown whether it had a pull request.")
+        where = "title, description or branch name" if record.number else "commit message"
+        detail = f"No ticket in the {where} matches `{self._pattern.pattern}`."
+        return TestResult(status="fail", detail=detail, origin=change.origin("request"))
+
+    def _standard_authors(self, record: ChangeRecord) -> list[str]:
+        """Return the contributors of a standard change, and nothing for other changes."""
+        people = record.approvals.contributors if record.approvals is not None else []
+        is_standard = all(person.has_account and matches_any(self._standard, person.name.lower()) for person in people)
+        # anyone can write another account into a commit, so an account must also have opened or pushed the change
+        is_proven = any({"author", "pusher"}.intersection(person.roles) for person in people)
+        return [person.name for person in people] if is_standard and is_proven else []
+
+
+def _places(record: ChangeRecord) -> dict[str, str]:
+    """Return the texts that can contain a ticket, by their names."""
+    request = record.request
+    if request is None:
+        return {}
+    if not record.number:
+        return {"commit message": f"{request.title}\n{request.text}"}
+    return {"title": request.title, "description": request.text, "branch name": request.head_branch}

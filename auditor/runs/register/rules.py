@@ -1,0 +1,222 @@
+"""The rules of a branch at the time of a merge, and the test "under the branch rule"."""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections import defaultdict
+from typing import NamedTuple
+
+from auditor.model.readings import BypassRecord, RequiredCheck, Rule, RuleVersion, Unread
+from auditor.model.register import Origin, TestResult
+from auditor.readers.text.times import seconds_between
+from auditor.reports.words import format_time, plural
+from auditor.runs.register.facts import OBSERVED_WITHIN, Branch, Seen
+from auditor.runs.register.words import explain, join_code, unknown
+
+HISTORY = "GitHub's ruleset history"
+
+
+class KnownRule(NamedTuple):
+    """The state of a rule at a time."""
+
+    rule: Rule
+    origin: Origin
+    proof: str
+    """How it is known, as a phrase."""
+    switched_off: str = ""
+    """Who stopped it from requiring a pull request, and when, as a sentence."""
+
+
+class RulesAt(NamedTuple):
+    """The rules of a branch at a time."""
+
+    known: list[KnownRule]
+    unknown: list[str]
+    """For each rule whose state is unknown, the reason."""
+    assumed: list[RequiredCheck]
+    """The checks of the nearest known state of the rules that were unknown or switched off."""
+    observed: Origin | None
+    """Set if all rules were read shortly before and after."""
+
+    @property
+    def active(self) -> list[KnownRule]:
+        return [known for known in self.known if known.rule.active]
+
+    @property
+    def required(self) -> list[RequiredCheck]:
+        return list(dict.fromkeys(check for known in self.active for check in known.rule.checks))
+
+    @property
+    def is_complete(self) -> bool:
+        """Return whether no other rule is expected. Deleted rules leave no history, so an empty list proves nothing."""
+        proves = any(_enforces(known.rule) or known.switched_off for known in self.known)
+        return not self.unknown and (proves or self.observed is not None)
+
+
+def _enforces(rule: Rule) -> bool:
+    return rule.active and rule.pull_request
+
+
+def _name(rule: Rule) -> str:
+    return "the classic branch protection" if rule.id == "classic" else f"ruleset `{rule.name}`"
+
+
+def _capitalize(text: str) -> str:
+    return text[:1].upper() + text[1:]
+
+
+class RuleHistory:
+    """All that was read about the rules of a branch."""
+
+    def __init__(self, branch: Branch) -> None:
+        versions: dict[str, dict[str, RuleVersion]] = defaultdict(dict)
+        self._histories: dict[str, list[tuple[str, Seen]]] = defaultdict(list)
+        """Rule -> the readings of its history, each with the time of its first version."""
+        self._created: dict[str, str] = {}
+        self._snapshots: list[tuple[Seen, dict[str, Rule]]] = []
+        self._active: dict[str, list[tuple[str, Rule]]] = defaultdict(list)
+        """Rule -> the times at which it is known to have been active, with its content."""
+        self._rules: dict[str, Rule] = {}
+        self._last_listed: dict[str, str] = {}
+        self._unread: Unread | None = None
+        for rules, seen in sorted(branch.rules, key=lambda entry: entry[1].at):
+            self._created = rules.created | self._created
+            self._unread = self._unread or rules.unread
+            starts: dict[str, str] = {}
+            for version in rules.versions:
+                versions[version.rule.id].setdefault(version.since, version)
+                starts.setdefault(version.rule.id, version.since)
+            for identity, start in starts.items():
+                self._histories[identity].append((start, seen))
+            for rule in (*(version.rule for version in rules.versions), *(rules.current or ())):
+                self._rules[rule.id], self._last_listed[rule.id] = rule, seen.at
+            if rules.current is not None:
+                self._snapshots.append((seen, {rule.id: rule for rule in rules.current}))
+        self._versions = {
+            identity: [entry for _, entry in sorted(found.items())] for identity, found in versions.items()
+        }
+        states = [(version.since, version.rule) for found in self._versions.values() for version in found]
+        states += [(seen.at, rule) for seen, rules in self._snapshots for rule in rules.values()]
+        for time, rule in sorted(states, key=lambda state: state[0]):
+            if rule.active:
+                self._active[rule.id].append((time, rule))
+
+    def at(self, time: str) -> RulesAt:
+        """Return the rules at a time."""
+        index = bisect_left(self._snapshots, time, key=lambda snapshot: snapshot[0].at)
+        before = self._snapshots[index - 1] if index else None
+        after = self._snapshots[index] if index < len(self._snapshots) else None
+        observed = None
+        if before and after and seconds_between(before[0].at, after[0].at) <= OBSERVED_WITHIN:
+            observed = Origin(how="observed", on=after[0].at[:10], source="GitHub's branch rules")
+        known, reasons, uncertain, later = [], [], [], []
+        for identity, rule in self._rules.items():
+            state = self._from_history(identity, time)
+            if state is None and self._created.get(identity, "") > time:
+                later.append(identity)
+                continue
+            if state is None and before and self._last_listed[identity] < before[0].at:  # it was deleted
+                continue
+            if state is None and before and after and observed and self._is_unchanged(identity, before, after):
+                if identity not in after[1]:
+                    continue
+                proof = f"according to the readings of {before[0].at[:10]} and {observed.on}"
+                state = KnownRule(after[1][identity], observed, proof)
+            if state is None:
+                reasons.append(self._why_unknown(rule, time))
+            else:
+                known.append(state)
+            if state is None or state.switched_off or (not state.rule.active and self._was_active(identity, time)):
+                uncertain.append(identity)
+        rules = RulesAt(known, reasons, [], observed)
+        nearest = [*uncertain, *([] if rules.is_complete else later)]
+        checks = dict.fromkeys(check for identity in nearest for check in self._nearest_checks(identity, time))
+        return rules._replace(assumed=[check for check in checks if check not in rules.required])
+
+    def _was_active(self, identity: str, time: str) -> bool:
+        return bool(self._active[identity]) and self._active[identity][0][0] <= time
+
+    def _is_unchanged(
+        self, identity: str, before: tuple[Seen, dict[str, Rule]], after: tuple[Seen, dict[str, Rule]]
+    ) -> bool:
+        """Return whether two readings are equal, and the rule was not saved between them."""
+        is_saved = any(before[0].at < version.since <= after[0].at for version in self._versions.get(identity, ()))
+        return before[1].get(identity) == after[1].get(identity) and not is_saved
+
+    def _from_history(self, identity: str, time: str) -> KnownRule | None:
+        readings = self._histories.get(identity, [])
+        first = bisect_left(readings, time, key=lambda reading: reading[1].at)
+        seen = next((seen for start, seen in readings[first:] if start <= time), None)
+        if seen is None:
+            return None
+        versions = self._versions[identity]
+        index = bisect_right(versions, time, key=lambda version: version.since) - 1
+        off = "" if _enforces(versions[index].rule) else self._describe_switch(versions, index)
+        return KnownRule(versions[index].rule, seen.origin(time, HISTORY), "according to its history", off)
+
+    def _describe_switch(self, versions: list[RuleVersion], index: int) -> str:
+        """Return who switched a rule off. "" if it has not required a pull request since it was created."""
+        start = index
+        while start and not _enforces(versions[start - 1].rule):
+            start -= 1
+        version = versions[start]
+        end = next((later.since for later in versions[index:] if _enforces(later.rule)), "")
+        created = self._created.get(version.rule.id)
+        if not start and not (end and created and seconds_between(created, version.since) > 60):
+            return ""
+        action = "changed to require no pull request" if version.rule.active else "switched off"
+        by = f" by {version.by}" if version.by else ""
+        until = f", until {format_time(end)}" if end else ""
+        return f"{_capitalize(_name(version.rule))} was {action}{by} on {format_time(version.since)}{until}."
+
+    def _nearest_checks(self, identity: str, time: str) -> list[RequiredCheck]:
+        """Return the checks that a rule last required before a time, or else first required after it."""
+        states = self._active[identity]
+        index = bisect_right(states, time, key=lambda state: state[0])
+        return states[max(index - 1, 0)][1].checks if states else []
+
+    def _why_unknown(self, rule: Rule, time: str) -> str:
+        state = f"The state of {_name(rule)} on {time[:10]} is unknown"
+        start = next((version.since for version in self._versions.get(rule.id, ()) if version.since > time), "")
+        if start:
+            return f"{state}. It is known from {start[:10]} on. {explain(self._unread, '')}".strip()
+        if self._snapshots and time <= self._snapshots[0][0].at:
+            return f"{state}. No history of it is available, and it was first read on {self._snapshots[0][0].at[:10]}."
+        return f"{state}. No history of it is available, and there are no equal readings shortly before and after."
+
+    def evaluate(self, rules: RulesAt, time: str, bypass: BypassRecord | None) -> TestResult:
+        """Return whether a rule required a pull request at a time."""
+        note = f" GitHub recorded a bypass by {bypass.actor} on {format_time(bypass.when)}." if bypass else ""
+        for known in rules.known:
+            if _enforces(known.rule):
+                detail = f"{_capitalize(_name(known.rule))} required a pull request, {known.proof}.{note}"
+                return TestResult(status="pass", detail=detail, origin=known.origin)
+        off = [known for known in rules.known if known.switched_off]
+        switches = [known.switched_off for known in off]
+        if rules.unknown:
+            return unknown(" ".join([*switches, *rules.unknown]) + note)
+        if off:
+            return TestResult(status="fail", detail=" ".join(switches) + note, origin=off[0].origin)
+        if rules.observed is not None:
+            detail = f"No rule required a pull request, according to the readings before and after the change.{note}"
+            return TestResult(status="fail", detail=detail, origin=rules.observed)
+        if not self._snapshots:
+            return unknown(explain(self._unread, "The rules of the branch are not read yet.") + note)
+        return unknown(
+            f"No known rule required a pull request on {time[:10]}. Another rule may have applied, because GitHub "
+            f"keeps no history of deleted rules.{note}"
+        )
+
+
+def describe_rules(rules: RulesAt) -> str | None:
+    """Return what the active rules required. None if it is unknown."""
+    if not rules.is_complete and not any(_enforces(known.rule) for known in rules.known):
+        return None
+    return "; ".join(_describe_rule(known.rule) for known in rules.active)
+
+
+def _describe_rule(rule: Rule) -> str:
+    parts = [plural(rule.approvals, "approval") if rule.approvals else "pull request"] if rule.pull_request else []
+    if rule.checks:
+        parts.append(f"check{'s' if len(rule.checks) > 1 else ''} {join_code(check.name for check in rule.checks)}")
+    return f"`{rule.name}`: {', '.join(parts) or 'no pull request or check'}"

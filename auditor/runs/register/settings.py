@@ -1,0 +1,25 @@
+"""The settings of the register in `auditor.yaml`."""
+
+from __future__ import annotations
+
+from auditor.config import Configuration
+from auditor.model.configuration import ChangeSettings
+from auditor.model.register import RegisterSettings
+from auditor.policy.run_controls import DEFAULT_MAXIMUM_DAYS, WAIVER_CONTROL
+
+
+def register_settings(configuration: Configuration | None) -> RegisterSettings:
+    """Return the settings for `build_register`. Without a configuration, return the defaults."""
+    if configuration is None:
+        return RegisterSettings()
+    changes = configuration.changes or ChangeSettings()
+    days = configuration.resolved.controls.parameters.get(WAIVER_CONTROL, {}).get("maximum_days")
+    return RegisterSettings(
+        ticket=changes.ticket,
+        standard=changes.standard,
+        waivers=configuration.resolved.waivers,
+        waiver_days=days if isinstance(days, int) else DEFAULT_MAXIMUM_DAYS,
+        people=configuration.scope.people,
+        machine_accounts=configuration.scope.machine_accounts,
+        renamed=configuration.store.renamed if configuration.store is not None else {},
+    )

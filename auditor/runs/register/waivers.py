@@ -1,0 +1,46 @@
+"""Apply the waivers in `auditor.yaml` to deviations in the register."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from datetime import date
+
+from msgspec.structs import replace
+
+from auditor.model.configuration import WaiverSpec
+from auditor.model.register import RegisterSettings, TestResult
+from auditor.policy import waivers
+from auditor.readers.text.sentence import sentence
+
+
+class Waivers:
+    """The valid waivers. One that has expired still covers the events up to its expiry date."""
+
+    def __init__(self, settings: RegisterSettings, today: str) -> None:
+        self._valid = [waiver for waiver in settings.waivers if _is_valid(waiver, today, settings.waiver_days)]
+
+    def apply(
+        self,
+        result: TestResult,
+        controls: Collection[str],
+        subject: str,
+        when: str,
+        accounts: waivers.Accounts = waivers.NO_ACCOUNTS,
+    ) -> TestResult:
+        """Return a deviation as waived if a waiver for one of the controls covers the resource at that time."""
+        for waiver in self._valid if result.status == "fail" else ():
+            if (
+                waiver.control in controls
+                and when[:10] <= waiver.expires
+                and waivers.matches(waiver, subject, accounts)
+            ):
+                people = f"Requested by {waiver.requested_by}, approved by {waiver.approved_by}"
+                text = f"{sentence(waiver.reason.strip())} {people}, valid until {waiver.expires}."
+                return replace(result, status="waived", waiver=text)
+        return result
+
+
+def _is_valid(waiver: WaiverSpec, today: str, maximum_days: int) -> bool:
+    """Return whether a waiver is valid today, or was on its last day. Without results, that state is `not judged`."""
+    day = date.fromisoformat(min(today, waiver.expires or today))
+    return waivers.state(waiver, None, day, maximum_days) == "not judged"
