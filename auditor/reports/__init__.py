@@ -14,6 +14,7 @@ HELPERS = frozenset(
         "markdown_page",
         "markdown_text",
         "no_production",
+        "register",
         "sarif_model",
         "view",
         "shared",

@@ -61,13 +61,18 @@ def pieces(report: Report) -> Iterator[str]:
 
 
 def _encode(value: Any) -> str:
-    """Return a value as JSON, indented for the first level. Lone surrogates become U+FFFD, and the bracket of log
-    commands becomes an equivalent escape sequence."""
+    """Return a value as JSON, indented for the first level."""
+    return encode_value(value).replace("\n", "\n  ")
+
+
+def encode_value(value: Any) -> str:
+    """Return a value as JSON with sorted keys. Lone surrogates become U+FFFD, and the bracket of log commands becomes
+    an equivalent escape sequence."""
     try:
         data = msgspec.json.encode(value, order="sorted")
     except UnicodeEncodeError:
         data = msgspec.json.encode(_replace_surrogates(msgspec.to_builtins(value, order="sorted")), order="sorted")
-    text = msgspec.json.format(data, indent=2).decode().replace("\n", "\n  ")
+    text = msgspec.json.format(data, indent=2).decode()
     return COMMAND.sub(r"\1\\u005b", text) if "##" in text else text
 
 

@@ -195,10 +195,14 @@ def page_url(report: Report, at: At) -> str:
     """Return the URL of a location: the line of a file at its commit, or the page of a setting. Returns an empty string
     if there is none."""
     source = report.sources.get(at.source)
-    if source is None or not source.page.startswith(("https://", "http://")):
+    if source is None or not (page := web_url(source.page)):
         return ""
-    page = escape_url(source.page)
     return f"{page}#L{at.line}" if at.line and source.kind == "file" else page
+
+
+def web_url(page: str) -> str:
+    """Return an escaped HTTP or HTTPS URL. Returns an empty string for anything else, which must not become a link."""
+    return escape_url(page) if page.startswith(("https://", "http://")) else ""
 
 
 def escape_url(page: str) -> str:

@@ -24,6 +24,8 @@ SIGNS: dict[Status, str] = {
     "not_applicable": "–",
 }
 """Status -> sign."""
+ORIGIN_SIGNS = {"observed": "■", "reconstructed": "□"}
+"""How a value in the register of changes is known -> sign."""
 STATUS_NAMES: dict[Status, str] = {
     "fail": "failed",
     "error": "error",
@@ -217,7 +219,7 @@ def _dedent(lines: list[str]) -> str:
     return "\n".join(line[margin:] for line in lines)
 
 
-_ASCII_REPLACEMENTS = str.maketrans("✕○◇✓–▸│·…", "x=o+->|-~")
+_ASCII_REPLACEMENTS = str.maketrans("✕○◇✓–▸│·…■□", "x=o+->|-~#_")
 """Replacements for signs in encodings that do not support them."""
 
 

@@ -1,6 +1,6 @@
 """An Excel workbook with the sheets Findings, Controls and Criteria.
 
-Every cell is written as text or as a number, so that no content becomes a formula or a link.
+Every cell is written with its type, so that no text becomes a formula or a link.
 """
 
 from __future__ import annotations
@@ -8,8 +8,8 @@ from __future__ import annotations
 import io
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from datetime import datetime
-from typing import Any
+from datetime import UTC, date, datetime
+from typing import Any, NamedTuple
 from unicodedata import east_asian_width
 
 from auditor.model.record import Record
@@ -25,6 +25,7 @@ from auditor.reports.shared import (
     reasons,
     severity,
     unevaluated_aspects,
+    web_url,
     worst_first,
 )
 from auditor.reports.words import ASPECT_NAMES, KNOWN, STATUS_NAMES, escape_controls
@@ -53,6 +54,29 @@ _CRITERIA = (
     ("Framework", 30), ("Clause", 12), ("Summary", 60), ("Controls with relevant evidence", 50), ("Failed", 8),
     ("Existing findings", 9), ("Unknown", 9), ("Waived", 8), ("Passed", 8),
 )  # fmt: skip
+_STYLES: dict[str, dict[str, object]] = {
+    "head": {"bold": True, "bottom": 1, "text_wrap": True},
+    "text": {"text_wrap": True},
+    "link": {"text_wrap": True, "font_color": "#0B4F9E", "underline": 1},
+    "date": {"num_format": "yyyy-mm-dd", "align": "left"},
+    "time": {"num_format": "yyyy-mm-dd hh:mm", "align": "left"},
+    "blank": {"text_wrap": True, "bg_color": "#FFF8D6", "border": 1, "border_color": "#BBBBBB"},
+}
+_LONGEST_URL = 2_000
+_MOST_LINKS = 65_000
+"""Maximum number of links in a sheet. Excel allows 65,530."""
+
+
+class Link(NamedTuple):
+    """A cell with a link. It is plain text unless `url` is an HTTP or HTTPS URL."""
+
+    text: str
+    url: str
+
+
+BLANK = None
+"""A highlighted empty cell for the reader to fill in."""
+Cell = str | int | date | Link | None
 
 
 class Sheet(Record, frozen=True, kw_only=True):
@@ -62,9 +86,12 @@ class Sheet(Record, frozen=True, kw_only=True):
     """Name of the sheet. Excel allows 31 characters."""
     columns: Sequence[tuple[str, int]]
     """Title and width of each column."""
-    rows: Iterable[Sequence[str | int]]
+    rows: Iterable[Sequence[Cell]]
     notes: Sequence[str] = ()
     """Lines above the table."""
+    filters: bool = True
+    frozen_columns: int = 0
+    """Number of columns that stay visible when scrolling."""
 
 
 def binary(report: Report) -> bytes:
@@ -85,46 +112,70 @@ def workbook(title: str, created: str, sheets: Iterable[Sheet]) -> bytes:
     out = io.BytesIO()
     book = xlsxwriter.Workbook(out, {"constant_memory": True, "strings_to_urls": False, "strings_to_formulas": False})
     book.set_properties({"title": title, "created": datetime.fromisoformat(created).replace(tzinfo=None)})
-    head = book.add_format({"bold": True, "bottom": 1, "text_wrap": True, "valign": "top"})
-    wrapped = book.add_format({"text_wrap": True, "valign": "top"})
+    styles = {name: book.add_format({"valign": "top", **style}) for name, style in _STYLES.items()}
     for sheet in sheets:
-        _write_sheet(book.add_worksheet(sheet.name), sheet, head, wrapped)
+        _write_sheet(book.add_worksheet(sheet.name), sheet, styles)
     book.close()
     return out.getvalue()
 
 
-def _write_sheet(sheet: Any, table: Sheet, head: Any, wrapped: Any) -> None:
+def _write_sheet(sheet: Any, table: Sheet, styles: dict[str, Any]) -> None:
     """Write a table with a fixed header row and filters. The height of each row fits its text."""
     top = len(table.notes)
     for number, line in enumerate(table.notes):
         sheet.write_string(number, 0, _cell_text(line))
     for number, (title, width) in enumerate(table.columns):
         sheet.set_column(number, number, width)
-        sheet.write_string(top, number, title, head)
+        sheet.write_string(top, number, title, styles["head"])
     sheet.set_row(top, _LINE_HEIGHT * max(_count_lines(title, width) for title, width in table.columns))
-    sheet.freeze_panes(top + 1, 0)
+    sheet.freeze_panes(top + 1, table.frozen_columns)
     sheet.set_landscape()
     sheet.set_paper(_A4)
     sheet.fit_to_pages(1, 0)  # one page wide, any number of pages long
     sheet.repeat_rows(top)
     last = top
     for last, row in enumerate(table.rows, top + 1):
-        cells = [cell if isinstance(cell, int) else _cell_text(cell) for cell in row]
+        cells = [_escape_cell(cell) for cell in row]
         lines = max(_count_lines(cell, width) for cell, (_, width) in zip(cells, table.columns, strict=True))
         if lines > 1:
             sheet.set_row(last, _LINE_HEIGHT * min(lines, _MOST_LINES))
         for number, cell in enumerate(cells):
-            if isinstance(cell, int):
-                sheet.write_number(last, number, cell, wrapped)
-            else:
-                sheet.write_string(last, number, cell, wrapped)
-    sheet.autofilter(top, 0, last, len(table.columns) - 1)
+            _write_cell(sheet, last, number, cell, styles)
+    if table.filters:
+        sheet.autofilter(top, 0, last, len(table.columns) - 1)
 
 
-def _count_lines(cell: str | int, width: int) -> int:
+def _escape_cell(cell: Cell) -> Cell:
+    """Return the cell with escaped text. A link that Excel would reject, or that is not for the web, becomes text."""
+    if isinstance(cell, Link):
+        text, url = _cell_text(cell.text), web_url(cell.url)
+        return Link(text, url) if 0 < len(url) <= _LONGEST_URL else text
+    return _cell_text(cell) if isinstance(cell, str) else cell
+
+
+def _write_cell(sheet: Any, row: int, column: int, cell: Cell, styles: dict[str, Any]) -> None:
+    match cell:
+        case str():
+            sheet.write_string(row, column, cell, styles["text"])
+        case int():
+            sheet.write_number(row, column, cell, styles["text"])
+        case datetime():
+            sheet.write_datetime(row, column, cell.astimezone(UTC).replace(tzinfo=None), styles["time"])
+        case date():
+            sheet.write_datetime(row, column, cell, styles["date"])
+        case Link(text, url) if sheet.hlink_count < _MOST_LINKS:
+            sheet.write_url(row, column, url, styles["link"], text)
+        case Link(text, _):
+            sheet.write_string(row, column, text, styles["text"])
+        case None:
+            sheet.write_blank(row, column, None, styles["blank"])
+
+
+def _count_lines(cell: Cell, width: int) -> int:
     """Return the approximate number of lines that a cell needs. Without this, LibreOffice shows only one line in each
     row."""
-    return 1 if isinstance(cell, int) else sum(_text_width(line) // width + 1 for line in cell.split("\n"))
+    text = cell.text if isinstance(cell, Link) else cell
+    return sum(_text_width(line) // width + 1 for line in text.split("\n")) if isinstance(text, str) else 1
 
 
 def _text_width(line: str) -> int:

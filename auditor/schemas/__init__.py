@@ -16,7 +16,7 @@ from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
-NAMES = ("evidence", "report", "history", "config")
+NAMES = ("evidence", "report", "history", "register", "config")
 
 
 def text(name: str) -> str:
@@ -31,8 +31,10 @@ def generate(name: str) -> str:
     from auditor.config import _Root
     from auditor.model import Evidence, Report
     from auditor.model.history import History
+    from auditor.model.register import Register
 
-    kind: Any = {"evidence": Evidence, "report": Report, "history": History, "config": _Root}[name]
+    kinds = {"evidence": Evidence, "report": Report, "history": History, "register": Register, "config": _Root}
+    kind: Any = kinds[name]
     generated = msgspec.json.schema(kind)
     for record in records(kind):
         _describe(generated["$defs"][record.__name__]["properties"], descriptions(record))

@@ -6,8 +6,6 @@ Long lists of findings, sources or repositories are loaded on demand (see `lazy_
 
 from __future__ import annotations
 
-import base64
-import hashlib
 from collections import Counter
 from collections.abc import Iterator
 from importlib.resources import files
@@ -58,10 +56,7 @@ def pieces(report: Report) -> Iterator[str]:
         report=report,
         style=Markup(style),  # noqa: S704 - ours
         script=Markup(script),  # noqa: S704 - ours
-        policy=(
-            f"default-src 'none'; style-src {_source_expression(style)}; script-src {_source_expression(script)}; "
-            "base-uri 'none'; form-action 'none'"
-        ),
+        policy=templates.content_security_policy(style, script),
         view=view,
         no_production=no_production,
         audited=view.audited_name(report),
@@ -133,8 +128,3 @@ def _environment(report: Report) -> jinja2.Environment:
         spaced=pages.mark_code,
     )
     return environment
-
-
-def _source_expression(text: str) -> str:
-    """Return the CSP source expression that allows exactly this script or style."""
-    return f"'sha256-{base64.b64encode(hashlib.sha256(text.encode()).digest()).decode()}'"

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import base64
+import hashlib
+import re
 from importlib.resources import files
 
 import jinja2
@@ -21,3 +24,21 @@ def environment(package: str) -> jinja2.Environment:
         undefined=jinja2.StrictUndefined,
         finalize=lambda value: escape_controls(value) if type(value) is str else value,
     )
+
+
+def css_string(text: str) -> str:
+    """Return a text as a CSS string. All characters that could end it are escaped."""
+    return '"' + re.sub(r"[^\w ,.:-]", lambda match: f"\\{ord(match[0]):x} ", escape_controls(text)) + '"'
+
+
+def content_security_policy(style: str, script: str) -> str:
+    """Return the policy of a page that loads nothing and allows only this style and this script."""
+    return (
+        f"default-src 'none'; style-src {_source_expression(style)}; script-src {_source_expression(script)}; "
+        "base-uri 'none'; form-action 'none'"
+    )
+
+
+def _source_expression(text: str) -> str:
+    """Return the CSP source expression that allows exactly this script or style."""
+    return f"'sha256-{base64.b64encode(hashlib.sha256(text.encode()).digest()).decode()}'"

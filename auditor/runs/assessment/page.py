@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Iterator
 from importlib.resources import files
@@ -16,7 +15,7 @@ from auditor.model.control import Aspect
 from auditor.model.history import IN_FORCE, State
 from auditor.reports.html import templates
 from auditor.reports.html.pages import mark_code
-from auditor.reports.words import escape_controls, format_time, one_line, plural
+from auditor.reports.words import format_time, one_line, plural
 from auditor.runs.assessment import tables, wording
 
 MAX_EVENTS = 25
@@ -60,7 +59,7 @@ def render(assessment: Assessment) -> str:
     style = files(__package__).joinpath("page.css").read_text(encoding="utf-8")
     not_tested = _group_by_reason(assessment)
     untested = {name for name, control in assessment.controls.items() if wording.result(control) == "not tested"}
-    footer = _css_string(
+    footer = templates.css_string(
         f"{one_line(assessment.organization)}: evidence relevant to {assessment.title}, {assessment.first} to {assessment.last}"
     )
     text: str = (
@@ -110,11 +109,6 @@ def _environment() -> Any:
         moment=format_time, plural=plural, one_line=one_line, names=wording.format_names, code=mark_code
     )
     return environment
-
-
-def _css_string(text: str) -> str:
-    """Return a text as a CSS string. All characters that could end it are escaped."""
-    return '"' + re.sub(r"[^\w ,.:-]", lambda match: f"\\{ord(match[0]):x} ", escape_controls(text)) + '"'
 
 
 def _count_results(assessment: Assessment, controls: object) -> dict[wording.Result, int]:
