@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from typing import Literal, get_args
 
+from msgspec import UNSET, UnsetType
+
 from auditor.model.control import Aspect, Severity, Status
 from auditor.model.record import Record
 
@@ -165,6 +167,27 @@ class Redefined(Record, frozen=True, kw_only=True):
     """First run with the new value."""
 
 
+class RegisterMonth(Record, frozen=True, kw_only=True):
+    """A month in the register of changes."""
+
+    month: str
+    """Month in UTC (YYYY-MM)."""
+    observed: int
+    """Number of changes that were read soon after their merge."""
+    reconstructed: int
+    """Number of changes that were read later."""
+    deviations: int
+    """Number of changes with a deviation that no waiver covers."""
+    waived: int
+    """Number of changes with only waived deviations."""
+    unknown: int
+    """Number of changes with at least one unknown result. They can also have a deviation."""
+    before_first_reading: bool
+    """Whether the month ended before the register was started."""
+    not_read: bool
+    """Whether the month, or a part of it, is not read yet."""
+
+
 class History(Record, frozen=True, kw_only=True):
     """The output of `auditor history`."""
 
@@ -178,8 +201,8 @@ class History(Record, frozen=True, kw_only=True):
     """Last day in the document: today, or the day of the last run."""
     runs: int
     """Number of runs in this time."""
-    latest: Seen
-    """Last run."""
+    latest: Seen | None
+    """Last run. null if the store contains only a register of changes."""
     news: list[News] = []
     """Results that changed in the last run, the most severe first."""
     irregular: list[Irregular] = []
@@ -188,6 +211,8 @@ class History(Record, frozen=True, kw_only=True):
     """Changes of what is evaluated, the oldest first."""
     controls: dict[str, ControlHistory]
     """Controls, by their current IDs."""
+    register: list[RegisterMonth] | UnsetType = UNSET
+    """Months of the register of changes, the oldest first. Missing if the store has no register."""
 
 
 class Line(Record, frozen=True, kw_only=True):
@@ -210,3 +235,5 @@ class Past(Record, frozen=True, kw_only=True):
     """Problems with the runs in this time."""
     controls: dict[str, Line]
     """Days of each evaluated control."""
+    register: list[RegisterMonth] | UnsetType = UNSET
+    """Months of the register of changes, the oldest first. Missing if the store has no register."""

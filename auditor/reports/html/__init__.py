@@ -19,10 +19,13 @@ from auditor.readers.text.images import shorten_digests
 from auditor.reports import changes, imported, no_production, shared, view
 from auditor.reports.html import comparison, history_chart, matrix, pages, tables, templates
 from auditor.reports.html.lazy_rows import LazyLists
+from auditor.reports.register import months
+from auditor.reports.register.wording import ORIGIN_MEANINGS
 from auditor.reports.words import (
     ALL_STATUSES,
     ASPECT_NAMES,
     KNOWN,
+    ORIGIN_SIGNS,
     SIGNS,
     STATUS_NAMES,
     format_count,
@@ -66,6 +69,7 @@ def pieces(report: Report) -> Iterator[str]:
         changed_outcome=changes.outcome(report.comparison) if report.comparison is not None else "",
         news=changes.since_previous_run(report),
         runs=history_chart.describe_runs(report.history) if report.history is not None else "",
+        register=[months.cells(month) for month in report.history.register or []] if report.history else [],
         sections=view.sections(report),
         groups=pages.chapters(report, controls),
         worst=pages.first_findings(report, controls),
@@ -110,6 +114,9 @@ def _environment(report: Report) -> jinja2.Environment:
         ROWS=pages.ROWS,
         STATUSES=[status for status in ALL_STATUSES if status != KNOWN or report.known],
         SIGNS=SIGNS,
+        ORIGIN_SIGNS=ORIGIN_SIGNS,
+        ORIGIN_MEANINGS=ORIGIN_MEANINGS,
+        MONTH_COLUMNS=months.COLUMNS,
         NAMES=STATUS_NAMES,
         ASPECTS=ASPECT_NAMES,
         format_count=format_count,

@@ -81,8 +81,7 @@ def _filters() -> Iterator[tuple[str, str]]:
     yield "deviation", "With a deviation, also waived"
     yield from ((f"{test.letter}-deviation", f"{test.failure} ({test.letter})") for test in wording.TESTS.values())
     yield "unknown", "With an unknown result"
-    for test in wording.TESTS.values():
-        yield f"{test.letter}-unknown", f"Unknown whether {test.title.lower()} ({test.letter})"
+    yield from ((f"{test.letter}-unknown", test.question) for test in wording.TESTS.values())
     yield "F-pending", "Not deployed yet"
     yield "passed", "Passed"
     yield "sample", "In the sample"

@@ -148,10 +148,10 @@ def unknown_values(row: Row) -> Iterator[tuple[str, str]]:
     for name, test in TESTS.items():
         if (result := result_of(row, name)).status == "unknown":
             reasons.add(result.detail)
-            yield test.heading, result.detail
+            yield test.question, result.detail
     for topic, reason in row.unknown.items():
         if reason not in reasons:
-            yield topic.capitalize(), reason
+            yield f"Unknown {topic}", reason
 
 
 def notes(row: Row, contradictions: Sequence[str]) -> list[tuple[TestStatus, str, str]]:

@@ -24,6 +24,11 @@ class Criterion(NamedTuple):
     def heading(self) -> str:
         return f"{self.letter} {self.title}"
 
+    @property
+    def question(self) -> str:
+        """Return the name of the changes for which the result is unknown."""
+        return f"Unknown whether {self.title.lower()} ({self.letter})"
+
 
 TESTS: dict[TestName, Criterion] = {
     "requested": Criterion(

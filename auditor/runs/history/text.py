@@ -8,10 +8,12 @@ from collections.abc import Iterator
 from rich.text import Text
 
 from auditor.model.control import SEVERITIES
-from auditor.model.history import IN_FORCE, ControlHistory, History, News
+from auditor.model.history import IN_FORCE, ControlHistory, History, News, Seen
 from auditor.reports import changes
+from auditor.reports.register import months
+from auditor.reports.register.wording import ORIGIN_MEANINGS
 from auditor.reports.text.lines import EMPTY, Line
-from auditor.reports.words import one_line, plural
+from auditor.reports.words import ORIGIN_SIGNS, one_line, plural
 from auditor.runs.history import sparkline
 from auditor.runs.history.days import SEVERITY_ORDER
 from auditor.runs.history.wording import describe_changes, describe_problem, format_run, problem_date
@@ -33,7 +35,11 @@ def lines(history: History, width: int, *, verbose: bool = False) -> Iterator[Li
     period = f"{history.first} to {history.last}, {plural(history.runs, 'run')}"
     yield Line(Text.assemble((one_line(history.organization), "bold"), f"   {period}"), 0, 2)
     yield EMPTY
-    yield from _latest_changes(history, limit)
+    if history.latest is None:
+        yield Line(Text("There are no runs yet. To save one, run `auditor audit`."), 0, 2)
+        yield from _register_lines(history)
+        return
+    yield from _latest_changes(history, history.latest, limit)
     yield from dated_lines(
         "Runs", [(problem_date(problem), describe_problem(problem)) for problem in history.irregular], limit
     )
@@ -42,10 +48,25 @@ def lines(history: History, width: int, *, verbose: bool = False) -> Iterator[Li
         "Changes of scope and controls", [(change.run.as_of[:10], text) for change, text in changes], limit
     )
     yield from _control_lines(history, width, verbose=verbose)
+    yield from _register_lines(history)
 
 
-def _latest_changes(history: History, limit: int) -> Iterator[Line]:
-    latest = format_run(history.latest)
+def _register_lines(history: History) -> Iterator[Line]:
+    """Yield the months of the register of changes, if the store has one."""
+    if not history.register:
+        return
+    yield EMPTY
+    yield Line(Text("Register of changes", "bold"))
+    for number, (month, *counts, origins) in enumerate([months.COLUMNS, *map(months.cells, history.register)]):
+        numbers = "  ".join(count.rjust(len(title)) for count, title in zip(counts, months.COLUMNS[1:], strict=False))
+        yield Line(Text(f"{month:<7}  {numbers}  {origins}", "" if number else "dim"), 2, 2)
+    for how, meaning in ORIGIN_MEANINGS.items():
+        yield Line(Text(f"{ORIGIN_SIGNS[how]} {how}: {meaning}", "dim"), 2, 2)
+    yield Line(Text("To list the deviations, run `auditor changes`.", "dim"), 2, 2)
+
+
+def _latest_changes(history: History, run: Seen, limit: int) -> Iterator[Line]:
+    latest = format_run(run)
     news = [change for change in history.news if change.control != SCHEDULE_CONTROL]
     if not news:
         yield Line(Text(f"The results of {latest} are the same as before."), 0, 2)
