@@ -6,8 +6,6 @@ Long lists of findings, sources or repositories are loaded on demand (see `lazy_
 
 from __future__ import annotations
 
-import base64
-import hashlib
 from collections import Counter
 from collections.abc import Iterator
 from importlib.resources import files
@@ -21,10 +19,13 @@ from auditor.readers.text.images import shorten_digests
 from auditor.reports import changes, imported, no_production, shared, view
 from auditor.reports.html import comparison, history_chart, matrix, pages, tables, templates
 from auditor.reports.html.lazy_rows import LazyLists
+from auditor.reports.register import months
+from auditor.reports.register.wording import ORIGIN_MEANINGS
 from auditor.reports.words import (
     ALL_STATUSES,
     ASPECT_NAMES,
     KNOWN,
+    ORIGIN_SIGNS,
     SIGNS,
     STATUS_NAMES,
     format_count,
@@ -58,10 +59,7 @@ def pieces(report: Report) -> Iterator[str]:
         report=report,
         style=Markup(style),  # noqa: S704 - ours
         script=Markup(script),  # noqa: S704 - ours
-        policy=(
-            f"default-src 'none'; style-src {_source_expression(style)}; script-src {_source_expression(script)}; "
-            "base-uri 'none'; form-action 'none'"
-        ),
+        policy=templates.content_security_policy(style, script),
         view=view,
         no_production=no_production,
         audited=view.audited_name(report),
@@ -71,6 +69,7 @@ def pieces(report: Report) -> Iterator[str]:
         changed_outcome=changes.outcome(report.comparison) if report.comparison is not None else "",
         news=changes.since_previous_run(report),
         runs=history_chart.describe_runs(report.history) if report.history is not None else "",
+        register=[months.cells(month) for month in report.history.register or []] if report.history else [],
         sections=view.sections(report),
         groups=pages.chapters(report, controls),
         worst=pages.first_findings(report, controls),
@@ -115,6 +114,9 @@ def _environment(report: Report) -> jinja2.Environment:
         ROWS=pages.ROWS,
         STATUSES=[status for status in ALL_STATUSES if status != KNOWN or report.known],
         SIGNS=SIGNS,
+        ORIGIN_SIGNS=ORIGIN_SIGNS,
+        ORIGIN_MEANINGS=ORIGIN_MEANINGS,
+        MONTH_COLUMNS=months.COLUMNS,
         NAMES=STATUS_NAMES,
         ASPECTS=ASPECT_NAMES,
         format_count=format_count,
@@ -133,8 +135,3 @@ def _environment(report: Report) -> jinja2.Environment:
         spaced=pages.mark_code,
     )
     return environment
-
-
-def _source_expression(text: str) -> str:
-    """Return the CSP source expression that allows exactly this script or style."""
-    return f"'sha256-{base64.b64encode(hashlib.sha256(text.encode()).digest()).decode()}'"
