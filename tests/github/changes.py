@@ -9,6 +9,7 @@ from typing import Any
 
 from tests.github import views
 from tests.github.access import Call, Refused, fine_grained, need
+from tests.github.checks import kept_contexts, kept_runs, started
 from tests.github.history import digest
 from tests.github.rest import REPO, route, tip
 from tests.github.world import Commit, Pull, Repository
@@ -55,6 +56,8 @@ def _suites(call: Call) -> Any:
     need(call, made, "administration")
     if fine_grained(call.token):
         raise Refused(403, "Resource not accessible by personal access token")
+    if call.query.get("time_period", "day") not in ("hour", "day", "week", "month"):
+        raise Refused(422, "Invalid request. `time_period` must be one of: hour, day, week, month.")
     since, result = _since(call, "day"), call.query.get("rule_suite_result", "all")
     held = [
         one
@@ -179,16 +182,16 @@ def _check_runs(call: Call) -> Any:
             "name": one["name"],
             "head_sha": found.sha,
             "external_id": None,
-            "status": "completed",
+            "status": "completed" if one["conclusion"] else "in_progress",
             "conclusion": one["conclusion"],
-            "started_at": one["completed_at"],
+            "started_at": started(one),
             "completed_at": one["completed_at"],
             "check_suite": None,
             "pull_requests": [],
             "app": views.app(call.world, one["app"]),
             "output": {"title": None, "summary": None, "text": None, "annotations_count": 0},
         }
-        for number, one in enumerate(found.checks)
+        for number, one in enumerate(kept_runs(call.world, made, found))
     ]
     return {"total_count": len(runs), "check_runs": call.page(runs)}
 
@@ -207,7 +210,7 @@ def _status(call: Call) -> Any:
             "updated_at": one["created_at"],
             **one,
         }
-        for number, one in enumerate(found.statuses, 1)
+        for number, one in enumerate(kept_contexts(call.world, made, found), 1)
     ]
     for one in statuses:
         del one["creator"]

@@ -18,7 +18,7 @@ from tests.github.rest import REPO, route
 from tests.github.world import Repository, World
 
 RETENTION = timedelta(days=90)
-"""How long GitHub keeps workflow runs, and statuses other than the latest one."""
+"""How long GitHub keeps the statuses of a deployment other than the latest one, whatever `Repository.retention` is."""
 GHOST = {"login": "ghost", "id": 10137, "type": "User", "site_admin": False}
 """The account that replaces a deleted one where a response requires an account."""
 
@@ -149,8 +149,7 @@ def kept_statuses(world: World, deployment: Deployment) -> list[tuple[str, str]]
 
 
 def _kept_runs(world: World, made: Repository) -> list[Run]:
-    oldest = later(world.now, -RETENTION)
-    return [run for run in reversed(made.runs.values()) if run.created_at >= oldest]
+    return [run for run in reversed(made.runs.values()) if made.keeps(run.created_at, world.now)]
 
 
 @route(f"GET {REPO}/deployments")
@@ -178,7 +177,7 @@ def _find_run(call: Call) -> tuple[Repository, Run]:
     made = call.repository()
     need(call, made, "actions")
     run = made.runs.get(int(call.names["run_id"]))
-    if run is None or later(run.created_at, RETENTION) < call.world.now:
+    if run is None or not made.keeps(run.created_at, call.world.now):
         raise Refused(404, "Not Found")
     return made, run
 

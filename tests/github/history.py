@@ -120,11 +120,15 @@ def amend(
     date: str,
     *,
     message: str = "more",
+    coauthors: tuple[str, ...] = (),
 ) -> Commit:
     """Push another commit to the branch of the pull request."""
+    if coauthors:
+        message += "\n" + "".join(f"\nCo-authored-by: {login} <{login}@example.com>" for login in coauthors)
     before = made.branches[pull.branch]
     held = {path: data for path, data in {**made.commits[before].files, **changes}.items() if data is not None}
     own = commit(made, held, message, date, actor, parents=(before,), committer=actor)
+    own.coauthors = list(coauthors)
     push(made, pull.branch, own.sha, actor, date)
     pull.commits.append(own.sha)
     pull.pushers[own.sha] = actor
@@ -153,6 +157,18 @@ def review(made: Repository, pull: Pull, author: str | None, date: str, state: s
     )
     pull.updated_at = date
     return pull.reviews[-1]
+
+
+def retitle(pull: Pull, title: str, actor: str | None, date: str) -> None:
+    """Change the title. The timeline shows this, but `lastEditedAt` does not."""
+    titles = {"previousTitle": pull.title, "currentTitle": title}
+    pull.events.append({"__typename": "RenamedTitleEvent", "createdAt": date, "actor": actor, **titles})
+    pull.title, pull.updated_at = title, date
+
+
+def describe(pull: Pull, body: str, date: str) -> None:
+    """Edit the description."""
+    pull.body, pull.edited_at, pull.updated_at = body, date, date
 
 
 def dismiss(pull: Pull, given: Review, actor: str | None, date: str) -> None:

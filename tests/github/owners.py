@@ -65,7 +65,7 @@ def _user_repositories(call: Call) -> Any:
     return _listed(call, _owner(call, "username").login)
 
 
-def _member(call: Call, permission: str, *, owner: bool = False) -> Organization:
+def member(call: Call, permission: str, *, owner: bool = False) -> Organization:
     """Return the organization if the token can read its private data."""
     found = _owner(call, "org")
     token = call.token
@@ -85,7 +85,7 @@ def _member(call: Call, permission: str, *, owner: bool = False) -> Organization
 
 @route("GET /orgs/{org}/rulesets")
 def _organization_rulesets(call: Call) -> Any:
-    found = _member(call, "organization_administration", owner=True)
+    found = member(call, "organization_administration", owner=True)
     return [
         views.ruleset("Organization", found.login, one, bypasses=False, whole=False)
         for one in call.page(found.rulesets)
@@ -94,7 +94,7 @@ def _organization_rulesets(call: Call) -> Any:
 
 @route("GET /orgs/{org}/rulesets/{ruleset_id}")
 def _organization_ruleset(call: Call) -> Any:
-    found = _member(call, "organization_administration", owner=True)
+    found = member(call, "organization_administration", owner=True)
     one = next((one for one in found.rulesets if str(one.id) == call.names["ruleset_id"]), None)
     if one is None:
         raise Refused(404, "Not Found")
@@ -106,7 +106,7 @@ def _organization_ruleset(call: Call) -> Any:
 
 @route("GET /orgs/{org}/teams")
 def _organization_teams(call: Call) -> Any:
-    found = _member(call, "members")
+    found = member(call, "members")
     insider = call.token is not None and (bool(call.token.app) or call.token.user in found.owners)
     held = [
         one
@@ -118,7 +118,7 @@ def _organization_teams(call: Call) -> Any:
 
 @route("GET /orgs/{org}/teams/{team_slug}/members")
 def _team_members(call: Call) -> Any:
-    found = _member(call, "members").teams.get(call.names["team_slug"])
+    found = member(call, "members").teams.get(call.names["team_slug"])
     if found is None:
         raise Refused(404, "Not Found")
     return [views.user(call.world, one) for one in call.page(sorted(found.members))]
@@ -127,7 +127,7 @@ def _team_members(call: Call) -> Any:
 @route("GET /orgs/{org}/members")
 def _members(call: Call) -> Any:
     """Return the members; with `role=admin`, only the owners."""
-    found = _member(call, "members")
+    found = member(call, "members")
     held = (
         found.owners
         if call.query.get("role") == "admin"
@@ -141,7 +141,7 @@ def _members(call: Call) -> Any:
 @route("GET /orgs/{org}/installations")
 def _installations(call: Call) -> Any:
     """Return the Apps of an organization, which resolve the IDs in bypass lists."""
-    found = _member(call, "organization_administration", owner=True)
+    found = member(call, "organization_administration", owner=True)
     held = [one for one in call.world.apps.values() if one.organization == found.login]
     return {"total_count": len(held), "installations": [_installation(one, call) for one in call.page(held)]}
 

@@ -7,11 +7,11 @@ import re
 from collections.abc import Callable
 from typing import Any
 
-from tests.github import codeowners, views
+from tests.github import checks, codeowners, releases, views
 from tests.github.access import Call, Refused, grants, need, visible
 from tests.github.changes import log
 from tests.github.deployments import Deployment, kept_statuses
-from tests.github.world import ADMIN, WRITE, Actors, Commit, Protection, Pull, Repository, World
+from tests.github.world import ADMIN, WRITE, Actors, Commit, Protection, Pull, Release, Repository, World
 
 Node = dict[str, Any]
 
@@ -150,6 +150,12 @@ def repository(call: Call, made: Repository) -> Node:
         held.sort(key=lambda one: (one.created_at, one.id), reverse=orderBy["direction"] == "DESC")
         return connection(held, lambda one: deployment(world, one))(**page)
 
+    def published(orderBy: Node | None = None, **page: Any) -> Node:  # noqa: N803
+        _guarded(call, made, "contents")
+        held = releases.listed(call, made)
+        ordered = held[::-1] if orderBy and orderBy["direction"] == "ASC" else held
+        return connection(ordered, lambda one: _release(call, made, one))(**page)
+
     def rules(**page: Any) -> Node:
         return connection(
             made.protections if _administers(call, made) else [], lambda rule: protection(call, made, rule)
@@ -185,6 +191,8 @@ def repository(call: Call, made: Repository) -> Node:
         "planFeatures": {"codeowners": not made.private or world.organizations[made.owner].plan != "free"},
         "codeowners": errors,
         "deployments": deployments,
+        "releases": published,
+        "createdAt": made.created_at,
         "pullRequests": pulls,
         "pullRequest": one_pull,
         "squashMergeAllowed": settings["allow_squash_merge"],
@@ -203,6 +211,9 @@ def deployment(world: World, one: Deployment) -> Node:
         "databaseId": one.id,
         "createdAt": one.created_at,
         "commitOid": one.commit,
+        "environment": one.environment,
+        "description": None,
+        "payload": None,
         "state": "ACTIVE" if one.state == "success" else one.state.upper(),
         "creator": actor(world, one.creator) or {"__typename": "User", "login": "ghost"},
         "statuses": connection(
@@ -328,7 +339,7 @@ def commit(call: Call, made: Repository, one: Commit) -> Node:
         "url": f"https://github.com/{made.full_name}/commit/{one.sha}",
         "author": person(one.author),
         "committer": person(one.committer),
-        "authors": connection([one.author], person),
+        "authors": connection([one.author, *one.coauthors], person),
         "signature": None,
         "parents": connection([made.commits[sha] for sha in one.parents], lambda parent: commit(call, made, parent)),
         "history": lambda since=None, until=None, path=None, author=None, **page: connection(
@@ -337,26 +348,57 @@ def commit(call: Call, made: Repository, one: Commit) -> Node:
         )(**page),
         "associatedPullRequests": associated,
         "statusCheckRollup": lambda: rollup(call, made, one),
+        "checkSuites": lambda **page: _check_suites(call, made, one, **page),
+        "status": lambda: _status(call, made, one),
     }
 
 
-def rollup(call: Call, made: Repository, one: Commit) -> Node | None:
-    """Return the checks of a commit, or null without any."""
+def _check_run(call: Call, made: Repository, one: Commit, run: Node) -> Node:
+    number = next(place for place, held in enumerate(one.checks) if held is run)
+    url = f"https://github.com/{made.full_name}/runs/{int(one.sha[:5], 16) * 1000 + number}"
+    return {
+        "__typename": "CheckRun",
+        "id": f"CR_{number}",
+        "databaseId": int(url.rpartition("/")[2]),
+        "name": run["name"],
+        "status": "COMPLETED" if run["conclusion"] else "IN_PROGRESS",
+        "conclusion": run["conclusion"] and run["conclusion"].upper(),
+        "startedAt": checks.started(run),
+        "completedAt": run["completed_at"],
+        **dict.fromkeys(("url", "permalink", "detailsUrl"), url),
+        "checkSuite": lambda: _check_suite(call, made, one, checks.suite(run)),
+    }
+
+
+def _check_suite(call: Call, made: Repository, one: Commit, key: tuple[str, int]) -> Node:
+    runs = [run for run in checks.kept_runs(call.world, made, one) if checks.suite(run) == key]
+
+    def check_runs(filterBy: Node | None = None, **page: Any) -> Node:  # noqa: N803
+        wanted = filterBy or {}
+        if wanted.keys() - {"checkType", "checkName"}:
+            raise NotImplementedError(f"the fake cannot filter check runs by {wanted}")
+        held = runs if wanted.get("checkType") == "ALL" else checks.latest(runs)
+        named = [run for run in held if wanted.get("checkName") in (None, run["name"])]
+        return connection(named, lambda run: _check_run(call, made, one, run))(**page)
+
+    return {
+        "id": f"CS_{one.sha}_{key[0]}_{key[1]}",
+        "app": _app(call.world, key[0]),
+        "createdAt": checks.started(runs[0]),
+        "updatedAt": runs[-1]["completed_at"] or checks.started(runs[-1]),
+        "status": "COMPLETED" if all(run["conclusion"] for run in runs) else "IN_PROGRESS",
+        "checkRuns": check_runs,
+    }
+
+
+def _check_suites(call: Call, made: Repository, one: Commit, **page: Any) -> Node:
     _guarded(call, made, "checks")
-    runs = [
-        {
-            "__typename": "CheckRun",
-            "id": f"CR_{number}",
-            "name": run["name"],
-            "status": "COMPLETED",
-            "conclusion": run["conclusion"].upper(),
-            "startedAt": run["completed_at"],
-            "completedAt": run["completed_at"],
-            "checkSuite": {"app": _app(call.world, run["app"])},
-        }
-        for number, run in enumerate(one.checks)
-    ]
-    runs += [
+    keys = list(dict.fromkeys(map(checks.suite, checks.kept_runs(call.world, made, one))))
+    return connection(keys, lambda key: _check_suite(call, made, one, key))(**page)
+
+
+def _contexts(call: Call, made: Repository, one: Commit) -> list[Node]:
+    return [
         {
             "__typename": "StatusContext",
             "id": f"SC_{number}",
@@ -364,11 +406,50 @@ def rollup(call: Call, made: Repository, one: Commit) -> Node | None:
             "state": held["state"].upper(),
             "createdAt": held["created_at"],
             "creator": actor(call.world, held["creator"]),
+            "targetUrl": None,
+            "description": None,
         }
-        for number, held in enumerate(one.statuses)
+        for number, held in enumerate(checks.kept_contexts(call.world, made, one))
     ]
-    good = all(run.get("conclusion", run.get("state")) in ("SUCCESS", "NEUTRAL", "SKIPPED") for run in runs)
-    return {"state": "SUCCESS" if good else "FAILURE", "contexts": connection(runs, lambda run: run)} if runs else None
+
+
+def _combined(nodes: list[Node]) -> str:
+    states = {node.get("conclusion", node.get("state")) or "PENDING" for node in nodes}
+    states -= {"SUCCESS", "NEUTRAL", "SKIPPED"}
+    return "FAILURE" if states - {"PENDING"} else "PENDING" if states else "SUCCESS"
+
+
+def _status(call: Call, made: Repository, one: Commit) -> Node | None:
+    _guarded(call, made, "statuses")
+    contexts = _contexts(call, made, one)
+    return {"state": _combined(contexts), "contexts": contexts} if contexts else None
+
+
+def rollup(call: Call, made: Repository, one: Commit) -> Node | None:
+    """Return the checks of a commit, or null without any. A rerun replaces the earlier run of its check suite."""
+    _guarded(call, made, "checks")
+    runs = [_check_run(call, made, one, run) for run in checks.latest(checks.kept_runs(call.world, made, one))]
+    runs += _contexts(call, made, one)
+    return {"state": _combined(runs), "contexts": connection(runs, lambda run: run)} if runs else None
+
+
+def _release(call: Call, made: Repository, one: Release) -> Node:
+    sha = made.tags.get(one.tag)
+    return {
+        "id": f"RE_{one.tag}",
+        "name": one.tag,
+        "tagName": one.tag,
+        "tag": ref(call, made, one.tag, sha, "refs/tags/") if sha else None,
+        "tagCommit": commit(call, made, made.commits[sha]) if sha else None,
+        "author": actor(call.world, one.author),
+        "description": one.body,
+        "isDraft": one.published_at is None,
+        "isPrerelease": one.prerelease,
+        "createdAt": one.created_at,
+        "publishedAt": one.published_at,
+        "url": f"https://github.com/{made.full_name}/releases/tag/{one.tag}",
+        "releaseAssets": connection([], lambda asset: asset),
+    }
 
 
 def _state(one: Pull) -> str:
@@ -429,6 +510,10 @@ def pull(call: Call, made: Repository, one: Pull) -> Node:
         "number": one.number,
         "title": one.title,
         "body": one.body,
+        "bodyText": re.sub(r"<!--.*?-->", "", one.body, flags=re.DOTALL).strip(),
+        "lastEditedAt": one.edited_at,
+        "headRef": ref(call, made, one.branch) if one.branch in made.branches else None,
+        "statusCheckRollup": lambda: rollup(call, made, made.commits[one.head]),
         "url": f"https://github.com/{made.full_name}/pull/{one.number}",
         "state": _state(one),
         "merged": one.merged_at is not None,

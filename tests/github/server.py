@@ -23,12 +23,25 @@ from types import TracebackType
 from typing import Any, Self
 from urllib.parse import parse_qsl, unquote, urlencode, urlsplit
 
-from tests.github import archive, changes, deployments, environments, owners, queries, received, rest, shapes
+from tests.github import (
+    archive,
+    changes,
+    checks,
+    deployments,
+    environments,
+    owners,
+    queries,
+    received,
+    releases,
+    rest,
+    rulesets,
+    shapes,
+)
 from tests.github.access import Call, Refused
 from tests.github.wire import SECONDARY, Answer, Fault, Quota, Request, listen, spoiled
 from tests.github.world import Token, World
 
-ADDED = (changes, deployments, environments, owners, received)
+ADDED = (changes, checks, deployments, environments, owners, received, releases, rulesets)
 """Modules that register their routes when they are imported."""
 
 
@@ -56,6 +69,8 @@ class GitHub:
         self.log: list[Request] = []
         self.faults: list[Fault] = []
         self.quotas: dict[tuple[str, str], Quota] = {}
+        self._allowance: int | None = None
+        self._refill = 0
         self.concurrent = self.most_concurrent = 0
         self.lock = threading.Lock()
         self.defects: list[Exception] = []
@@ -97,6 +112,18 @@ class GitHub:
         `*/legacy.tar.gz/*`."""
         self.faults.append(Fault(path, **what))
         return self.faults[-1]
+
+    def exhaust(self, after: int = 0, *, reset: int = 0) -> None:
+        """Reach the primary rate limit of REST and GraphQL after `after` more requests.
+
+        It ends with `refill`, or at `reset`, in seconds since 1970 (default: as for `limit`).
+        """
+        self._allowance, self._refill = after, reset or int(time.time()) + self.reset
+
+    def refill(self) -> None:
+        """End the rate limit."""
+        self._allowance = None
+        self.quotas.clear()
 
     def spent(self) -> int:
         """What all requests took from the quotas."""
@@ -192,6 +219,12 @@ class GitHub:
     def _take(self, quota: Quota, graphql: bool) -> int:
         """Use one request or point, or raise an error if none is left."""
         with self.lock:
+            if self._allowance is not None and time.time() >= self._refill:
+                self._allowance = None
+            if self._allowance == 0:
+                quota.used, quota.reset = quota.limit, self._refill
+            elif self._allowance:
+                self._allowance -= 1
             if quota.used >= quota.limit:
                 raise Refused(200 if graphql else 403, "API rate limit exceeded for user ID 1.")
             quota.used += 1

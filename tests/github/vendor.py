@@ -37,6 +37,9 @@ PATHS = """
 /repos/{owner}/{repo}/compare/{basehead} /repos/{owner}/{repo}/commits/{ref}/check-runs /repos/{owner}/{repo}/commits/{ref}/status /repos/{owner}/{repo}/tags
 /repos/{owner}/{repo}/pulls /repos/{owner}/{repo}/pulls/{pull_number} /repos/{owner}/{repo}/pulls/{pull_number}/reviews
 /repos/{owner}/{repo}/pulls/{pull_number}/commits /repos/{owner}/{repo}/pulls/{pull_number}/files
+/repos/{owner}/{repo}/rulesets/{ruleset_id}/history /repos/{owner}/{repo}/rulesets/{ruleset_id}/history/{version_id}
+/orgs/{org}/rulesets/{ruleset_id}/history /orgs/{org}/rulesets/{ruleset_id}/history/{version_id}
+/repos/{owner}/{repo}/releases /repos/{owner}/{repo}/actions/permissions/artifact-and-log-retention
 """
 SERVED = """
 Query Node Actor RateLimit PageInfo Repository RepositoryOwner RepositoryConnection RepositoryEdge RepositoryPlanFeatures Organization User Bot Mannequin
@@ -49,6 +52,7 @@ PullRequestChangedFile PullRequestChangedFileConnection PullRequestTimelineItems
 HeadRefForcePushedEvent ReviewDismissedEvent BaseRefChangedEvent BaseRefForcePushedEvent MergedEvent AddedToMergeQueueEvent AutoMergeEnabledEvent
 StatusCheckRollup StatusCheckRollupContextConnection CheckRun CheckSuite StatusContext Status RequirableByPullRequest
 Deployment DeploymentConnection DeploymentStatus DeploymentStatusConnection
+CheckSuiteConnection CheckRunConnection RenamedTitleEvent Release ReleaseConnection ReleaseAsset ReleaseAssetConnection
 """
 PROSE = {"description", "example", "examples", "x-github", "externalDocs", "deprecated", "x-github-breaking-changes"}
 

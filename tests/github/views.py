@@ -72,7 +72,7 @@ def repository(world: World, one: Repository, *, merging: bool = True) -> dict[s
         "has_pages": False,
         "has_discussions": False,
         "has_downloads": True,
-        "created_at": "2026-01-05T09:00:00Z",
+        "created_at": one.created_at,
         "updated_at": pushed,
         "pushed_at": pushed,
         "size": len(one.commits),
@@ -167,8 +167,8 @@ def ruleset(
         "source_type": source,
         "source": made_or_organization,
         "enforcement": one.enforcement,
-        "created_at": "2026-01-05T09:00:00Z",
-        "updated_at": "2026-01-05T09:00:00Z",
+        "created_at": one.created_at,
+        "updated_at": one.updated_at,
     }
     if whole:
         out |= {

@@ -7,6 +7,7 @@ GitHub uses the login of the person who added it. Times are texts, such as `2026
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from datetime import datetime, timedelta
 from typing import Any
 
 from tests.github.patterns import hits, matches
@@ -110,6 +111,34 @@ class Ruleset:
     )
     target: str = "branch"
     enforcement: str = "active"
+    created_at: str = "2026-01-05T09:00:00Z"
+    edits: list[Edit] = field(default_factory=list)
+    """Oldest first (rulesets.py)."""
+
+    @property
+    def updated_at(self) -> str:
+        return self.edits[-1].time if self.edits else self.created_at
+
+
+@dataclass
+class Edit:
+    """An edit of a ruleset. `before`: the ruleset until then."""
+
+    time: str
+    actor: str
+    before: Ruleset
+
+
+@dataclass
+class Release:
+    """A release of a tag. `published_at`: None for a draft."""
+
+    tag: str
+    author: str | None
+    created_at: str
+    published_at: str | None
+    body: str = ""
+    prerelease: bool = False
 
 
 @dataclass
@@ -134,9 +163,12 @@ class Commit:
     author: str | None
     committer: str | None = "web-flow"
     checks: list[dict[str, Any]] = field(default_factory=list)
-    """Check runs: {name, app, conclusion, completed_at}."""
+    """Check runs, oldest first: {name, app, conclusion, completed_at}, optionally with started_at and suite
+    (checks.py)."""
     statuses: list[dict[str, Any]] = field(default_factory=list)
     """{context, state, creator, created_at}."""
+    coauthors: list[str] = field(default_factory=list)
+    """The accounts of the `Co-authored-by` lines in the message."""
 
 
 @dataclass
@@ -173,6 +205,8 @@ class Pull:
     landed: list[str] = field(default_factory=list)
     """The commits that it added to the base branch."""
     closed: bool = False
+    edited_at: str | None = None
+    """When the description was last edited."""
 
     @property
     def head(self) -> str:
@@ -214,6 +248,15 @@ class Repository:
     tags: dict[str, str] = field(default_factory=dict)
     releases: dict[str, Any] = field(default_factory=dict)
     """The response for the release of each tag. It is not validated."""
+    published: list[Release] = field(default_factory=list)
+    """The list of releases, oldest first (releases.py)."""
+    retention: int = 90
+    """Days for which workflow runs, check runs and commit statuses are kept."""
+    retention_since: str = ""
+    """When `retention` was set. What was created earlier is kept for 90 days."""
+    deletes_checks: bool = False
+    """Whether `retention` covers check runs and commit statuses, as on github.com since 2026-10-01."""
+    created_at: str = "2026-01-05T09:00:00Z"
     pulls: dict[int, Pull] = field(default_factory=dict)
     activity: list[dict[str, Any]] = field(default_factory=list)
     """The activity log, newest entry last: {before, after, ref, timestamp, activity_type, actor}."""
@@ -225,6 +268,11 @@ class Repository:
     @property
     def full_name(self) -> str:
         return f"{self.owner}/{self.name}"
+
+    def keeps(self, created_at: str, now: str) -> bool:
+        """Return whether the retention period of a workflow run, check run or commit status includes `now`."""
+        days = self.retention if created_at >= self.retention_since else 90
+        return datetime.fromisoformat(now) - datetime.fromisoformat(created_at) <= timedelta(days=days)
 
     def account(self, actor: str | None) -> str | None:
         """Return the login that GitHub records for an actor."""
