@@ -151,6 +151,19 @@ def combine(made: Repository, pull: Pull, actor: str | None, date: str, *, event
     return own
 
 
+def update_branch(made: Repository, pull: Pull, actor: str | None, date: str) -> Commit:
+    """Merge the base branch into the pull request with the button "Update branch"."""
+    message = f"Merge branch '{pull.base}' into {pull.branch}"
+    own = commit(
+        made, made.commits[pull.head].files, message, date, actor, parents=(pull.head, made.branches[pull.base])
+    )
+    own.signed = True
+    push(made, pull.branch, own.sha, actor, date)
+    pull.commits.append(own.sha)
+    pull.pushers[own.sha], pull.updated_at = actor, date
+    return own
+
+
 def review(made: Repository, pull: Pull, author: str | None, date: str, state: str = "APPROVED") -> Review:
     pull.reviews.append(
         Review(author, state, date, pull.head, made.id * 10_000 + pull.number * 100 + len(pull.reviews))

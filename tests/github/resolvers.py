@@ -340,7 +340,7 @@ def commit(call: Call, made: Repository, one: Commit) -> Node:
         "author": person(one.author),
         "committer": person(one.committer),
         "authors": connection([one.author, *one.coauthors], person),
-        "signature": None,
+        "signature": {"__typename": "GpgSignature", "isValid": True, "wasSignedByGitHub": True} if one.signed else None,
         "parents": connection([made.commits[sha] for sha in one.parents], lambda parent: commit(call, made, parent)),
         "history": lambda since=None, until=None, path=None, author=None, **page: connection(
             [held for held in log(made, one.sha) if (since or "") <= held.date <= (until or "9")],

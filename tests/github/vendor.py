@@ -43,7 +43,7 @@ PATHS = """
 """
 SERVED = """
 Query Node Actor RateLimit PageInfo Repository RepositoryOwner RepositoryConnection RepositoryEdge RepositoryPlanFeatures Organization User Bot Mannequin
-Ref RefConnection GitObject Tag Commit CommitConnection CommitHistoryConnection GitActor GitActorConnection GitSignature Tree TreeEntry Blob
+Ref RefConnection GitObject Tag Commit CommitConnection CommitHistoryConnection GitActor GitActorConnection GitSignature GpgSignature Tree TreeEntry Blob
 BranchProtectionRule BranchProtectionRuleConnection RequiredStatusCheckDescription RefUpdateRule Team App RepositoryCodeowners RepositoryCodeownersError
 BypassForcePushAllowance BypassForcePushAllowanceConnection BypassPullRequestAllowance BypassPullRequestAllowanceConnection
 ReviewDismissalAllowance ReviewDismissalAllowanceConnection PushAllowance PushAllowanceConnection

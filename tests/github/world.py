@@ -169,6 +169,8 @@ class Commit:
     """{context, state, creator, created_at}."""
     coauthors: list[str] = field(default_factory=list)
     """The accounts of the `Co-authored-by` lines in the message."""
+    signed: bool = False
+    """Whether GitHub signed it."""
 
 
 @dataclass
