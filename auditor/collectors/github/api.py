@@ -59,13 +59,13 @@ class Api:
         return self._record_response(answer, needs, page)
 
     def pages(
-        self, path: str, *, needs: str = "", page: str = "", **parameters: str | int
+        self, path: str, *, needs: str = "", page: str = "", max_pages: int = 0, **parameters: str | int
     ) -> Iterator[ResponseDocument]:
-        """Yield every page of a list. Its value is a list, or a mapping with `total_count` and a list. Raises
-        RequestError."""
+        """Yield every page of a list. Its value is a list, or a mapping with `total_count` and a list. `max_pages`
+        replaces the default limit. Raises RequestError."""
         total, seen = 0, 0
         recorded = None
-        for answer in self.client.pages(f"{path}?{urlencode({**parameters, 'per_page': 100})}"):
+        for answer in self.client.pages(f"{path}?{urlencode({**parameters, 'per_page': 100})}", max_pages=max_pages):
             recorded = self._record_response(answer, needs, page)
             if not isinstance(recorded.value, list):
                 if "total_count" not in recorded.value:
@@ -82,7 +82,7 @@ class Api:
         with self._listing:
             if key not in self._lists:
                 try:
-                    self._lists[key] = list(self.pages(path, needs=needs, **parameters))
+                    self._lists[key] = list(self.pages(path, needs=needs, max_pages=0, **parameters))
                 except RequestError as error:
                     self._lists[key] = error
             pages = self._lists[key]

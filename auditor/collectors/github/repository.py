@@ -91,6 +91,11 @@ class GithubRepository:
         read."""
         return {}
 
+    @functools.cached_property
+    def pushes_by_account(self) -> dict[tuple[str, bool], list[tuple[str, str]]]:
+        """Return the pushes that were looked up to prove write access. They are added while the reviews are read."""
+        return {}
+
     @property
     def environment_pages(self) -> list[ResponseDocument]:
         """Return the list of environments. It is requested only once. Raises RequestError."""
@@ -143,9 +148,14 @@ class GithubRepository:
         the repository. Raises RequestError."""
         return self.api.get(self.path + path, needs=needs, page=self.page(page) if page else "", **parameters)
 
-    def pages(self, path: str, *, needs: str, page: str = "", **parameters: str | int) -> Iterator[ResponseDocument]:
-        """Yield every page of a list, with the same arguments as `get`. Raises RequestError."""
-        return self.api.pages(self.path + path, needs=needs, page=self.page(page) if page else "", **parameters)
+    def pages(
+        self, path: str, *, needs: str, page: str = "", max_pages: int = 0, **parameters: str | int
+    ) -> Iterator[ResponseDocument]:
+        """Yield every page of a list, with the same arguments as `get`. `max_pages` replaces the default limit.
+        Raises RequestError."""
+        return self.api.pages(
+            self.path + path, needs=needs, page=self.page(page) if page else "", max_pages=max_pages, **parameters
+        )
 
     @functools.cached_property
     def page_sizes(self) -> dict[str, int]:

@@ -155,14 +155,16 @@ class Client:
         """
         return self._request(_Request("GET", path, self._key("GET", key), replaces_stored=True))
 
-    def pages(self, path: str, following: Callable[[StoredResponse], str] | None = None) -> Iterator[StoredResponse]:
+    def pages(
+        self, path: str, following: Callable[[StoredResponse], str] | None = None, *, max_pages: int = 0
+    ) -> Iterator[StoredResponse]:
         """Yield every page of a list.
 
         `following` returns the path or URL of the next page, or "" after the last one. By default, this is the header
-        `Link` (RFC 8288). Raises RequestError.
+        `Link` (RFC 8288). `max_pages` replaces the default limit. Raises RequestError.
         """
-        current_path = path
-        for _ in range(MAX_PAGES):
+        current_path, limit = path, max_pages or MAX_PAGES
+        for _ in range(limit):
             answer = self.get(current_path)
             yield answer
             address = (following or next_page_url)(answer)
@@ -171,7 +173,7 @@ class Client:
             current_path = path_on_server(urljoin(self.server.url + current_path, address), self.server.url)
             if not current_path:
                 raise RequestError(f"The link to the next page of {path} leads to another server.")
-        raise RequestError(f"{path} has more than {MAX_PAGES} pages.")
+        raise RequestError(f"{path} has more than {limit} pages.")
 
     def query(self, path: str, body: Any, key: str, *, follows: str = "", once: bool = False) -> StoredResponse:
         """Send a POST request that changes nothing, and store the response under `key`.

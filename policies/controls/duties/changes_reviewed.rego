@@ -3,6 +3,8 @@
 # description: |
 #   - The approval must be valid at the time of the merge. It stays valid if GitHub merges the base branch
 #     into the pull request, but not if the pull request gets another base branch.
+#   - The reviewer must have had write access at the merge. For merges of the last 31 days, today's access is
+#     sufficient. Earlier ones need a proof, such as an earlier push by the reviewer, or are unknown.
 #   - Contributors are the person who opened the pull request, and the authors, co-authors, committers and
 #     pushers of its commits. Accepting a suggestion makes its author a co-author.
 #   - Conflicts that someone resolved on GitHub's website cannot be distinguished from GitHub's own merges.

@@ -3,41 +3,13 @@
 import msgspec
 import pytest
 
-from auditor import collect as pipeline
-from auditor import config
 from auditor.collectors.github.changes import replaced
 from auditor.collectors.github.changes.activity import UNKNOWN_ACTOR
-from auditor.readers.http.response_store import ResponseStore
-from tests import auditing
 from tests.github import compliant, history
 from tests.github.server import GitHub
 
 PAY, SHOP = "my-org/pay", "my-org/shop"
 DAY = "2026-11-18T"
-
-
-@pytest.fixture
-def world():
-    return compliant.world()
-
-
-@pytest.fixture
-def collect(tmp_path, monkeypatch):
-    """`collect(github)` returns the evidence of both repositories, without recorded responses."""
-
-    def run(github, token=compliant.ADMINISTRATOR, since="90d", repositories=(PAY, SHOP), scope=""):
-        monkeypatch.setenv("GITHUB_TOKEN", token)
-        text = (
-            f"organization: my-org\nsources: {{github: {{repositories: [{', '.join(repositories)}], api_url: "
-            f"'{github.url}', since: {since}}}}}\n{scope}"
-        )
-        (tmp_path / "auditor.yaml").write_text(text)
-        answers = ResponseStore(tmp_path / f"answers-{github.host.rpartition(':')[2]}-{len(github.log)}")
-        return pipeline.collect(
-            config.load(tmp_path / "auditor.yaml"), auditing.library(), as_of=auditing.AS_OF, answers=answers
-        )
-
-    return run
 
 
 def of(evidence, repository=PAY):

@@ -69,12 +69,9 @@ def _branch_facts(repository: GithubRepository, branches: history.Branches, log:
         if not repository.is_production(name):
             identity, created = f"{repository.name}@{name}", log.creation_time(name)
             if created is None:
-                yield Gap(
-                    kind="branch.created",
-                    path=identity,
-                    reason="The activity log of GitHub does not go back to the creation of the branch.",
-                    origin="history",
-                )
+                extent = "is too long to be read" if log.others_start else "does not go"
+                reason = f"The activity log of GitHub {extent} back to the creation of the branch."
+                yield Gap(kind="branch.created", path=identity, reason=reason, origin="history")
             yield (
                 identity,
                 Branch(at=tip.at, origin="history", name=name, production=False, created=created, changed=tip.changed),

@@ -3,6 +3,7 @@ recorded by GitHub, so that the author of a commit cannot change them."""
 
 from __future__ import annotations
 
+import functools
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
@@ -10,10 +11,15 @@ from auditor.collectors.github import moment
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.place import At
 from auditor.readers.text import redact
+from auditor.readers.text.json_locations import ResponseDocument
 
 NO_COMMIT = "0" * 40
 UNKNOWN_ACTOR = "a deploy key or a deleted account"
 """The actor if GitHub names none."""
+MERGES = frozenset({"pr_merge", "merge_queue_merge"})
+"""The kinds of updates that merge pull requests."""
+MAX_PAGES = 1000
+"""Limit for the log of all branches, and for that of each production branch. A page has 100 entries."""
 _HEADS = "refs/heads/"
 
 
@@ -46,6 +52,8 @@ class Activity:
     """Whether the log contains all updates since the requested time."""
     first: frozenset[str] = frozenset()
     """The first commit of a repository that was created after this time."""
+    others_start: str = ""
+    """If the log was too long: the time until which only the updates of production branches were read."""
 
     @property
     def start(self) -> str:
@@ -53,10 +61,11 @@ class Activity:
 
     def creation_time(self, branch: str) -> str | None:
         """Return when a branch was last created; "" if that was before the requested time, None if it is unknown."""
-        time = next(
-            (move.when for move in self.updates if move.branch == branch and move.kind == "branch_creation"), None
-        )
-        return time or ("" if self.is_complete else None)
+        return self._creation_times.get(branch) or ("" if self.is_complete and not self.others_start else None)
+
+    @functools.cached_property
+    def _creation_times(self) -> dict[str, str]:
+        return {move.branch: move.when for move in reversed(self.updates) if move.kind == "branch_creation"}
 
     def updates_by_commit(self) -> dict[str, BranchUpdate]:
         """Return for each commit the first update that made it the head of a branch."""
@@ -75,21 +84,67 @@ class Activity:
 
 
 def read(repository: GithubRepository, since: str) -> Activity:
-    """Return all updates of branches since a time. Raises RequestError."""
+    """Return all updates of branches since a time. Beyond `MAX_PAGES`, only those of production branches are read. Raises
+    RequestError."""
     updates: list[BranchUpdate] = []
-    for page in repository.pages("/activity", needs="Contents: read", page="/activity"):
-        for at, entry in page.each(show="timestamp"):
-            actor = (entry.get("actor") or {}).get("login") or UNKNOWN_ACTOR
-            branch, when = entry["ref"].removeprefix(_HEADS), moment(entry["timestamp"])
-            updates.append(
-                BranchUpdate(branch, entry["activity_type"], entry["before"], entry["after"], when, actor, at)
-            )
+    for number, page in enumerate(_read_pages(repository), start=1):
+        updates += page
         if updates and updates[-1].when < since:
             return Activity(updates, is_complete=True)
+        if number == MAX_PAGES and updates:
+            return _add_production_updates(repository, Activity(updates, is_complete=False), since)
     settings = repository.settings.value
     if (settings.get("created_at") or "") >= since:
         return Activity(updates, is_complete=True, first=frozenset(move.after for move in updates[-1:]))
     return Activity(updates, is_complete=not updates and "" < (settings.get("pushed_at") or "") < since)
+
+
+def _add_production_updates(repository: GithubRepository, latest: Activity, since: str) -> Activity:
+    """Complete the latest part of the log with the earlier updates of production branches, also under their previous
+    names. Raises RequestError."""
+    branches = repository.production_branches
+    names = {*branches, *(update.branch for branch in branches for update in latest.updates_of(branch))}
+    known = {(update.branch, update.before, update.after, update.when) for update in latest.updates}
+    earlier: list[BranchUpdate] = []
+    for name in sorted(names):
+        for page in _read_pages(repository, ref=_HEADS + name):
+            earlier += [
+                update
+                for update in page
+                if update.when <= latest.start
+                and (update.branch, update.before, update.after, update.when) not in known
+            ]
+            if page and page[-1].when < since:
+                break
+    earlier.sort(key=lambda update: update.when, reverse=True)
+    oldest = _list_updates(repository.get("/activity", needs="Contents: read", direction="asc", per_page=1))
+    is_new = (repository.settings.value.get("created_at") or "") >= since
+    return Activity(
+        latest.updates + earlier,
+        is_complete=is_new or any(update.when < since for update in oldest),
+        first=frozenset(update.after for update in oldest if is_new),
+        others_start=latest.start,
+    )
+
+
+def _read_pages(repository: GithubRepository, **selection: str) -> Iterator[list[BranchUpdate]]:
+    pages = repository.pages("/activity", needs="Contents: read", page="/activity", max_pages=MAX_PAGES, **selection)
+    return map(_list_updates, pages)
+
+
+def _list_updates(page: ResponseDocument) -> list[BranchUpdate]:
+    return [
+        BranchUpdate(
+            entry["ref"].removeprefix(_HEADS),
+            entry["activity_type"],
+            entry["before"],
+            entry["after"],
+            moment(entry["timestamp"]),
+            (entry.get("actor") or {}).get("login") or UNKNOWN_ACTOR,
+            at,
+        )
+        for at, entry in page.each(show="timestamp")
+    ]
 
 
 def find_deploy_keys(repository: GithubRepository, pusher: str, when: str) -> list[str]:

@@ -11,12 +11,14 @@ from typing import Any
 
 from msgspec import structs
 
+from auditor.collectors.github.changes.access import RECENT_DAYS, WriteAccess
 from auditor.collectors.github.changes.activity import BranchUpdate
 from auditor.collectors.github.changes.pulls import Pull, find_base_merges
 from auditor.collectors.github.changes.writers import Writers, find_accounts, find_writers, logins_by_address
 from auditor.collectors.github.people import is_machine_account
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.facts.hosting import Approval
+from auditor.model.readings import Review
 from auditor.readers.http.errors import RequestError
 
 DELETED_ACCOUNT = "a deleted account"
@@ -32,8 +34,10 @@ class ReviewResult:
     """Why they are unknown."""
     accounts: list[str] = field(default_factory=list)
     """Like the field `accounts` of the fact `change`."""
-    doubts: tuple[str, ...] = ()
-    """Reviewers whose approvals count only if they had write access at the time."""
+    reviews: list[Review] | None = None
+    """All approvals that were valid at the merge, oldest first, also those whose reviewer may have had no write access.
+    `authorized` is never False, because GitHub has no record of who lacked access. None if the reviews or
+    the contributors are unknown; a missing proof of access only makes `approvals` None."""
 
     @property
     def has_valid_approval(self) -> bool:
@@ -47,21 +51,13 @@ def review_results(
     """Return the authors and approvals of each pull request by its number. `pushes`: commit -> the update that added it
     to a branch."""
     pulls_by_number = {pull.number: pull for pull in pulls}
-    accounts_with_access = {push.actor for push in pushes.values()}
-    accounts_with_access |= {(pull.value["mergedBy"] or {}).get("login", "") for pull in pulls_by_number.values()}
     logins_by_email = logins_by_address(pulls_by_number.values())
-    evaluate = partial(_evaluate_reviews, machine_accounts=repository.api.context.scope.machine_accounts)
-    results = {
-        number: evaluate(pull, logins_by_email, pushes, frozenset(), accounts_with_access)
-        for number, pull in pulls_by_number.items()
-    }
-    doubts = {account for result in results.values() if not result.has_valid_approval for account in result.doubts}
-    if confirmed := {account for account in sorted(doubts) if _had_write_access(repository, account)}:
-        accounts_with_access |= confirmed
-        results = {
-            number: evaluate(pull, logins_by_email, pushes, frozenset(), accounts_with_access)
-            for number, pull in pulls_by_number.items()
-        }
+    evaluate = partial(
+        _evaluate_reviews,
+        access=_gather_proofs(repository, list(pulls_by_number.values()), pushes),
+        machine_accounts=repository.api.context.scope.machine_accounts,
+    )
+    results = {number: evaluate(pull, logins_by_email, pushes, frozenset()) for number, pull in pulls_by_number.items()}
     with_merges = [
         pull
         for number, pull in pulls_by_number.items()
@@ -71,34 +67,35 @@ def review_results(
     with contextlib.suppress(RequestError):  # it then stays unknown whether an App is the only author
         by_apps = [pull for pull in with_merges if not pull.reviews and _is_from_app(pull)]
         base_merges = find_base_merges(repository, by_apps)
-        results |= {
-            pull.number: evaluate(pull, logins_by_email, pushes, base_merges, accounts_with_access) for pull in by_apps
-        }
+        results |= {pull.number: evaluate(pull, logins_by_email, pushes, base_merges) for pull in by_apps}
     try:
         base_merges = find_base_merges(repository, reviewed)
     except RequestError as error:
-        return results | {pull.number: replace(results[pull.number], approvals=None, error=error) for pull in reviewed}
-    return results | {
-        pull.number: evaluate(pull, logins_by_email, pushes, base_merges, accounts_with_access) for pull in reviewed
-    }
+        return results | {
+            pull.number: replace(results[pull.number], approvals=None, reviews=None, error=error) for pull in reviewed
+        }
+    return results | {pull.number: evaluate(pull, logins_by_email, pushes, base_merges) for pull in reviewed}
 
 
 def _is_from_app(pull: Pull) -> bool:
     return (pull.value["author"] or {}).get("__typename") == "Bot"
 
 
-def _had_write_access(repository: GithubRepository, account: str) -> bool:
-    """Return whether an account without write access today pushed or merged in the last quarter, as far as GitHub shows
-    it."""
-    if account == DELETED_ACCOUNT:
-        return False
-    try:
-        response = repository.get("/activity", needs="Contents: read", actor=account, time_period="quarter", per_page=1)
-    except RequestError:
-        return False
-    return isinstance(response.value, list) and any(
-        ((entry.get("actor") or {}).get("login") or "").lower() == account.lower() for entry in response.value
-    )
+def _gather_proofs(repository: GithubRepository, pulls: list[Pull], pushes: Mapping[str, BranchUpdate]) -> WriteAccess:
+    """Return the evidence of write access. More is requested only for approvals by people that lack a proof."""
+    access = WriteAccess(repository, pulls, pushes)
+    for pull in sorted(pulls, key=lambda pull_: pull_.merged_at):
+        approvals = list(_list_approvals(pull))
+        unproven = [
+            review
+            for review in approvals
+            if (review["author"] or {}).get("__typename") == "User" and not access.find_proof(pull, review)
+        ]
+        for review in unproven:
+            access.read_pushes(pull, review)
+        if any(review["authorCanPushToRepository"] and not access.find_proof(pull, review) for review in unproven):
+            access.apply_rulesets(pull, approvals)
+    return access
 
 
 def _may_contain_merge(pull: Pull) -> bool:
@@ -111,44 +108,68 @@ def _evaluate_reviews(
     logins_by_email: Mapping[str, str],
     pushes: Mapping[str, BranchUpdate],
     base_merges: AbstractSet[str],
-    accounts_with_access: AbstractSet[str],
     *,
+    access: WriteAccess,
     machine_accounts: list[str],
 ) -> ReviewResult:
     """Evaluate the reviews of a pull request.
 
     - `base_merges`: commits that only merge the base branch.
-    - `accounts_with_access`: accounts that pushed or merged in the repository, and therefore had write access.
     - `machine_accounts`: logins or globs of accounts that programs use.
     """
     if pull.error is not None:
         return ReviewResult(None, None, pull.error)
     people = find_writers(pull, logins_by_email, pushes, base_merges)
-    approvals, others = [], []
-    for review in _list_approvals(pull):
-        is_current = _is_current(pull, review, base_merges)
-        approval = _build_approval(review["author"], people, machine_accounts, current=is_current)
-        if review["author"] is not None and review["authorCanPushToRepository"]:
-            approvals.append(approval)
-        elif review["author"] is not None and review["author"]["login"] in accounts_with_access:
-            approvals.append(structs.replace(approval, left=True))
-        elif approval.independent:
-            others.append(approval)
+    approvals, reviews, doubts = [], [], []
+    for review in sorted(_list_approvals(pull), key=lambda review_: review_["submittedAt"]):
+        author, is_current = review["author"], _is_current(pull, review, base_merges)
+        approval = _build_approval(author, people, machine_accounts, current=is_current)
+        has_access, proof = author is not None and review["authorCanPushToRepository"], access.find_proof(pull, review)
+        if not proof and approval.independent and approval.current:
+            doubts.append(_explain_doubt(approval.by, has_access=has_access))
+        elif proof or has_access:
+            approvals.append(structs.replace(approval, left=not has_access))
+        reviews.append(
+            Review(
+                by=approval.by,
+                when=review["submittedAt"],
+                machine=author is not None and _is_machine(author, machine_accounts),
+                contributor=author is not None and people.include_account(author),
+                current=is_current,
+                authorized=True if proof else None,
+                proof=proof,
+            )
+        )
     result = ReviewResult(
         list(people),
         sorted(approvals, key=lambda approval: approval.by),
         accounts=find_accounts(pull, logins_by_email, pushes, base_merges),
-        doubts=tuple(approval.by for approval in others),
+        reviews=reviews,
     )
-    if result.has_valid_approval and pull.replaced_error is not None:  # the reviewer may have written these commits
-        return replace(result, approvals=None, error=pull.replaced_error)
-    doubts = [approval.by for approval in others if approval.current]
+    if pull.replaced_error is not None and (result.has_valid_approval or doubts):  # a reviewer may have written them
+        return replace(result, approvals=None, reviews=None, error=pull.replaced_error)
     if result.has_valid_approval or not doubts:
         return result
-    # only approvals by accounts with write access count, and GitHub returns only their current access
-    explanation = "" if doubts[0] == DELETED_ACCOUNT else ", who has no write access today"
-    reason = f"The pull request was approved by {doubts[0]}{explanation}. It is unknown whether the approval counted at the time."
-    return replace(result, approvals=None, error=RequestError(reason))
+    return replace(result, approvals=None, error=doubts[0])
+
+
+def _explain_doubt(reviewer: str, *, has_access: bool) -> RequestError:
+    """Return why it is unknown whether an approval counted."""
+    if has_access:
+        return RequestError(
+            f"The pull request was approved by {reviewer}, who has write access today, but had not pushed or merged "
+            "before. It is unknown whether the approval counted at the time.",
+            f"Look up when {reviewer} got write access in the audit log of the organization. Audits within "
+            f"{RECENT_DAYS} days of a merge need no such proof.",
+        )
+    explanation = "" if reviewer == DELETED_ACCOUNT else ", who has no write access today"
+    return RequestError(
+        f"The pull request was approved by {reviewer}{explanation}. It is unknown whether the approval counted at the time."
+    )
+
+
+def _is_machine(author: dict[str, Any], machine_accounts: list[str]) -> bool:
+    return author["__typename"] != "User" or is_machine_account(author["login"], machine_accounts)
 
 
 def _build_approval(
@@ -158,9 +179,7 @@ def _build_approval(
         return Approval(by=DELETED_ACCOUNT, independent=True, current=current)
     is_person = author["__typename"] == "User"
     reviewer = author["login"] if is_person else f"{author['login'].removesuffix('[bot]')}[bot]"
-    independent = (
-        is_person and not is_machine_account(reviewer, machine_accounts) and not authors.include_account(author)
-    )
+    independent = not _is_machine(author, machine_accounts) and not authors.include_account(author)
     return Approval(by=reviewer, independent=independent, current=current)
 
 

@@ -6,11 +6,12 @@ from collections.abc import Iterator
 from typing import Any
 
 from auditor.collectors.github.repository import GithubRepository
-from auditor.readers.http.client import MAX_PAGES
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.json_locations import ResponseDocument
 
 PAGE_INFO = "pageInfo { hasNextPage endCursor }"
+MAX_PAGES = 2000
+"""Enough for 100,000 pull requests or 200,000 commits."""
 PAGE_SIZE = 100
 """The maximum number of entries per page."""
 

@@ -28,6 +28,7 @@ def add_replaced_commits(repository: GithubRepository, pulls: Iterable[Pull], ac
     commits.read(oid for updates in heads.values() for oid in updates)
     ancestors: dict[int, list[str]] = {}
     errors = {pull.number: _deleted_error() for pull in pulls if pull.reviews and finder.lacks_replaced_commit(pull)}
+    errors |= {pull.number: _unread_error(activity) for pull in pulls if pull.reviews and finder.lacks_pushes(pull)}
     for pull in pulls:
         if updates := heads.get(pull.number):
             try:
@@ -59,13 +60,18 @@ def _find_ancestors(
     One push can add several commits, and for forks, the pushes are unknown. The commits below a head are requested only if
     its parents are unknown.
     """
-    known = finder.base_commits | {commit["oid"] for commit in [*pull.commits, *heads]}
+    own = {commit["oid"] for commit in [*pull.commits, *heads]}
     base = (pull.value["mergeCommit"] or {}).get("oid") or pull.value["headRefOid"]
     ancestors: dict[str, None] = {}
     for head in reversed(heads):
-        if head["oid"] not in ancestors and not known.issuperset(parent["oid"] for parent in head["parents"]["nodes"]):
+        parents = {parent["oid"] for parent in head["parents"]["nodes"]}
+        if head["oid"] not in ancestors and parents - own - finder.base_commits:
             ancestors |= dict.fromkeys(_list_added_commits(repository, base, head["oid"]))
-    return [oid for oid in ancestors if oid not in known and not finder.is_of_other_pull(oid, pull)]
+    return [
+        oid
+        for oid in ancestors
+        if oid not in own and oid not in finder.base_commits and not finder.is_of_other_pull(oid, pull)
+    ]
 
 
 def _list_added_commits(repository: GithubRepository, base: str, head: str) -> list[str]:
@@ -88,12 +94,24 @@ def _deleted_error() -> RequestError:
     return RequestError("GitHub does not return a commit that a force push removed, so its authors are unknown.")
 
 
+def _unread_error(activity: Activity) -> RequestError:
+    return RequestError(
+        f"The activity log is too long to read the pushes to other branches before {activity.others_start[:10]}. It is "
+        "unknown whether the reviewer pushed to the pull request.",
+        "Set a shorter period in `sources.github.since`.",
+    )
+
+
 class _Finder:
     """The updates of all branches, to find those that belong to a pull request."""
 
     def __init__(self, pulls: list[Pull], activity: Activity) -> None:
         self._by_branch: dict[str, list[BranchUpdate]] = defaultdict(list)
+        self._positions: dict[int, int] = {}
+        """`id` of an update -> its index among those of its branch."""
+        self._others_start = activity.others_start
         for update in reversed(activity.updates):
+            self._positions[id(update)] = len(self._by_branch[update.branch])
             self._by_branch[update.branch].append(update)
         self._heads: dict[str, list[BranchUpdate]] = defaultdict(list)
         for update in activity.updates:
@@ -113,6 +131,15 @@ class _Finder:
     def is_of_other_pull(self, oid: str, pull: Pull) -> bool:
         """Return whether the commit was merged with another pull request, for example if this one was based on it."""
         return not self._pulls.get(oid, set()) <= {pull.number}
+
+    def lacks_pushes(self, pull: Pull) -> bool:
+        """Return whether pushes to the pull request may be in the part of the activity log that was not read."""
+        if not self._others_start:
+            return False
+        if (pull.value.get("createdAt") or "") <= self._others_start:
+            return True
+        start = next((update.before for update in self._own_updates(pull)), NO_COMMIT)
+        return start != NO_COMMIT and start not in self.base_commits and start not in self._first
 
     def lacks_replaced_commit(self, pull: Pull) -> bool:
         """Return whether a force push removed a commit that GitHub does not name."""
@@ -143,14 +170,14 @@ class _Finder:
         final = next((update for update in self._heads[head] if update.branch != base), None)
         if final is None:
             return []
-        updates = self._by_branch[final.branch]
-        updates = updates[: updates.index(final) + 1]
-        for number, update in reversed(list(enumerate(updates))):
+        updates, end = self._by_branch[final.branch], self._positions[id(final)] + 1
+        for number in reversed(range(end)):
+            update = updates[number]
             if self._belongs_to_other_changes(update, pull):
-                return updates[number + 1 :]
+                return updates[number + 1 : end]
             if update.kind == "branch_creation" and update.when <= (pull.value.get("createdAt") or update.when):
-                return updates[number:]
-        return updates
+                return updates[number:end]
+        return updates[:end]
 
     def _belongs_to_other_changes(self, update: BranchUpdate, pull: Pull) -> bool:
         """Return whether the branch was merged with this commit, or reset to a commit of another branch."""

@@ -1,0 +1,145 @@
+"""Prove that a reviewer had write access when a pull request was merged. GitHub returns only today's access, and the
+approval of an account without write access does not count."""
+
+from __future__ import annotations
+
+import bisect
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from auditor.collectors.github import moment, rulesets
+from auditor.collectors.github.api import encode_path
+from auditor.collectors.github.changes.activity import MERGES, BranchUpdate
+from auditor.collectors.github.changes.pulls import Pull
+from auditor.collectors.github.repository import GithubRepository
+from auditor.readers.http.errors import RequestError
+from auditor.readers.text import redact
+
+RECENT_DAYS = 31
+"""For pull requests that were merged in this many days, today's access is sufficient."""
+QUARTER_DAYS = 92
+"""How long a push proves the access of an account that neither has access today nor pushed again."""
+_PROGRAMS = {"Integration", "DeployKey"}
+"""Types of bypass actors that no person can merge as."""
+
+
+class WriteAccess:
+    """The evidence of who had write access to a repository, and when.
+
+    `pushes`: commit -> the update that added it to a branch.
+    """
+
+    def __init__(self, repository: GithubRepository, pulls: Iterable[Pull], pushes: Mapping[str, BranchUpdate]) -> None:
+        self._repository, self._pushes = repository, pushes
+        self._recent = moment(repository.api.context.as_of, days_before=RECENT_DAYS)
+        self._rules: dict[str, list[tuple[dict[str, Any], int]]] = {}
+        self._events: dict[str, list[tuple[str, str]]] = defaultdict(list)
+        """Login in lowercase -> the time and clause of each use of its write access, oldest first."""
+        for push in pushes.values():
+            self._events[push.actor.lower()].append(_describe_update(push.kind, push.when))
+        for pull in pulls:
+            merger = (pull.value["mergedBy"] or {}).get("login", "")
+            self._events[merger.lower()].append(_describe_update("pr_merge", pull.merged_at))
+        for events in self._events.values():
+            events.sort()
+
+    def find_proof(self, pull: Pull, review: dict[str, Any]) -> str:
+        """Return what proves the access of a reviewer at the merge, as a clause, or "" if nothing does."""
+        if review["author"] is None:
+            return ""
+        has_access, is_recent = review["authorCanPushToRepository"], pull.merged_at >= self._recent
+        events = self._events.get(review["author"]["login"].lower(), [])
+        count = bisect.bisect_right(events, pull.merged_at, key=lambda event: event[0])
+        time, before = events[count - 1] if count else ("", "")
+        after = events[count][1] if count < len(events) else ""
+        if before and time >= moment(pull.merged_at, days_before=QUARTER_DAYS):
+            return before
+        if before and after:
+            return f"{before} and {after}"
+        if has_access and (before or is_recent):
+            today = f"had write access on {self._repository.api.context.as_of[:10]}"
+            return f"{before} and {today}" if before else today
+        return after if is_recent else ""
+
+    def read_pushes(self, pull: Pull, review: dict[str, Any]) -> None:
+        """Look for a push of the reviewer before the part of the activity log that was read."""
+        if review["author"] is None:
+            return
+        login, is_recent = review["author"]["login"], pull.merged_at >= self._recent
+        lookups = self._repository.pushes_by_account
+        if (login, is_recent) not in lookups:
+            lookups[login, is_recent] = self._read_push(login, is_recent=is_recent)
+        for kind, when in lookups[login, is_recent]:
+            self._add(login, _describe_update(kind, when))
+
+    def apply_rulesets(self, pull: Pull, approvals: list[dict[str, Any]]) -> None:
+        """Record the access of the reviewers if GitHub must have counted all `approvals` to allow the merge. This proves
+        the access of people who review, but never push."""
+        merge = self._pushes.get((pull.value["mergeCommit"] or {}).get("oid", ""))
+        if merge is None or merge.kind not in MERGES:
+            return
+        for ruleset, required in self._list_rulesets(pull.value["baseRefName"]):
+            if len(approvals) == required and _was_enforced(ruleset, merge):
+                name = redact.remove_secrets(str(ruleset.get("name") or ruleset["id"]))
+                clause = f"gave an approval that ruleset {name} required on {pull.merged_at[:10]}"
+                for review in approvals:
+                    if review["author"] is not None and review["authorCanPushToRepository"]:
+                        self._add(review["author"]["login"], (pull.merged_at, clause))
+
+    def _add(self, login: str, event: tuple[str, str]) -> None:
+        events = self._events[login.lower()]
+        index = bisect.bisect_left(events, event)
+        if events[index : index + 1] != [event]:
+            events.insert(index, event)
+
+    def _read_push(self, login: str, *, is_recent: bool) -> list[tuple[str, str]]:
+        """Return the kind and time of the account's last push of the quarter for a recent merge, else of its first
+        push."""
+        selection = {"time_period": "quarter"} if is_recent else {"direction": "asc"}
+        try:
+            response = self._repository.get("/activity", needs="Contents: read", actor=login, **selection, per_page=1)
+        except RequestError:
+            return []
+        return [
+            (entry["activity_type"], moment(entry["timestamp"]))
+            for entry in (response.value if isinstance(response.value, list) else [])
+            if ((entry.get("actor") or {}).get("login") or "").lower() == login.lower()
+        ]
+
+    def _list_rulesets(self, branch: str) -> list[tuple[dict[str, Any], int]]:
+        """Return the rulesets that require approvals for a branch today, each with their number."""
+        if branch not in self._rules:
+            try:
+                self._rules[branch] = [
+                    (rulesets.read_ruleset(self._repository, int(rule["ruleset_id"])).value, count)
+                    for page in self._repository.pages(f"/rules/branches/{encode_path(branch)}", needs="Metadata: read")
+                    for rule in page.value
+                    if rule.get("type") == "pull_request"
+                    and (count := (rule.get("parameters") or {}).get("required_approving_review_count"))
+                ]
+            except RequestError:
+                self._rules[branch] = []
+        return self._rules[branch]
+
+
+def _describe_update(kind: str, when: str) -> tuple[str, str]:
+    verb = "merged" if kind in MERGES else "deleted a branch" if kind == "branch_deletion" else "pushed"
+    return when, f"{verb} on {when[:10]}"
+
+
+def _was_enforced(ruleset: dict[str, Any], merge: BranchUpdate) -> bool:
+    """Return whether a ruleset is unchanged since before a merge, and the account that merged could not bypass it.
+
+    Rulesets that select repositories by a property can start to apply without a change.
+    """
+    actors = ruleset.get("bypass_actors")
+    is_person = bool(merge.account) and not merge.account.endswith("[bot]")
+    return (
+        ruleset.get("enforcement") == "active"
+        and bool(ruleset.get("updated_at"))
+        and moment(ruleset["updated_at"]) < merge.when
+        and set(ruleset.get("conditions") or {}) <= {"ref_name", "repository_name", "repository_id"}
+        and isinstance(actors, list)
+        and all(is_person and actor.get("actor_type") in _PROGRAMS for actor in actors)
+    )
