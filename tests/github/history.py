@@ -120,11 +120,15 @@ def amend(
     date: str,
     *,
     message: str = "more",
+    coauthors: tuple[str, ...] = (),
 ) -> Commit:
     """Push another commit to the branch of the pull request."""
+    if coauthors:
+        message += "\n" + "".join(f"\nCo-authored-by: {login} <{login}@example.com>" for login in coauthors)
     before = made.branches[pull.branch]
     held = {path: data for path, data in {**made.commits[before].files, **changes}.items() if data is not None}
     own = commit(made, held, message, date, actor, parents=(before,), committer=actor)
+    own.coauthors = list(coauthors)
     push(made, pull.branch, own.sha, actor, date)
     pull.commits.append(own.sha)
     pull.pushers[own.sha] = actor
@@ -147,12 +151,37 @@ def combine(made: Repository, pull: Pull, actor: str | None, date: str, *, event
     return own
 
 
+def update_branch(made: Repository, pull: Pull, actor: str | None, date: str) -> Commit:
+    """Merge the base branch into the pull request with the button "Update branch"."""
+    message = f"Merge branch '{pull.base}' into {pull.branch}"
+    own = commit(
+        made, made.commits[pull.head].files, message, date, actor, parents=(pull.head, made.branches[pull.base])
+    )
+    own.signed = True
+    push(made, pull.branch, own.sha, actor, date)
+    pull.commits.append(own.sha)
+    pull.pushers[own.sha], pull.updated_at = actor, date
+    return own
+
+
 def review(made: Repository, pull: Pull, author: str | None, date: str, state: str = "APPROVED") -> Review:
     pull.reviews.append(
         Review(author, state, date, pull.head, made.id * 10_000 + pull.number * 100 + len(pull.reviews))
     )
     pull.updated_at = date
     return pull.reviews[-1]
+
+
+def retitle(pull: Pull, title: str, actor: str | None, date: str) -> None:
+    """Change the title. The timeline shows this, but `lastEditedAt` does not."""
+    titles = {"previousTitle": pull.title, "currentTitle": title}
+    pull.events.append({"__typename": "RenamedTitleEvent", "createdAt": date, "actor": actor, **titles})
+    pull.title, pull.updated_at = title, date
+
+
+def describe(pull: Pull, body: str, date: str) -> None:
+    """Edit the description."""
+    pull.body, pull.edited_at, pull.updated_at = body, date, date
 
 
 def dismiss(pull: Pull, given: Review, actor: str | None, date: str) -> None:
