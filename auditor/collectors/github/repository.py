@@ -92,7 +92,7 @@ class GithubRepository:
         return {}
 
     @functools.cached_property
-    def pushes_by_account(self) -> dict[tuple[str, bool], list[tuple[str, str]]]:
+    def pushes_by_account(self) -> dict[tuple[str, bool], list[tuple[str, str]] | RequestError]:
         """Return the pushes that were looked up to prove write access. They are added while the reviews are read."""
         return {}
 

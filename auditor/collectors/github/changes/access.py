@@ -70,8 +70,18 @@ class WriteAccess:
         lookups = self._repository.pushes_by_account
         if (login, is_recent) not in lookups:
             lookups[login, is_recent] = self._read_push(login, is_recent=is_recent)
-        for kind, when in lookups[login, is_recent]:
-            self._add(login, _describe_update(kind, when))
+        if not isinstance(pushes := lookups[login, is_recent], RequestError):
+            for kind, when in pushes:
+                self._add(login, _describe_update(kind, when))
+
+    def find_error(self, pull: Pull, login: str) -> RequestError | None:
+        """Return why `read_pushes` failed for a reviewer."""
+        lookup = self._repository.pushes_by_account.get((login, pull.merged_at >= self._recent))
+        return lookup if isinstance(lookup, RequestError) else None
+
+    def has_pushed(self, login: str) -> bool:
+        """Return whether an account pushed or merged at any time."""
+        return bool(self._events.get(login.lower()))
 
     def apply_rulesets(self, pull: Pull, approvals: list[dict[str, Any]]) -> None:
         """Record the access of the reviewers if GitHub must have counted all `approvals` to allow the merge. This proves
@@ -93,14 +103,14 @@ class WriteAccess:
         if events[index : index + 1] != [event]:
             events.insert(index, event)
 
-    def _read_push(self, login: str, *, is_recent: bool) -> list[tuple[str, str]]:
+    def _read_push(self, login: str, *, is_recent: bool) -> list[tuple[str, str]] | RequestError:
         """Return the kind and time of the account's last push of the quarter for a recent merge, else of its first
         push."""
         selection = {"time_period": "quarter"} if is_recent else {"direction": "asc"}
         try:
             response = self._repository.get("/activity", needs="Contents: read", actor=login, **selection, per_page=1)
-        except RequestError:
-            return []
+        except RequestError as error:
+            return error
         return [
             (entry["activity_type"], moment(entry["timestamp"]))
             for entry in (response.value if isinstance(response.value, list) else [])

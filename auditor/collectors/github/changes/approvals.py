@@ -19,6 +19,7 @@ from auditor.collectors.github.people import is_machine_account
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.facts.hosting import Approval
 from auditor.model.readings import Review
+from auditor.readers.http.client import UNRECORDED
 from auditor.readers.http.errors import RequestError
 
 DELETED_ACCOUNT = "a deleted account"
@@ -120,15 +121,22 @@ def _evaluate_reviews(
     if pull.error is not None:
         return ReviewResult(None, None, pull.error)
     people = find_writers(pull, logins_by_email, pushes, base_merges)
-    approvals, reviews, doubts = [], [], []
+    approvals, reviews, doubts, failures, unrecorded = [], [], [], [], []
     for review in sorted(_list_approvals(pull), key=lambda review_: review_["submittedAt"]):
         author, is_current = review["author"], _is_current(pull, review, base_merges)
-        approval = _build_approval(author, people, machine_accounts, current=is_current)
         has_access, proof = author is not None and review["authorCanPushToRepository"], access.find_proof(pull, review)
-        if not proof and approval.independent and approval.current:
-            doubts.append(_explain_doubt(approval.by, has_access=has_access))
-        elif proof or has_access:
-            approvals.append(structs.replace(approval, left=not has_access))
+        approval = _build_approval(author, people, machine_accounts, current=is_current)
+        approval = structs.replace(approval, left=not has_access)
+        is_decisive = approval.independent and approval.current
+        if proof or (has_access and not is_decisive):
+            approvals.append(approval)
+        else:
+            error = access.find_error(pull, approval.by)
+            if error and error.reason.startswith(UNRECORDED) and (has_access or access.has_pushed(approval.by)):
+                unrecorded.append(approval)
+            if is_decisive:
+                doubts.append(_explain_doubt(approval.by, has_access=has_access))
+                failures += [error] if error else []
         reviews.append(
             Review(
                 by=approval.by,
@@ -140,6 +148,8 @@ def _evaluate_reviews(
                 proof=proof,
             )
         )
+    if any(approval.independent and approval.current for approval in approvals) or not doubts:
+        approvals += unrecorded  # earlier versions listed them without a lookup, and they do not decide the result
     result = ReviewResult(
         list(people),
         sorted(approvals, key=lambda approval: approval.by),
@@ -150,6 +160,8 @@ def _evaluate_reviews(
         return replace(result, approvals=None, reviews=None, error=pull.replaced_error)
     if result.has_valid_approval or not doubts:
         return result
+    if failures:
+        return replace(result, approvals=None, reviews=None, error=failures[0])
     return replace(result, approvals=None, error=doubts[0])
 
 
