@@ -26,6 +26,7 @@ from auditor.evidence.context import CollectContext
 from auditor.model.control import Aspect
 from auditor.model.evidence import Period
 from auditor.model.gap import Gap
+from auditor.model.readings import Interruption, Reading, Wanted
 from auditor.model.record import Fact, Record
 from auditor.readers.http import address
 from auditor.readers.text.decode import Mismatch
@@ -147,6 +148,14 @@ def collect_without_git(config: Config, context: CollectContext) -> Iterator[tup
     from auditor.collectors.gocdnext.server import projects, settings
 
     return settings.server_facts(projects.Server(config, context))
+
+
+def read_changes(config: Config, context: CollectContext, wanted: Wanted) -> Iterator[Reading | Interruption]:
+    """Yield the deployments for the register of changes. Without `url`, there are none."""
+    if config.url:
+        from auditor.collectors.gocdnext.server import register
+
+        yield from register.read_changes(config, context, wanted)
 
 
 def access(config: Config, context: CollectContext) -> Iterator[Notice]:

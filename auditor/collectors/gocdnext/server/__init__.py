@@ -6,5 +6,6 @@ an administrator can read.
 Inputs: `projects` finds the project of a repository, `repository` reads pipeline files and authors from Git,
 `definitions` analyzes one version of a pipeline, and `people` matches accounts.
 
-Facts: `collecting` runs `settings`, `pipelines` (with `drift`), `approvers` and the package `deployments`.
+Facts: `collecting` runs `settings`, `pipelines` (with `drift`), `approvers` and the package `deployments`. `register`
+converts the deployments for the register of changes.
 """

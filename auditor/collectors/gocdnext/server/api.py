@@ -135,6 +135,8 @@ class Api(Responses):
             kept_headers=frozenset({"content-type", "date"}),
         )
         self.client = Client(server, self._login, context.answers, self._connect)
+        self.temporary_errors: list[Missing] = []
+        """The errors of requests that may succeed later."""
         self._failures: Counter[str] = Counter()
         self._errors: dict[str, RequestError] = {}
 
@@ -158,7 +160,9 @@ class Api(Responses):
             self._failures[kind] += error.status >= 500
             if error.is_unreachable or self._failures[kind] >= MAX_FAILURES:
                 self._errors["" if error.is_unreachable else kind] = error
-        raise Missing(error.reason.replace(self.client.server.key_prefix + ROOT, ROOT), error.hint)
+        missing = Missing(error.reason.replace(self.client.server.key_prefix + ROOT, ROOT), error.hint)
+        self.temporary_errors.append(missing)
+        raise missing
 
     def record(self, answer: StoredResponse, value: Any, page: str = "") -> ResponseDocument:
         """Record a response as a source."""
@@ -177,7 +181,9 @@ class Api(Responses):
         except RequestError:
             hint = f"Check `{self.client.server.option}`, and that no login page is in front of the API."
             source = self.record(answer, {"status": answer.status}).source
-            raise Missing(f"The response to {_name(path)} is not JSON.", hint, source) from None
+            missing = Missing(f"The response to {_name(path)} is not JSON.", hint, source)
+            self.temporary_errors.append(missing)
+            raise missing from None
 
     def _measure_skew(self, answer: StoredResponse) -> int:
         """Compare the header `Date` with the time of the response and with the time of the audit. The smaller difference

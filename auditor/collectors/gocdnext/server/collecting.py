@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from pathlib import Path
 
 from auditor.collectors import Yielded
 from auditor.collectors.gocdnext import SERVER_KINDS, Config
@@ -23,10 +24,9 @@ def collect(config: Config, context: CollectContext) -> Iterator[Yielded]:
     """Yield the facts of the types in SERVER_KINDS. Raises UsageError if the server rejects the token."""
     server = Server(config, context)
     yield from settings.server_facts(server)
-    paths = [path for path in globs.expand_path(config.path, context.root) if globs.may_exist(path)]
+    paths = find_checkouts(config, context)
     if not paths:
-        hint = "Set `sources.gocdnext.path` to the pipeline folders of the clones."
-        error = Missing(f"There is no checkout at {config.path} to compare with gocdnext.", hint)
+        error = missing_checkout(config)
         yield from (error.gap(kind, context.place_of(context.root).name) for kind in _PROJECT_KINDS)
     for path in paths:
         repository = Repository(path, config.version, context)
@@ -37,6 +37,17 @@ def collect(config: Config, context: CollectContext) -> Iterator[Yielded]:
             yield from (error.gap(kind, repository.name) for kind in _PROJECT_KINDS)
         else:
             yield from _project_facts(project)
+
+
+def find_checkouts(config: Config, context: CollectContext) -> list[Path]:
+    """Return the pipeline folder of each configured repository."""
+    return [path for path in globs.expand_path(config.path, context.root) if globs.may_exist(path)]
+
+
+def missing_checkout(config: Config) -> Missing:
+    """Return the error for a `path` that matches nothing."""
+    hint = "Set `sources.gocdnext.path` to the pipeline folders of the clones."
+    return Missing(f"There is no checkout at {config.path} to compare with gocdnext.", hint)
 
 
 def _project_facts(project: Project) -> Iterator[Yielded]:

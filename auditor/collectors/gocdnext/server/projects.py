@@ -35,6 +35,8 @@ class Server:
     def __init__(self, config: Config, context: CollectContext) -> None:
         self.config, self.context = config, context
         self.api = Api(config.url, TOKEN, context)
+        self.temporary_errors = self.api.temporary_errors
+        """The temporary errors of the server and of the proxy for administrative responses."""
         period = config.period(context.as_of)
         self.start, self.end = parse_time(period.start), parse_time(period.end)
         self.is_open = False
@@ -48,6 +50,7 @@ class Server:
         """Return the server or the proxy that provides the administrative responses."""
         url = self.config.admin_url
         api = Api(url, ADMIN_TOKEN, self.context, "admin_url") if url else self.api
+        api.temporary_errors = self.temporary_errors
         return AdminSource(api, log_start(self.start), self.end)
 
     def _open_admin(self) -> AdminSource:
