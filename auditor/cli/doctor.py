@@ -26,6 +26,7 @@ if TYPE_CHECKING:
     from auditor.policy.library import Library
 
 _SIGNS = {"ok": "✓", "note": "·", "problem": "✕"}
+_URGENT = "!"
 
 
 @click.command("doctor")
@@ -37,14 +38,15 @@ def command() -> int:
 
     The exit code is 2 if an audit cannot run or cannot read a configured source.
     """
-    lines = list(_checks())
+    lines = sorted(_checks(), key=lambda line: line[0] != _URGENT)
     for mark, text in lines:
         click.echo(terminal.encode_for_stdout(f"{mark} {text}"))
     return 2 if any(mark == "✕" for mark, _ in lines) else 0
 
 
 def _checks() -> Iterator[tuple[str, str]]:
-    """Yield a sign and a message for each check. `✕` means that an audit cannot run or cannot read a source."""
+    """Yield a sign and a message for each check. `✕` means that an audit cannot run or cannot read a source, and
+    `!` that evidence is being lost."""
     from auditor import collectors
 
     yield "✓", f"auditor {__version__}, Python {platform.python_version()}, {sys.platform}"
@@ -183,7 +185,7 @@ def _access(task: Task, configuration: Configuration, library: Library) -> Itera
         for access in task.collector.access(task.options, context):
             if isinstance(access, Notice):
                 controls = f" {_list_controls(access.kinds, library)}" if access.kinds else ""
-                yield _SIGNS[access.state], escape_controls(access.text) + controls
+                yield _URGENT if access.is_urgent else _SIGNS[access.state], escape_controls(access.text) + controls
             else:
                 yield from _describe_access(access, task.name, library)
     except AuditorError as error:

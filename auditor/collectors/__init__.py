@@ -64,6 +64,8 @@ class Notice(Struct, frozen=True):
     text: str
     kinds: tuple[str, ...] = ()
     """Types or fields of facts. The controls that read them are listed after the text."""
+    is_urgent: bool = False
+    """Whether `auditor doctor` prints it before everything else."""
 
 
 class Program(Struct, frozen=True):

@@ -9,8 +9,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
-from auditor.collectors import Access
-from auditor.collectors.github import Config
+from auditor.collectors import Access, Notice
+from auditor.collectors.github import Config, retention
 from auditor.collectors.github.api import Api
 from auditor.collectors.github.auth import read_credentials
 from auditor.collectors.github.granting import APPS_ONLY
@@ -25,8 +25,9 @@ MAX_REPOSITORIES = 30
 _PERMISSION = re.compile(r"[A-Z][a-z]+(?: [a-z]+)*: (?:read|write)(?: \(of the organization\))?")
 
 
-def check_access(config: Config, context: CollectContext) -> Iterator[Access]:
-    """Yield the result for each owner. Raises UsageError if GitHub rejects the credentials."""
+def check_access(config: Config, context: CollectContext) -> Iterator[Access | Notice]:
+    """Yield the result for each owner, and how long GitHub keeps checks. Raises UsageError if GitHub rejects the credentials."""
+    notices: dict[Notice, None] = {}
     for owner, patterns in group_by_owner(config.repositories):
         api = Api(config.api_url, read_credentials(owner), context)
         configured = list(list_repositories(api, patterns, config.without))
@@ -58,6 +59,8 @@ def check_access(config: Config, context: CollectContext) -> Iterator[Access]:
             grantees="to a GitHub App or a fine-grained token",
             troubles=list(troubles),
         )
+        notices |= dict.fromkeys(retention.describe(api, [entry.name for entry in samples]))
+    yield from notices
 
 
 def _select_samples(api: Api, repositories: list[ConfiguredRepository]) -> list[ConfiguredRepository]:
