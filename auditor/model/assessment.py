@@ -172,6 +172,15 @@ class AspectTest(Record, frozen=True, kw_only=True):
         return not self.why_not or bool(self.items or self.undetermined)
 
 
+class CoveredPeriod(Record, frozen=True, kw_only=True):
+    """A time for which the activity records of a server were read (RFC 3339)."""
+
+    start: str
+    """First moment."""
+    end: str
+    """Last moment."""
+
+
 class ControlEvidence(Record, frozen=True, kw_only=True):
     """The evidence for one control."""
 
@@ -199,6 +208,8 @@ class ControlEvidence(Record, frozen=True, kw_only=True):
     """Tests of its aspects."""
     redefined: list[Redefined] = []
     """Changes of the control during the period."""
+    covered: list[CoveredPeriod] = []
+    """Times for which its activity records were read, if they are shorter than those of the assessment."""
 
 
 class Criterion(Record, frozen=True, kw_only=True):
@@ -208,15 +219,6 @@ class Criterion(Record, frozen=True, kw_only=True):
     """Content of the clause, in our own words."""
     controls: dict[str, Relationship] = {}
     """Control ID -> relationship with the clause."""
-
-
-class CoveredPeriod(Record, frozen=True, kw_only=True):
-    """A time for which the activity records of a server were read (RFC 3339)."""
-
-    start: str
-    """First moment."""
-    end: str
-    """Last moment."""
 
 
 class Assessment(Record, frozen=True, kw_only=True):

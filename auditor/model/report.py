@@ -22,6 +22,7 @@ from auditor.model.control import (
     with_named_examples,
 )
 from auditor.model.evidence import AUDIT_KINDS, Assumed, Checkout, Period, Unsupported, World
+from auditor.model.facts.hosting import BYPASS_DAYS
 from auditor.model.framework import Framework
 from auditor.model.gap import Gap
 from auditor.model.history import Past
@@ -187,6 +188,12 @@ class AskedControl(Record, frozen=True, kw_only=True):
     """Number of evaluated resources."""
     enforced: bool = True
     """Whether findings affect the exit code. `false` if the control only gives advice."""
+
+    @property
+    def max_days(self) -> int | None:
+        """Return how many days of activity the control covers at most. None if it covers the whole audit period."""
+        kinds = {name.partition(".")[0] for name in self.reads.get("population", ())}
+        return BYPASS_DAYS if "bypass_use" in kinds else None
 
     @property
     def fix(self) -> str:

@@ -96,6 +96,7 @@ def _sections(report: Report) -> list[Section]:
         Section("Waived", _waived_entries(report), folded=True),
         Section("Advice: does not affect the exit code", _failures(report, enforced=False), folded=True),
         Section("Imported findings: do not affect the exit code", _imported_entries(report), folded=True),
+        Section("Shorter periods", [f"- {text(sentence)}" for sentence in view.shorter_periods(report)]),
         Section("Not evaluated", _not_evaluated_entries(report), folded=True),
         Section(
             "Assumed, because auditor.yaml does not declare it",

@@ -14,6 +14,7 @@ import msgspec
 from auditor.model.control import FAMILIES, SEVERITIES, Aspect, Status, family_order
 from auditor.model.record import ORGANIZATION, Record
 from auditor.model.report import INCONCLUSIVE, AskedControl, Finding, Report, Result, needs_unconfigured_source
+from auditor.readers.text.times import days_before
 from auditor.reports import shared
 from auditor.reports.shared import rank
 from auditor.reports.words import ALL_STATUSES, KNOWN, one_line, plural, shorten_list, worst_status
@@ -389,3 +390,16 @@ def _explain_unknown(report: Report) -> str:
         return "unknown results need a source that is not configured"
     other = ", or need a source that is not configured" if unconfigured else ""
     return f"unknown results are accepted or less severe{other}"
+
+
+def shorter_periods(report: Report) -> list[str]:
+    """Return a sentence for each evaluated control that covers only the end of the audit period."""
+    period = report.period
+    return [
+        f"{name} covers only {start[:10]} to {period.end[:10]}, because GitHub deletes older records."
+        for name, control in report.controls.items()
+        if period is not None
+        and control.assessed
+        and control.max_days is not None
+        and (start := days_before(period.end, control.max_days)) > period.start
+    ]

@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from auditor.runs.assessment import assessing, wording
+from auditor.runs.store import Store
 from tests.github import compliant
 from tests.github.server import GitHub
 from tests.github.wire import SECONDARY
@@ -336,3 +338,46 @@ def test_interrupt_while_waiting(collect, github, tmp_path):
     out, err = run.communicate(timeout=60)
     assert time.monotonic() - begun < 20
     assert (run.returncode, out, err.lstrip()) == (130, "", "auditor: Interrupted.\n")
+
+
+@pytest.mark.parametrize(
+    ("days", "private", "text"),
+    [
+        (90, True, "after 90 days. For private repositories, you can keep new checks for up to 400 days: LINK"),
+        (400, True, "after 400 days. This is the maximum. It applies only to checks that ran after it was set."),
+        (90, False, "after 90 days. Public repositories cannot keep them longer."),
+    ],
+)
+def test_doctor_begins_with_the_retention_of_checks(doctor, github, days, private, text):
+    """It also names the command that stores the checks, and its permissions."""
+    pay = github.world.repositories["my-org/pay"]
+    pay.retention, pay.private = days, private
+    got = doctor("my-org/pay")
+    first, second, *_ = got.out.splitlines()
+    link = f"{github.host}/my-org/pay/settings/actions"
+    assert (got.code, first) == (0, f"! GitHub deletes checks here {text.replace('LINK', link)}")
+    assert "`auditor changes --since 365d`" in second
+    assert "Checks: read and Commit statuses: read" in got.out
+
+
+def test_doctor_names_the_default_retention_if_the_setting_is_unreadable(doctor, github):
+    """It does not present the default as the setting."""
+    github.world.tokens[compliant.AUDITOR].permissions.pop("administration")
+    assert doctor("my-org/pay").out.startswith("! GitHub deletes checks after 90 days by default. The setting of")
+
+
+def test_bypasses_have_a_period_of_their_own(collect, auditor, tmp_path):
+    """With a longer `since`, the control passes, and the reports and the export state the days that it covers."""
+    collect("my-org/pay")
+    with (tmp_path / "auditor.yaml").open("a") as file:
+        file.write("    since: 365d\ncontrols: {select: [duties.bypasses_explained]}\nstore: {place: runs}\n")
+    got = auditor("audit", *AS_OF, "--format", "text", "--format", "html=r.html", "--format", "markdown=r.md")
+    assert got.code == 0, got.err
+    for text in (" ".join(got.out.split()), (tmp_path / "r.html").read_text(), (tmp_path / "r.md").read_text()):
+        assert "covers only 2026-10-27 to 2026-11-24" in text
+    store = Store(str(tmp_path / "runs"))
+    assessment = assessing.assess(store, store.runs(), assessing.Options(framework="soc2-tsc-2017-2022"))
+    control = assessment.controls["duties.bypasses_explained"]
+    assert (assessment.covered[0].start[:10], control.covered[0].start[:10]) == ("2025-11-24", "2026-10-27")
+    assert any("bypasses_explained covers only 2026-10-27" in limit for limit in wording.limits(assessment))
+    assert "only for 2026-10-27" in wording.describe_completeness(assessment, control)

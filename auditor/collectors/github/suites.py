@@ -8,17 +8,14 @@ from collections.abc import Iterator
 from auditor.collectors.github import moment
 from auditor.collectors.github.granting import HINT_GITHUB_APP, is_fine_grained
 from auditor.collectors.github.repository import GithubRepository, Item
-from auditor.model import Gap
 from auditor.model.facts.hosting import BypassUse
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.json_locations import ResponseDocument
 
-MAX_DAYS = 28
-"""How many days GitHub returns: one month, and no month is shorter."""
-
 
 def read(repository: GithubRepository) -> Iterator[Item]:
-    """Yield the uses of bypasses on production branches. Raises RequestError."""
+    """Yield the uses of bypasses on production branches. GitHub keeps them for one month, whatever the audit period is,
+    and reports state this (`AskedControl.max_days`). Raises RequestError."""
     period = repository.api.context.period
     if period is None:
         return
@@ -36,15 +33,6 @@ def read(repository: GithubRepository) -> Iterator[Item]:
                 )
                 uses.setdefault(f"{use.branch}/{suite['after_sha'][:12]}", use)
     yield from uses.items()
-    if (oldest := moment(period.end, days_before=MAX_DAYS)) > period.start:
-        reason = f"GitHub keeps records of bypassed rules for one month, so those before {oldest[:10]} are missing."
-        yield Gap(
-            kind="bypass_use",
-            path=repository.name,
-            reason=reason,
-            hint="Run an audit at least every 4 weeks, with `since: 28d` in `sources.github`.",
-            origin="history",
-        )
 
 
 def _pages(repository: GithubRepository) -> list[ResponseDocument]:

@@ -273,6 +273,10 @@ class Change(Fact, frozen=True, kw_only=True):
     """URL of the pull request, or of the commit."""
 
 
+BYPASS_DAYS = 28
+"""For how many days GitHub returns uses of bypasses: one month, and no month is shorter."""
+
+
 class BypassUse(Fact, frozen=True, kw_only=True):
     """A use of a bypass, as recorded by GitHub.
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 
 
 def now() -> str:
@@ -19,6 +19,11 @@ def parse_time(text: str) -> datetime:
     """Parse a time. Without an offset, it is in UTC. Raises ValueError."""
     time = datetime.fromisoformat(text)
     return time if time.tzinfo is not None else time.replace(tzinfo=UTC)
+
+
+def days_before(time: str, days: int) -> str:
+    """Return the time in UTC that is some days earlier. Raises ValueError."""
+    return format_time(parse_time(time).astimezone(UTC) - timedelta(days=days))
 
 
 def seconds_between(start: str, end: str) -> int:

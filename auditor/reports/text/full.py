@@ -34,6 +34,9 @@ def lines(report: Report, width: int) -> Iterator[Line]:
     yield from _passed_lines(controls)
     yield from imported.lines(report)
     yield from _not_evaluated_lines(report)
+    for sentence in view.shorter_periods(report):
+        yield EMPTY
+        yield Line(Text(one_line(sentence)), 0, 2)
     yield from _assumption_lines(report)
     yield from _identification(report)
     yield EMPTY

@@ -43,6 +43,7 @@ def _count_lines(report: Report) -> Iterator[Line]:
         summary = plural(total - evaluated - len(missing), "control")
         reason = "not selected." if report.only else "no data source. Run auditor doctor to see what is missing."
         yield _row("NOT EVALUATED", f"{summary}: {reason}")
+    yield from (_row("PERIOD", one_line(sentence)) for sentence in view.shorter_periods(report))
     yield from _assumption_lines(report)
 
 

@@ -137,7 +137,10 @@ class _EvidenceBuilder:
         """Return the evidence of a control."""
         timeline = self.run_results.timeline
         states = days.states_by_run(timeline.states.get(name, []), self.runs)
+        runs = [entry.run for entry in self.runs]
+        covered = covered_periods(runs, control.max_days) if control.max_days else []
         return ControlEvidence(
+            covered=covered if covered and covered != covered_periods(runs) else [],
             title=control.title,
             description=control.summary or control.description,
             severity=control.severity,

@@ -11,7 +11,7 @@ from msgspec import Struct
 from auditor.model.assessment import CoveredPeriod
 from auditor.model.history import Days, State
 from auditor.model.run import Run
-from auditor.readers.text.times import parse_time
+from auditor.readers.text.times import days_before, parse_time
 from auditor.runs.history import days
 from auditor.runs.history.reading import RunEntry
 
@@ -50,11 +50,15 @@ class Period(Struct, frozen=True):
         return [run for run in runs if numbers and numbers[0] <= run.number <= numbers[-1]]
 
 
-def covered_periods(runs: Iterable[Run]) -> list[CoveredPeriod]:
-    """Return the times for which the runs read events. Times that touch are merged."""
+def covered_periods(runs: Iterable[Run], max_days: int | None = None) -> list[CoveredPeriod]:
+    """Return the times for which the runs read events. Times that touch are merged. `max_days` limits the time of
+    each run."""
     periods: list[CoveredPeriod] = []
     reported = [run.report.head.get("period") for run in runs]
-    for start, end in sorted((head["start"], head["end"]) for head in reported if head):
+    times = [(head["start"], head["end"]) for head in reported if head]
+    if max_days is not None:
+        times = [(max(start, days_before(end, max_days)), end) for start, end in times]
+    for start, end in sorted(times):
         if periods and start <= periods[-1].end:
             periods[-1] = CoveredPeriod(start=periods[-1].start, end=max(periods[-1].end, end))
         else:

@@ -132,7 +132,8 @@ def describe_completeness(assessment: Assessment, control: ControlEvidence) -> s
     completeness = "with the complete population" + (
         f" in {max(control.runs - incomplete_runs, 0)} of them" if incomplete_runs else ""
     )
-    return f"evaluated in {plural(control.runs, 'run')}, {completeness}"
+    limit = f", only for {format_covered_periods(control)}" if control.covered else ""
+    return f"evaluated in {plural(control.runs, 'run')}, {completeness}{limit}"
 
 
 def evaluates_events(control: ControlEvidence) -> bool:
@@ -288,13 +289,16 @@ def _activity_limits(assessment: Assessment) -> Iterator[str]:
     """Yield the times for which past activity is available."""
     if assessment.covered:
         yield f"Past activity (operation) was read only for {format_covered_periods(assessment)}."
+        for name, control in assessment.controls.items():
+            if control.covered and result(control) != "not tested":
+                yield f"{name} covers only {format_covered_periods(control)}, because GitHub deletes older records."
     elif assessment.controls:
         yield "Past changes were not evaluated, because their authors, approvals and merges were not read."
 
 
-def format_covered_periods(assessment: Assessment) -> str:
+def format_covered_periods(evidence: Assessment | ControlEvidence) -> str:
     """Return the times for which past activity was read."""
-    return shorten_list([f"{format_time(period.start)} to {format_time(period.end)}" for period in assessment.covered])
+    return shorten_list([f"{format_time(period.start)} to {format_time(period.end)}" for period in evidence.covered])
 
 
 def format_assumptions(assessment: Assessment) -> Iterator[str]:

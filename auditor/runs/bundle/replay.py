@@ -54,6 +54,9 @@ LATER_KINDS = frozenset({"deployment"})
 LATER_FIELDS = frozenset({("image_signature", "run"), ("image_attestation", "run")})
 """Fields that are empty in the evidence of earlier versions. No built-in control reads them."""
 
+FORMER_GAPS = ("GitHub keeps records of bypassed rules for one month",)
+"""How the reasons of gaps begin that only earlier versions reported."""
+
 
 class ReplayResult(Struct, kw_only=True):
     """The result of a comparison."""
@@ -164,7 +167,9 @@ class _Comparison:
         recorded_gaps = {
             (gap.kind, gap.path): gap
             for gap in evidence.gaps
-            if _comes_from_server(gap) and not _is_caused_by_file(gap, evidence)
+            if _comes_from_server(gap)
+            and not _is_caused_by_file(gap, evidence)
+            and not gap.reason.startswith(FORMER_GAPS)
         }
         new_gaps = {
             (gap.kind, gap.path): gap

@@ -2,7 +2,8 @@
 # title: Every recorded bypass of branch protection is covered by a waiver
 # description: |
 #   - Bypasses of rulesets and of classic branch protection are evaluated.
-#   - Bypasses that are older than one month are unknown. Audits that run at least every four weeks miss none.
+#   - The control covers at most the last 28 days, even if the audit period is longer. Reports then state
+#     these dates. Audits that run at least every four weeks miss no bypass.
 #   - GitHub does not record bypasses by people and apps with the mode `exempt`. `branches.no_bypass` reports
 #     them.
 # related_resources:

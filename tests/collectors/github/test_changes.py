@@ -57,12 +57,6 @@ def test_every_commit_of_the_period_with_its_way_in(world, collect):
     assert evidence.period.start == "2026-10-27T14:30:00Z"
 
 
-def test_what_is_kept_for_a_month_is_lost_of_a_quarter(world, collect):
-    """Uses of bypasses are only available for a month. The rest of a longer period is a gap."""
-    with GitHub(world) as github:
-        assert ("bypass_use", PAY) in lost(collect(github))
-
-
 @pytest.mark.parametrize("method", ["squash", "merge", "rebase"])
 def test_each_way_to_merge(world, collect, method):
     """All commits of a rebased pull request belong to it. A merge commit is one change with the title of its pull
