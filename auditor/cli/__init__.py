@@ -17,6 +17,7 @@ COMMANDS = {
     "report": "Convert a report to other formats.",
     "diff": "Compare two reports.",
     "history": "Show when each control passed and failed.",
+    "changes": "Write the register of changes to production.",
     "store": "List, verify and prune the runs in a run store.",
     "export": "Write an evidence bundle for an assessor.",
     "verify": "Verify an evidence bundle offline.",

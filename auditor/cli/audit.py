@@ -61,6 +61,10 @@ def command(
             common.print_note(f"Saved as run {stored.number} in {runs.store.objects.name}.")
     code = running.exit_code(report, options)
     publishing.publish(report, publish, code)
+    if runs is not None and isinstance(stored, Run):
+        from auditor.cli.updating import update_after_audit
+
+        update_after_audit(runs.store, configuration)
     if runs is not None and isinstance(stored, StoreError):
         raise stored
     return code

@@ -57,9 +57,10 @@ def formats() -> list[str]:
     )
 
 
-def parse_targets(arguments: Sequence[str]) -> list[Target]:
-    """Parse the values of `--format`, NAME[=FILE]. The default is text on stdout. Raises UsageError."""
-    names = formats()
+def parse_targets(arguments: Sequence[str], names: Sequence[str] = ()) -> list[Target]:
+    """Parse the values of `--format`, NAME[=FILE]. The default is text on stdout. `names` are the supported formats,
+    by default those of a report. Raises UsageError."""
+    names = names or formats()
     out: list[Target] = []
     for entry in arguments or ["text"]:
         name, _, file = entry.partition("=")

@@ -24,6 +24,7 @@ from auditor.runs.store import Store
 from auditor.runs.store.objects import SCHEME
 
 if TYPE_CHECKING:
+    from auditor.runs.assessment.period import Period
     from auditor.runs.history import Names
 
 RUN_NAMES = "a number, `latest`, `previous`, or a date such as 2026-12-24"
@@ -157,3 +158,16 @@ def clock_problem(latest: Run, now: str) -> str:
     if seconds_between(now, latest.written_at) <= MOST_CLOCK_SKEW:
         return ""
     return f"run {latest.number} was saved at {latest.written_at}, which is in the future. Check the system clocks."
+
+
+def parse_period(text: str | None) -> Period:
+    """Parse an audit period. Raises UsageError."""
+    from auditor.runs.assessment.period import Period
+
+    try:
+        period = Period.parse(text or "")
+    except ValueError:
+        raise UsageError(f"--period {text}: not a valid period", "Use the format 2026-07-01..2026-09-30.") from None
+    if period.last and period.last < period.first:
+        raise UsageError(f"--period {text}: the end is before the start", "Swap the two dates.")
+    return period

@@ -56,9 +56,23 @@ def listing(store: str | None, form: str) -> int:
     for run in stored:
         size = "pruned" if run.month in pruned else _size(run.size)
         rows.append((str(run.number), format_time(run.as_of), RESULTS[run.exit_code], _describe_changes(run), size))
-    _print_table(rows)
+    if stored:
+        _print_table(rows)
     common.print_note(f"{plural(len(stored), 'run')} of {opened.organization} in {opened.objects.name}.")
+    if register := _describe_register(opened):
+        common.print_note(f"It contains {register}.")
     return 0
+
+
+def _describe_register(store: Store) -> str:
+    """Return the size and age of the register of changes, "" if there is none."""
+    from auditor.reports.words import plural
+    from auditor.runs.register.storing import load_records
+
+    records = load_records(store)
+    if not records:
+        return ""
+    return f"a register of changes with {plural(len(records), 'reading')}, last saved at {records[-1].written_at}"
 
 
 def _run_as_json(run: Run, pruned: set[str]) -> dict[str, Any]:
@@ -112,41 +126,48 @@ def verify(store: str | None, form: str) -> int:
     """
     from auditor.reports import json
     from auditor.reports.words import plural
+    from auditor.runs.register.verifying import add_readings
     from auditor.runs.store import verifying
 
     opened = runs.open_store(store)
     with common.Progress() as progress:
         verification = verifying.verify(opened, __version__, json.pieces, lambda step: progress(f"Reading {step}"))
+        progress("Reading the register of changes")
+        verification = add_readings(verification, opened)
     if form == "json":
         common.print_json(verification)
         return 0 if verification.is_intact else 1
     for problem in ("missing", "changed", "other hash", "left over"):
         troubles = [trouble for trouble in verification.troubles if trouble.what == problem]
         for trouble in troubles[:MOST_PATHS]:
-            click.echo(
-                ": ".join(filter(None, (f"{problem}: {trouble.path}", trouble.why, _affected_runs(trouble.runs))))
-            )
+            affected = _affected("run", trouble.runs) or _affected("reading", trouble.readings)
+            click.echo(": ".join(filter(None, (f"{problem}: {trouble.path}", trouble.why, affected))))
         if len(troubles) > MOST_PATHS:
             click.echo(f"{problem}: {len(troubles) - MOST_PATHS:,} more")
+    readings = f" and {plural(verification.readings, 'reading')}" if verification.readings else ""
     common.print_note(
-        f"Read {plural(verification.runs, 'run')} of {verification.organization} with {plural(verification.contents, 'file')}."
+        f"Read {plural(verification.runs, 'run')}{readings} of {verification.organization} with {plural(verification.contents, 'file')}."
     )
     if verification.is_intact:
         click.echo("The run store is complete and unchanged.")
     elif verification.sound_from:
         click.echo(f"Run {verification.sound_from} and all later runs are complete and unchanged.")
-    else:
+    elif any(trouble.runs for trouble in verification.troubles):
         click.echo("The latest run is damaged.")
+    if any(trouble.readings for trouble in verification.troubles):
+        click.echo("The register of changes is damaged.")
     if verification.last:
         click.echo(f"Hash of the latest run record: {verification.last}")
+    if verification.last_reading:
+        click.echo(f"Hash of the latest reading: {verification.last_reading}")
     return 0 if verification.is_intact else 1
 
 
-def _affected_runs(numbers: list[int]) -> str:
+def _affected(noun: str, numbers: list[int]) -> str:
     """Return `run 3`, or `4 runs, 3 to 9`."""
     if not numbers:
         return ""
-    return f"run {numbers[0]}" if len(numbers) == 1 else f"{len(numbers):,} runs, {numbers[0]} to {numbers[-1]}"
+    return f"{noun} {numbers[0]}" if len(numbers) == 1 else f"{len(numbers):,} {noun}s, {numbers[0]} to {numbers[-1]}"
 
 
 @command.command("prune")
@@ -157,7 +178,8 @@ def _affected_runs(numbers: list[int]) -> str:
 def prune(store: str | None, keep: str | None, dry_run: bool) -> int:
     """Delete the evidence and reports of old runs.
 
-    Runs are deleted by month. Their records stay, so that `auditor store list` still shows them.
+    Runs are deleted by month. Their records stay, so that `auditor store list` still shows them. The register of
+    changes is never deleted.
     """
     from auditor.reports.words import plural
     from auditor.runs.store import pruning
@@ -196,7 +218,8 @@ def check(store: str | None, max_age: str | None) -> int:
     opened = Store(runs.settings(store).place)
     latest = opened.latest_run()
     if latest is None:
-        click.echo(f"{opened.objects.name}: there are no runs")
+        register = _describe_register(opened)
+        click.echo(f"{opened.objects.name}: there are no runs" + (f", only {register}" if register else ""))
         return 1
     wrong = _problem(latest, limit, now())
     click.echo(f"{opened.objects.name}: " + (wrong or f"run {latest.number} was saved at {latest.written_at}"))

@@ -64,6 +64,12 @@ def assume(root: Path, answers: ResponseStore | None = None) -> tuple[Configurat
     return configuration, [*_scope_assumptions(configuration.scope), *_server_assumptions(servers), *notes(discovered)]
 
 
+def assume_hosted(root: Path, answers: ResponseStore) -> Configuration:
+    """Return a configuration that also reads the repositories in `root` from their server if they have no workflows."""
+    discovered = DiscoveryResult(root)
+    return _configuration(discovered, _hosting_sources(discovered, answers), answers)
+
+
 def with_detected_sources(configuration: Configuration) -> tuple[Configuration, list[Assumed]]:
     """Return a configuration and its assumptions. If `auditor.yaml` lacks the key `sources`, the files in its folder
     are the sources."""
@@ -77,8 +83,10 @@ def with_detected_sources(configuration: Configuration) -> tuple[Configuration, 
 def _server_sources(discovered: DiscoveryResult, answers: ResponseStore) -> dict[str, Mapping[str, Any]]:
     """Return the sources that read the settings of the repositories from their server. They decide whether the
     environments of workflows require an approval."""
-    if not discovered.by_collector["github_actions"].found:
-        return {}
+    return _hosting_sources(discovered, answers) if discovered.by_collector["github_actions"].found else {}
+
+
+def _hosting_sources(discovered: DiscoveryResult, answers: ResponseStore) -> dict[str, Mapping[str, Any]]:
     remotes = _list_remotes(discovered)
     options = {name: collector.for_checkouts(remotes, answers) for name, collector in collectors.load_all().items()}
     return {name: values for name, values in options.items() if values is not None}

@@ -31,9 +31,7 @@ class Criterion(NamedTuple):
 
 
 TESTS: dict[TestName, Criterion] = {
-    "requested": Criterion(
-        "A", "Requested", "The change names a ticket, or it is a standard change.", "Not requested"
-    ),
+    "requested": Criterion("A", "Requested", "The change names a ticket, or it is a standard change.", "Not requested"),
     "approved": Criterion(
         "B",
         "Approved by another person",

@@ -62,7 +62,9 @@ def _read_first(register: Register) -> Iterator[Sequence[Cell]]:
     yield from ((test.heading, f"Passes if: {test.condition}") for test in wording.TESTS.values())
     yield "Settings", summary.describe_settings(register)
     yield "", ""
-    yield from ((f"{ORIGIN_SIGNS[how]} {how}", f"The value was {text}.") for how, text in wording.ORIGIN_MEANINGS.items())
+    yield from (
+        (f"{ORIGIN_SIGNS[how]} {how}", f"The value was {text}.") for how, text in wording.ORIGIN_MEANINGS.items()
+    )
     yield "unknown", "The value was deleted or could not be read. It counts neither as passed nor as a deviation."
     yield "", ""
     yield "Sample", summary.describe_sample(register)

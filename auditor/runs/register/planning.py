@@ -77,3 +77,15 @@ def is_covered(readings: Sequence[Reading], renamed: Mapping[str, str], period: 
     repositories = combine(readings, renamed)
     branches = [branch for repository in repositories for branch in repository.branches.values() or [Branch()]]
     return bool(branches) and not any(not_read(branch, period) for branch in branches)
+
+
+def read_back_to(readings: Sequence[Reading], renamed: Mapping[str, str], repository: str, as_of: str) -> str:
+    """Return from when the changes of all branches of a repository are stored without a gap until `as_of`, or until an
+    interrupted reading shortly before it. "" if they are not."""
+    read: dict[str, list[Interval]] = {}
+    for reading in readings:
+        for span in reading.spans if current_name(reading.repository, renamed) == repository else ():
+            read.setdefault(span.branch, []).append((span.start, span.end))
+    latest = [merged[-1] for times in read.values() if (merged := intervals.merge(times))]
+    is_recent = all(seconds_between(end, as_of) < _RESUME for _, end in latest)
+    return max((start for start, _ in latest), default="") if is_recent else ""

@@ -108,18 +108,19 @@ class Store:
     def claim(self, organization: str) -> None:
         """Check that runs of this organization can be written. Call it before an audit, so that no result is lost.
         Raises StoreError."""
-        self._check_owner(organization)
+        self.check_owner(organization)
         file = _encode_record(StoreFile(organization=organization))
         if self.organization:
             file = self.objects.read(FILE) or file
         else:
             self.objects.create(FILE, file)
             self.organization = self._read_organization(self.objects.read(FILE) or b"")
-            self._check_owner(organization)
+            self.check_owner(organization)
         if self.objects.create(FILE, file):
             raise self.error(*bucket_errors.NO_CONDITIONAL_WRITES)
 
-    def _check_owner(self, organization: str) -> None:
+    def check_owner(self, organization: str) -> None:
+        """Raise StoreError if the store belongs to another organization."""
         if self.organization not in {"", organization}:
             raise self.error(
                 f"it contains runs of {self.organization}, not of {organization}",

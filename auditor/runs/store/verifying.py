@@ -34,6 +34,8 @@ class Problem(Struct, frozen=True):
     why: str = ""
     runs: list[int] = []
     """Runs that need the file. Empty for unused files."""
+    readings: list[int] = []
+    """Readings of the register of changes that need the file."""
 
 
 class Verification(Struct, frozen=True):
@@ -48,6 +50,10 @@ class Verification(Struct, frozen=True):
     last: str
     """Hash of the latest record. If it matches a hash that was noted earlier, the records were not replaced."""
     troubles: list[Problem]
+    readings: int = 0
+    """Number of readings in the register of changes."""
+    last_reading: str = ""
+    """Hash of the record of the latest reading."""
 
     @property
     def is_intact(self) -> bool:
@@ -69,7 +75,7 @@ def verify(
     progress("the records")
     existing = {path for folder in (RUNS, CONTENTS, PRUNED) for path in store.objects.names(folder)}
     runs, last, problems = _read_records(store, existing)
-    pruned, checker = set(store.pruned_months()), _ContentChecker(store)
+    pruned, checker = set(store.pruned_months()), ContentChecker(store)
     for run in runs.values():
         if run.month not in pruned:
             progress(f"run {run.number} of {len(runs)}")
@@ -131,7 +137,7 @@ def _run_number(path: str) -> int:
     return int(digits) if digits.isascii() and digits.isdigit() and path == record_path(int(digits)) else 0
 
 
-class _ContentChecker:
+class ContentChecker:
     """Checks the contents that runs need. Reads each content only once."""
 
     def __init__(self, store: Store) -> None:
@@ -144,16 +150,24 @@ class _ContentChecker:
 
     def check_run(self, run: Run) -> None:
         """Check everything that a run refers to."""
-        groups = self._check_contents(run, references.response_index(run), references.names_in_index)
-        bodies = self._check_contents(run, groups, references.names_in_group)
-        pieces = self._check_contents(run, references.tree_names(run), references.names_in_tree)
-        self._check_contents(run, [*references.text_names(run), *pieces, *bodies], lambda _: [])
+        self.check_responses(run.month, run.number, references.response_index(run))
+        pieces = self.check_contents(run.month, run.number, references.tree_names(run), references.names_in_tree)
+        self.check_contents(run.month, run.number, [*references.text_names(run), *pieces])
 
-    def _check_contents(
-        self, run: Run, names: Iterable[str], referenced_names: Callable[[bytes], Iterable[str]]
+    def check_responses(self, month: str, number: int, index: Iterable[str]) -> None:
+        """Check the API responses of a run or a reading."""
+        groups = self.check_contents(month, number, index, references.names_in_index)
+        self.check_contents(month, number, self.check_contents(month, number, groups, references.names_in_group))
+
+    def check_contents(
+        self,
+        month: str,
+        number: int,
+        names: Iterable[str],
+        referenced_names: Callable[[bytes], Iterable[str]] = lambda _: [],
     ) -> list[str]:
-        """Check contents and return the names that they refer to."""
-        paths = {content_path(run.month, name): name for name in names}
+        """Check contents of a run or a reading, and return the names that they refer to."""
+        paths = {content_path(month, name): name for name in names}
         new = {path: name for path, name in paths.items() if path not in self._names}
         for path, content in zip(new, unpack(self._store.objects.read_all(new), new.values()), strict=True):
             self._names[path] = []
@@ -165,8 +179,8 @@ class _ContentChecker:
             except msgspec.MsgspecError:
                 self._defects[path] = "does not contain what a run refers to"
         for path in paths:
-            if not self.needed[path] or self.needed[path][-1] != run.number:
-                self.needed[path].append(run.number)
+            if not self.needed[path] or self.needed[path][-1] != number:
+                self.needed[path].append(number)
         return [name for path in paths for name in self._names[path]]
 
     def problems(self) -> list[Problem]:

@@ -1,0 +1,58 @@
+"""Run the collectors that read for the register of changes."""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Callable, Iterator
+
+from msgspec.structs import replace
+
+from auditor.collect import archives
+from auditor.collect.repositories import find_repositories, repository_at
+from auditor.collect.runner import create_tasks
+from auditor.config import Configuration
+from auditor.errors import AuditorError
+from auditor.evidence.context import CollectContext
+from auditor.model.readings import Interruption, Reading, Unread, Wanted
+from auditor.readers.http.response_store import ResponseStore
+
+log = logging.getLogger("auditor")
+
+
+class ChangeSources:
+    """The configured servers that provide changes or deployments."""
+
+    def __init__(self, configuration: Configuration) -> None:
+        """Raises ConfigurationError."""
+        self._configuration = configuration
+        self._all = archives.without_inherited(create_tasks(configuration), configuration.root)
+        self.tasks = [task for task in self._all if task.collector.read_changes is not None and task.reads_server]
+
+    def read(
+        self, wanted: Wanted, as_of: str, answers: ResponseStore, progress: Callable[[str], None]
+    ) -> Iterator[Reading | Interruption]:
+        """Yield the readings of all servers. Raises UsageError if a server rejects the credentials."""
+        root, scope = self._configuration.root.absolute(), self._configuration.scope
+        of_files = [(task.collector, task.options) for task in self._all if "design" in task.aspects]
+        context = CollectContext(
+            root,
+            as_of,
+            scope,
+            places=find_repositories(root, scope.organization, of_files) if of_files else [],
+            own=repository_at(root, root, scope.organization, named=False),
+            answers=answers,
+            progress=progress,
+        )
+        for task in self.tasks:
+            read = task.collector.read_changes
+            try:
+                yield from read(task.options, replace(context, collector=task.name), wanted) if read else ()
+            except AuditorError:
+                raise
+            except Exception as error:  # an internal error of one collector does not stop the others
+                log.debug("collector %s", task.name, exc_info=True)
+                reason = f"Internal error in the collector {task.name} ({type(error).__name__})."
+                hint = "Run the command again with `-vv` and report the output."
+                yield Interruption(repository=scope.organization, unread=Unread(reason=reason, hint=hint))
+            finally:
+                task.collector.close()
