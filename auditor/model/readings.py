@@ -35,6 +35,8 @@ class Request(Record, frozen=True, kw_only=True):
     """Name of the branch that was merged. Empty for a push."""
     edited: str = ""
     """Time when the title or the description was last edited, if that was after the merge."""
+    title_kept: bool = False
+    """Whether the title is known not to have been edited after the merge, so that `edited` concerns the description."""
 
 
 class Contributor(Record, frozen=True, kw_only=True):
