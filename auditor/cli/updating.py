@@ -13,7 +13,7 @@ from auditor.config import Configuration
 from auditor.errors import AuditorError
 from auditor.model.readings import Interruption, Reading
 from auditor.readers.http.response_store import ResponseStore
-from auditor.readers.text.times import now, seconds_between
+from auditor.readers.text import times
 from auditor.reports.words import plural
 from auditor.runs.register import has_register, intervals, load_readings, planning, register_settings
 from auditor.runs.register.facts import combine
@@ -53,7 +53,7 @@ class Update:
             if limit is None or not limit.resumes_at or not wait or useless > MAX_USELESS_WAITS:
                 return
             common.print_note(f"{self.describe(limit)} To stop, press Ctrl-C. What was read is stored.")
-            time.sleep(min(max(seconds_between(now(), limit.resumes_at) + 1, MIN_WAIT), MAX_WAIT))
+            time.sleep(min(max(times.seconds_between(times.now(), limit.resumes_at) + 1, MIN_WAIT), MAX_WAIT))
 
     def _read(self, organization: str, start: str) -> None:
         wanted = planning.plan(self._earlier, self.new, self._renamed, start, self._as_of)

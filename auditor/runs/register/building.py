@@ -206,4 +206,4 @@ class _RowBuilder:
             tag = route.uncertain[0][0].tag
             reason = "Its commit is not among the commits that were read from this branch."
             return None, "", f"Release `{tag}` may contain the change. {reason}"
-        return None, "", self._releases.find_gap(merged_at, merged_at)
+        return None, "", self._releases.find_gap(merged_at)

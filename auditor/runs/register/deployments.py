@@ -43,7 +43,7 @@ class DeploymentTest:
         attempts = [self._judge(attempt, change) for route in routes for attempt in route.attempts]
         results = [self._judge(first, change) for first in firsts]
         results += [result for result in attempts if result.status != "pass"]
-        last = max((first.record.when for first in firsts), default=change.merged_at)
+        last = max((first.record.when for first in firsts), default="")
         doubts = [self._listing.find_gap(change.merged_at, last), *(self._doubt(route, change) for route in routes)]
         doubt = next(filter(None, doubts), "" if self._has_deployments else _NO_DEPLOYMENTS)
         results += [unknown(doubt)] if doubt else []

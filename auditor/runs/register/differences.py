@@ -31,30 +31,42 @@ class Difference(NamedTuple):
     later: str
 
 
-class Accounts(NamedTuple):
-    """The accounts in two readings."""
+class Accounts:
+    """When the name of each account was read. The readings contain no IDs of accounts."""
 
-    first: frozenset[str]
-    later: frozenset[str]
+    def __init__(self) -> None:
+        self._times: dict[str, tuple[str, str]] = {}
+        """Name -> the first and the last reading with it."""
+
+    def add(self, reading: Reading) -> None:
+        """Record the accounts that merged, opened or approved something."""
+        names = {name for deployment in reading.deployments for name in _approvers(deployment)}
+        for span in reading.spans:
+            for change in span.changes:
+                names.add(change.merged_by)
+                if change.approvals is not None:
+                    names.update(review.by for review in change.approvals.reviews)
+                    names.add(_author(change.approvals))
+        for name in map(str.lower, names):
+            first, last = self._times.get(name, (reading.read_at, reading.read_at))
+            self._times[name] = min(first, reading.read_at), max(last, reading.read_at)
 
     def may_be_same(self, first: str, later: str) -> bool:
-        """Return whether two names can be one account. After a rename, no reading contains both."""
+        """Return whether two names can be one account. After a rename, the former name is never read again."""
         first, later = first.lower(), later.lower()
         if first == later or first in _NO_ACCOUNT or later in _NO_ACCOUNT:
             return True
-        return first not in self.later and later not in self.first
+        return self._times[first][1] < self._times[later][0]
 
 
-def accounts_in(reading: Reading) -> frozenset[str]:
-    """Return the accounts that merged, opened or approved something, in lower case."""
-    names = {approver.by for deployment in reading.deployments for approver in deployment.approvers or ()}
-    for span in reading.spans:
-        for change in span.changes:
-            names.add(change.merged_by)
-            if change.approvals is not None:
-                names.update(review.by for review in change.approvals.reviews)
-                names.update(person.name for person in change.approvals.contributors if "author" in person.roles)
-    return frozenset(map(str.lower, names))
+def _author(approvals: Approvals) -> str:
+    return next((person.name for person in approvals.contributors if "author" in person.roles), "")
+
+
+def _approvers(deployment: DeploymentRecord) -> list[str]:
+    """Return the names of the approvers. Those in gocdnext differ from logins, even if they are spelled the same."""
+    suffix = " (gocdnext)" if deployment.product == "gocdnext" else ""
+    return sorted({approver.by + suffix for approver in deployment.approvers or ()})
 
 
 def name_change(record: ChangeRecord) -> str:
@@ -74,7 +86,9 @@ def of_change(
         return
     if first.number and first.merged_at != later.merged_at:
         yield None, Difference("The time of the merge", format_time(first.merged_at), format_time(later.merged_at))
-    if not accounts.may_be_same(first.merged_by, later.merged_by):
+    # the activity log names the app that performed a merge, and the pull request names the person who requested it
+    is_by_app = first.merged_by.endswith("[bot]") or later.merged_by.endswith("[bot]")
+    if not is_by_app and not accounts.may_be_same(first.merged_by, later.merged_by):
         yield None, Difference("The account that merged the change", first.merged_by, later.merged_by)
     if first.request is not None and later.request is not None:
         yield from (("request", entry) for entry in _of_request(first.request, later.request, find_tickets))
@@ -106,9 +120,7 @@ def _of_approvals(first: Approvals, later: Approvals, accounts: Accounts) -> Ite
     ):
         lists = [_listed(f"{by} ({format_time(when)})" for when, by in side) for side in (old, new)]
         yield Difference("The list of approvals", *lists)
-    authors = [
-        next((person.name for person in side.contributors if "author" in person.roles), "") for side in (first, later)
-    ]
+    authors = _author(first), _author(later)
     if not accounts.may_be_same(*authors):
         yield Difference("The author", *authors)
 
@@ -141,7 +153,7 @@ def of_deployment(
         yield Difference(f"The outcome of {name}", f"`{first.outcome}`", f"`{later.outcome}`")
     if first.outcome == "running" or first.approvers is None or not later.approvers:
         return
-    old, new = (sorted({approver.by for approver in side}) for side in (first.approvers, later.approvers))
+    old, new = _approvers(first), _approvers(later)
     is_kept = all(any(accounts.may_be_same(by, other) for other in new) for by in old)
     if not is_kept or (len(new) > len(old) and not later.one_of):  # `one_of`: another job of the run was approved
         yield Difference(f"The list of approvers of {name}", _listed(old), _listed(new))

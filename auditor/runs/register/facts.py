@@ -40,8 +40,6 @@ class Seen(Struct, frozen=True):
     at: str
     since: str
     """Time of the first reading of the repository."""
-    accounts: frozenset[str]
-    """All accounts in the reading."""
 
     def origin(self, event: str, source: str) -> Origin:
         """Return how the value of an event at this time is known."""
@@ -101,9 +99,9 @@ class Branch(Struct):
     """What is known about a production branch."""
 
     changes: dict[str, Change] = {}
-    """By their last commit."""
+    """By `change_key`."""
     owners: dict[str, str] = {}
-    """Commit -> the last commit of its change."""
+    """Commit -> the key of its change."""
     spans: list[tuple[Span, Seen]] = []
     rules: list[tuple[BranchRules, Seen]] = []
     bypasses: dict[str, BypassRecord] = {}
@@ -126,12 +124,14 @@ class Repository:
         self.coverage: list[tuple[Coverage, Seen]] = []
         self.conflicts: dict[tuple[str, ...], Conflict] = {}
         self._find_tickets = find_tickets
+        self._accounts = Accounts()
         self._since = ""
 
     def add(self, reading: Reading) -> None:
         """Add a reading that was stored after the others."""
         self._since = min(self._since or reading.read_at, reading.read_at)
-        seen = Seen(reading.read_at, self._since, differences.accounts_in(reading))
+        seen = Seen(reading.read_at, self._since)
+        self._accounts.add(reading)
         for span in reading.spans:
             self._add_span(span, seen)
         for rules in reading.rules:
@@ -157,15 +157,19 @@ class Repository:
     def _add_span(self, span: Span, seen: Seen) -> None:
         branch = self.branches[span.branch]
         listed = {commit for record in span.changes for commit in (record.commit, *record.commits)}
-        for commit in branch.by_month.get(span.start[:7], ()):
-            change = branch.changes.get(commit)
-            if change is not None and commit not in listed and _must_list(span, seen, change.record):
+        for key in branch.by_month.get(span.start[:7], ()):
+            change = branch.changes.get(key)
+            if (
+                change is not None
+                and (commit := change.record.commit) not in listed
+                and _must_list(span, seen, change.record)
+            ):
                 difference = Difference(differences.name_change(change.record), f"on `{span.branch}`", "missing")
                 self._contradict(difference, change.seen, seen, change.record.merged_at, commit, span.branch)
-        for record in _oldest_first(span.changes):
-            if record.commit in branch.changes:
+        for record in span.changes:
+            if change_key(record) in branch.changes:
                 self._update_change(span.branch, record, seen)
-            elif record.commit not in branch.owners:  # without the activity log, each commit of a push is a change
+            elif record.entered != "unknown" or record.commit not in branch.owners:
                 self._add_change(span.branch, record, seen)
         branch.spans.append((span, seen))
 
@@ -176,12 +180,12 @@ class Repository:
             difference = Difference(differences.name_change(record), "missing", f"on `{name}`")
             self._contradict(difference, earlier, seen, record.merged_at, record.commit, name)
         parts = {part: seen for part in PARTS if getattr(record, part) is not None}
-        branch.changes[record.commit] = Change(record, seen, parts, record)
+        branch.changes[change_key(record)] = Change(record, seen, parts, record)
         _index(branch, record)
 
     def _update_change(self, name: str, later: ChangeRecord, seen: Seen) -> None:
         branch = self.branches[name]
-        change = branch.changes[later.commit]
+        change = branch.changes[change_key(later)]
         if later == change.latest:
             return
         change.latest = later
@@ -196,8 +200,7 @@ class Repository:
             change.seen = seen
             _index(branch, change.record)
         first = change.record
-        accounts = Accounts(change.seen.accounts, seen.accounts)
-        for part, difference in differences.of_change(first, later, accounts, self._find_tickets):
+        for part, difference in differences.of_change(first, later, self._accounts, self._find_tickets):
             before = change.seen if part is None else change.parts[part]
             self._contradict(difference, before, seen, first.merged_at, first.commit, name)
         if later.number == first.number:
@@ -221,8 +224,7 @@ class Repository:
         first = known.record
         if first == later and known.has_ended:
             return
-        accounts = Accounts(known.approvals_seen.accounts, seen.accounts)
-        for difference in differences.of_deployment(first, later, accounts, has_ended=known.has_ended):
+        for difference in differences.of_deployment(first, later, self._accounts, has_ended=known.has_ended):
             self._contradict(difference, known.seen, seen, first.when, first.commit)
         outcome = first.outcome if known.has_ended else later.outcome
         known.record = replace(first, outcome=outcome, commit=first.commit or later.commit)
@@ -248,19 +250,20 @@ def _knows_more(first: DeploymentRecord, later: DeploymentRecord) -> bool:
     return count_unknown(later) < count_unknown(first)
 
 
-def _oldest_first(changes: list[ChangeRecord]) -> list[ChangeRecord]:
-    """Return the changes of a span in the order of the branch, which decides between those of the same second."""
-    return changes[::-1] if changes and changes[0].merged_at > changes[-1].merged_at else changes
+def change_key(record: ChangeRecord) -> str:
+    """Return what identifies a change on its branch. A force push can return to the commit of another change."""
+    return f"{record.commit} {record.merged_at}" if record.entered == "force push" else record.commit
 
 
 def _index(branch: Branch, record: ChangeRecord) -> None:
     """Record the commits of a change. It replaces changes of unknown origin that consist of these commits."""
-    for commit in record.commits:
+    key = change_key(record)
+    for commit in (record.commit, *record.commits):
         other = branch.changes.get(commit)
-        if commit != record.commit and other is not None and other.record.entered == "unknown":
+        if commit != key and other is not None and other.record.entered == "unknown":
             del branch.changes[commit]
-    branch.owners |= dict.fromkeys([*record.commits, record.commit], record.commit)
-    branch.by_month.setdefault(record.merged_at[:7], []).append(record.commit)
+        branch.owners[commit] = commit if commit in branch.changes else key
+    branch.by_month.setdefault(record.merged_at[:7], []).append(key)
 
 
 def _must_list(span: Span, seen: Seen, record: ChangeRecord) -> bool:

@@ -42,8 +42,9 @@ class Tickets:
         places = _places(record)
         found = {place: tickets for place, text in places.items() if (tickets := self.search(text))}
         edited = request.edited if request is not None else ""
+        unedited = {"branch name", *(["title"] if request is not None and request.title_kept else [])}
         for place, tickets in found.items():
-            if not edited or place == "branch name":
+            if not edited or place in unedited:
                 detail = f"The {place} refers to {join_names(tickets)}."
                 return TestResult(status="pass", detail=detail, origin=change.origin("request"))
         if names := self._standard_authors(record):

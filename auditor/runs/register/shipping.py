@@ -9,7 +9,7 @@ from typing import Generic, NamedTuple, TypeVar
 
 from auditor.model.readings import ReleaseRecord, Topic
 from auditor.runs.register import intervals
-from auditor.runs.register.facts import Branch, Change, Deployment, Repository, Seen
+from auditor.runs.register.facts import Branch, Change, Deployment, Repository, Seen, change_key
 from auditor.runs.register.words import explain
 
 T = TypeVar("T")
@@ -43,8 +43,11 @@ class Shipping:
     def __init__(self, repository: Repository, branch: Branch, line: Sequence[Change]) -> None:
         self._line = line
         self._times = [change.record.merged_at for change in line]
-        indexes = {change.record.commit: index for index, change in enumerate(line)}
-        self._indexes = {commit: indexes[last] for commit, last in branch.owners.items() if last in indexes}
+        indexes = {change_key(change.record): index for index, change in enumerate(line)}
+        self._indexes = {commit: indexes[key] for commit, key in branch.owners.items() if key in indexes}
+        missing = (entry for span, _ in branch.spans for entry in span.missing_from.items())
+        self._removed = {indexes[commit] for commit, sources in missing if "commits" in sources and commit in indexes}
+        """Changes that a force push removed, so that the commits on the branch do not contain them."""
         releases = [Event(entry[0].published, entry[0].commit, True, entry) for entry in repository.releases.values()]
         environments: dict[str, list[Event[Deployment]]] = defaultdict(list)
         for deployment in repository.deployments.values():
@@ -72,8 +75,12 @@ class Shipping:
                     routes[index].uncertain.append(event.value)
                     full = index + 1 if len(routes[index].uncertain) >= MAX_UNCERTAIN else full
                 continue
-            end = last + (self._line[last].record.commit == event.commit) if event.succeeded else 0
-            for index in range(shipped, last + 1):
+            is_whole = self._line[last].record.commit == event.commit
+            stop = bisect_right(self._times, self._times[last])  # a merge queue adds several changes at once
+            end = (stop if is_whole else last) if event.succeeded else 0
+            for index in range(shipped, stop):
+                if index in self._removed and last not in self._removed:
+                    continue
                 if index < end:
                     routes[index].first = event.value
                 else:
@@ -105,11 +112,11 @@ class Listing:
                     self._reasons[coverage.source] = explain(coverage.unread)
         self._covered = {source: intervals.merge(parts) for source, parts in covered.items()}
 
-    def find_gap(self, start: str, end: str) -> str:
-        """Return why events between two times can be missing. "" if none can."""
+    def find_gap(self, start: str, end: str = "") -> str:
+        """Return why events between two times can be missing, by default until the last reading. "" if none can."""
         if not self._covered:
             return f"The {self._topic} of this repository are not read yet."
         for source, parts in self._covered.items():
-            if not any(first <= start and max(start, end) < last for first, last in parts):
+            if not any(first <= start and max(start, end) < last for first, last in (parts if end else parts[-1:])):
                 return self._reasons.get(source, f"{source} of {start[:10]} and later are not read completely yet.")
         return ""

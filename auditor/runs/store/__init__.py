@@ -86,6 +86,11 @@ class Store:
                 f"{FILE} is missing, although the store contains runs",
                 "If you copied the store, copy all of its files.",
             )
+        if data is None and any(self.objects.names(contents.REGISTER + "/readings")):
+            raise self.error(
+                f"{FILE} is missing, although the store contains a register of changes",
+                "If you copied the store, copy all of its files.",
+            )
 
     def error(self, problem: str, hint: str = "") -> StoreError:
         """Return an error that names the store."""

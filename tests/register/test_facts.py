@@ -1,0 +1,139 @@
+"""Several readings of the same facts: contradictions, origins, completeness, and what is read again."""
+
+import pytest
+
+from auditor.model.readings import Coverage, Mismatch, ReleaseRecord, Request
+from auditor.runs.register import planning
+from tests.register.samples import (
+    DELETED,
+    FORBIDDEN,
+    approvals,
+    at,
+    build,
+    change,
+    check,
+    commit,
+    deployment,
+    reading,
+    review,
+)
+
+
+def release(of):
+    return [ReleaseRecord(tag="v1", commit=commit(of), published=at(11))]
+
+
+@pytest.mark.parametrize(
+    ("later", "text"),
+    [
+        (reading(change(request=Request(title="Other")), day=25), '"Fix PAY-1" when read on 2026-06-20, but "Other"'),
+        (reading(change(request=Request(title="Fix PAY-1", text="PAY-2")), day=25), "PAY-2"),
+        (reading(change(approvals=approvals(review(), review("cy", at(2)))), day=25), "cy"),
+        (reading(change(approvals=approvals(review("olga"))), day=25), "olga"),
+        (reading(change(approvals=approvals()), day=25), "none"),
+        (reading(change(checks=[check("failed")]), day=25), "`failed`"),
+        (reading(day=25), "missing"),
+        (reading(change(), day=25, releases=release(9)), "release `v1`"),
+        (reading(change(), day=25, deployments=[deployment(by=["ann"])]), "approvers"),
+    ],
+)
+def test_a_different_value_is_a_contradiction_and_the_first_remains(later, text):
+    first = reading(change(), releases=release(10))
+    register = build(first, later, later)
+    (contradiction,), (row,) = register.contradictions, register.rows
+    assert (contradiction.row, contradiction.found_on, row.status) == (row.id, "2026-06-25", "fail")
+    assert text in contradiction.message
+    assert row.tests == build(first).rows[0].tests
+
+
+def test_a_change_that_appears_in_a_span_that_was_read_is_a_contradiction():
+    register = build(reading(change()), reading(change(5), change(), day=25))
+    assert [contradiction.row for contradiction in register.contradictions] == ["my-org/pay#5"]
+
+
+@pytest.mark.parametrize(
+    "later",
+    [
+        reading(change(checks=None, unread={"checks": DELETED}), day=25),
+        reading(change(checks=[]), day=25),
+        reading(change(late_reviews=[review("cy", at(22))]), day=25),
+        reading(change(approvals=approvals(review("ben-new"), authors=["ann-new"]), merged_by="ann-new"), day=25),
+        reading(change(approvals=approvals(review(authorized=None))), day=25),
+        reading(change(request=Request(title="Fix PAY-1", text="Summary by a bot", edited=at(22))), day=25),
+        reading(change(), day=25, deployments=[deployment(by=None, unread=DELETED)]),
+        reading(change(entered="unknown", number=0, approvals=None), day=25),
+        reading(day=25, span={"unread": {"pull requests": FORBIDDEN}}),
+        reading(change(), change(20, merged_at=at(20, "11:59")), day=25),
+    ],
+)
+def test_ordinary_events_are_no_contradictions(later):
+    register = build(reading(change()), later)
+    assert (register.contradictions, [row.status for row in register.rows]) == ([], ["pass"])
+
+
+@pytest.mark.parametrize(
+    "first",
+    [
+        reading(change(checks=None, unread={"checks": FORBIDDEN})),
+        reading(change(approvals=approvals(review(authorized=None)))),
+        reading(change(entered="unknown", number=0, approvals=None, request=None)),
+        reading(change(), deployments=[deployment(by=None, unread=FORBIDDEN)]),
+        reading(change(), deployments=[deployment(by=[], outcome="running")]),
+    ],
+)
+def test_a_known_value_replaces_an_unknown_one(first):
+    assert build(first).rows[0].status != "pass"
+    register = build(first, reading(change(), day=25))
+    assert (register.contradictions, [row.status for row in register.rows]) == ([], ["pass"])
+
+
+@pytest.mark.parametrize(
+    ("days", "origin"),
+    [
+        ([11], "reconstructed on 2026-06-11 from GitHub's pull requests"),
+        ([9, 11, 25], "observed on 2026-06-11"),
+        ([9, 18], "reconstructed on 2026-06-18 from GitHub's pull requests"),
+    ],
+)
+def test_a_change_is_observed_if_readings_surround_it(days, origin):
+    assert str(build(*(reading(*[change()] * (day > 10), day=day) for day in days)).rows[0].origin) == origin
+
+
+def test_each_value_has_its_own_origin():
+    unread = reading(change(checks=None, unread={"checks": FORBIDDEN}), day=11)
+    tests = build(reading(day=9), unread, reading(change(), day=25)).rows[0].tests
+    assert (tests["approved"].origin.how, tests["tested"].origin.how) == ("observed", "reconstructed")
+
+
+def test_a_renamed_repository_has_one_register():
+    old = reading(change(), repository="my-org/old", deployments=[deployment(id="my-org/old#deployments/11")])
+    register = build(old, reading(change(), day=25), renamed={"my-org/old": "my-org/pay"})
+    assert [(row.id, row.origin.on) for row in register.rows] == [("my-org/pay#10", "2026-06-20")]
+
+
+def test_completeness_counts_each_source_and_lists_what_is_not_read():
+    mismatch = Mismatch(when=at(5), commit=commit(5), message="The activity log does not show it.")
+    span = {"missing_from": {commit(5): ["activity"]}, "mismatches": [mismatch], "unread": {"commits": FORBIDDEN}}
+    read = reading(change(5), change(), change(12, number=0, entered="push"), span=span)
+    (branch,) = build(read, start="2026-05-01", end="2026-06-30").completeness
+    assert (branch.changes, branch.in_commits, branch.in_activity, branch.in_pull_requests) == (3, None, 2, 2)
+    assert (branch.pushes, branch.mismatches, branch.unread) == (1, [mismatch], [FORBIDDEN.reason])
+    assert branch.not_read == [("2026-05-01", "2026-05-31"), ("2026-06-21", "2026-06-30")]
+
+
+def test_a_source_states_only_what_is_missing_in_the_period():
+    read = reading(coverage=[Coverage(topic="checks", source="GitHub", start=at(5), unread=DELETED)])
+    assert [(one.start, one.missing) for one in build(read).sources] == [("2026-06-05", DELETED.reason)]
+    assert [one.missing for one in build(read, start="2026-06-06").sources] == [""]
+
+
+@pytest.mark.parametrize(("why", "stored"), [(DELETED, [(at(1, "00:00"), at(11, "00:00"))]), (FORBIDDEN, [])])
+def test_the_last_14_days_and_readable_unknown_values_are_read_again(why, stored):
+    read = reading(change(checks=None, unread={"checks": why}))
+    wanted = planning.plan([read], [], {}, at(1, "00:00"), at(25))
+    assert (wanted.stored, wanted.settled_deployments) == ({"my-org/pay@main": stored}, {deployment().id})
+
+
+def test_an_audit_reads_from_the_end_of_the_last_reading():
+    assert planning.start_of_update([reading()], {}, "2026-09-01T02:00:00Z") == at(20, "00:00")
+    assert planning.start_of_update([reading()], {}, at(21)) == at(7, "00:00")
