@@ -100,7 +100,7 @@ def _read_repository(
 ) -> tuple[str, list[Item | Output] | None]:
     """Return the current name of a repository and its content, None if it is empty."""
     try:
-        repository = _check_format(lambda: _find_repository(api, configured, files=files))
+        repository = _check_format(lambda: find_repository(api, configured, files=files))
     except RequestError as error:
         return configured.name, list(unread_repository(api, configured, error, files=files))
     if _check_format(lambda: repository.is_empty):
@@ -134,7 +134,7 @@ def _read_tags(repository: GithubRepository, items: list[Item]) -> dict[str, lis
         return Unreadable(error.reason, error.hint)
 
 
-def _find_repository(api: Api, configured: ConfiguredRepository, *, files: bool) -> GithubRepository:
+def find_repository(api: Api, configured: ConfiguredRepository, *, files: bool) -> GithubRepository:
     """Return the repository under its current name. Raises RequestError."""
     try:
         response = api.get(f"/repos/{configured.name}")

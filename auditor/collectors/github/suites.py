@@ -20,7 +20,7 @@ def read(repository: GithubRepository) -> Iterator[Item]:
     if period is None:
         return
     uses: dict[str, BypassUse] = {}
-    for page in _pages(repository):
+    for page in read_pages(repository):
         for at, suite in page.each(show="result"):
             branch, when = suite["ref"].removeprefix("refs/heads/"), moment(suite["pushed_at"])
             if repository.is_production(branch) and period.start <= when <= period.end:
@@ -35,7 +35,8 @@ def read(repository: GithubRepository) -> Iterator[Item]:
     yield from uses.items()
 
 
-def _pages(repository: GithubRepository) -> list[ResponseDocument]:
+def read_pages(repository: GithubRepository) -> list[ResponseDocument]:
+    """Return the pages with the last month's uses of bypasses. Raises RequestError."""
     try:
         return list(
             repository.pages(

@@ -87,7 +87,7 @@ def read(repository: GithubRepository, since: str) -> Activity:
     """Return all updates of branches since a time. Beyond `MAX_PAGES`, only those of production branches are read. Raises
     RequestError."""
     updates: list[BranchUpdate] = []
-    for number, page in enumerate(_read_pages(repository), start=1):
+    for number, page in enumerate(read_pages(repository), start=1):
         updates += page
         if updates and updates[-1].when < since:
             return Activity(updates, is_complete=True)
@@ -107,7 +107,7 @@ def _add_production_updates(repository: GithubRepository, latest: Activity, sinc
     known = {(update.branch, update.before, update.after, update.when) for update in latest.updates}
     earlier: list[BranchUpdate] = []
     for name in sorted(names):
-        for page in _read_pages(repository, ref=_HEADS + name):
+        for page in read_pages(repository, ref=_HEADS + name):
             earlier += [
                 update
                 for update in page
@@ -127,7 +127,8 @@ def _add_production_updates(repository: GithubRepository, latest: Activity, sinc
     )
 
 
-def _read_pages(repository: GithubRepository, **selection: str) -> Iterator[list[BranchUpdate]]:
+def read_pages(repository: GithubRepository, **selection: str) -> Iterator[list[BranchUpdate]]:
+    """Yield the pages of the log, latest first. Raises RequestError."""
     pages = repository.pages("/activity", needs="Contents: read", page="/activity", max_pages=MAX_PAGES, **selection)
     return map(_list_updates, pages)
 

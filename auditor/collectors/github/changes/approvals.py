@@ -141,7 +141,7 @@ def _evaluate_reviews(
             Review(
                 by=approval.by,
                 when=review["submittedAt"],
-                machine=author is not None and _is_machine(author, machine_accounts),
+                machine=author is not None and is_machine(author, machine_accounts),
                 contributor=author is not None and people.include_account(author),
                 current=is_current,
                 authorized=True if proof else None,
@@ -180,7 +180,8 @@ def _explain_doubt(reviewer: str, *, has_access: bool) -> RequestError:
     )
 
 
-def _is_machine(author: dict[str, Any], machine_accounts: list[str]) -> bool:
+def is_machine(author: dict[str, Any], machine_accounts: list[str]) -> bool:
+    """Return whether a reviewer is an App or a machine account."""
     return author["__typename"] != "User" or is_machine_account(author["login"], machine_accounts)
 
 
@@ -191,7 +192,7 @@ def _build_approval(
         return Approval(by=DELETED_ACCOUNT, independent=True, current=current)
     is_person = author["__typename"] == "User"
     reviewer = author["login"] if is_person else f"{author['login'].removesuffix('[bot]')}[bot]"
-    independent = not _is_machine(author, machine_accounts) and not authors.include_account(author)
+    independent = not is_machine(author, machine_accounts) and not authors.include_account(author)
     return Approval(by=reviewer, independent=independent, current=current)
 
 

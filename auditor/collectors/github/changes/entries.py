@@ -64,9 +64,16 @@ class Sources:
 def read(sources: Sources, branch: str) -> Iterator[Entry]:
     """Yield the commits that entered a branch in the audit period. Raises RequestError."""
     updates = [
-        update for update in _list_updates(sources, branch) if sources.period.start <= update.when <= sources.period.end
+        update for update in list_updates(sources, branch) if sources.period.start <= update.when <= sources.period.end
     ]
-    commit_history, seen_commits = _read_history(sources, branch, updates), set()
+    yield from list_entries(sources, branch, updates, _read_history(sources, branch, updates))
+
+
+def list_entries(
+    sources: Sources, branch: str, updates: list[BranchUpdate], commit_history: History
+) -> Iterator[Entry]:
+    """Yield the commits that these updates added, and the pull requests of the branch that none of them merged."""
+    seen_commits: set[str] = set()
     known_commits = commit_history.ancestors(updates[0].before, set()) if updates else set()
     for update in updates:
         pull, last_commit = None, ""
@@ -112,7 +119,8 @@ def _read_history(sources: Sources, branch: str, updates: list[BranchUpdate]) ->
     )
 
 
-def _list_updates(sources: Sources, branch: str) -> Iterator[BranchUpdate]:
+def list_updates(sources: Sources, branch: str) -> Iterator[BranchUpdate]:
+    """Yield the updates of a branch, oldest first, also those that are missing in the activity log."""
     activity, tip = sources.activity, sources.branches.tips.get(branch)
     other_commits = {
         commit

@@ -49,12 +49,14 @@ def _list_query(name: str, page: str = "") -> str:
     return f"{name}({page or f'first: {first}'}{arguments}) {{ {PAGE_INFO} nodes {{ {fields} }} }}"
 
 
-_PULLS = (
-    f"pullRequests(states: MERGED, first: $first, after: $after, {_ORDER}) {{ {PAGE_INFO} nodes {{"
-    " number title createdAt updatedAt mergedAt additions deletions baseRefName headRefOid author { "
-    "__typename login } mergedBy { login } mergeCommit { oid }"
-    f" {' '.join(map(_list_query, _PARTS))} }} }}"
-)
+def merged_query(*fields: str) -> str:
+    """Return the query for the merged pull requests, with additional fields."""
+    return (
+        f"pullRequests(states: MERGED, first: $first, after: $after, {_ORDER}) {{ {PAGE_INFO} nodes {{"
+        " number title createdAt updatedAt mergedAt additions deletions baseRefName headRefOid author { "
+        "__typename login } mergedBy { login } mergeCommit { oid }"
+        f" {' '.join([*map(_list_query, _PARTS), *fields])} }} }}"
+    )
 
 
 @dataclass(frozen=True)
@@ -109,12 +111,12 @@ def read(repository: GithubRepository, period: Period) -> Pulls:
     pulls = Pulls()
     try:
         for response, page in read_pages(
-            repository, "pulls", _PULLS, "pullRequests", needs=NEEDS, page="/pulls?q=is:merged", first=50
+            repository, "pulls", merged_query(), "pullRequests", needs=NEEDS, page="/pulls?q=is:merged", first=50
         ):
             for at, value in response.each("data", "repository", "pullRequests", "nodes", show="title"):
                 if period.start <= value["mergedAt"] <= period.end:
                     commit = (value["mergeCommit"] or {}).get("oid") or value["headRefOid"]
-                    pulls.merged.setdefault(commit, []).append(_read_pull(repository, at, value))
+                    pulls.merged.setdefault(commit, []).append(read_pull(repository, at, value))
             if any(value["updatedAt"] < period.start for value in page["nodes"]):
                 break
     except RequestError as error:
@@ -122,7 +124,7 @@ def read(repository: GithubRepository, period: Period) -> Pulls:
     return pulls
 
 
-def _read_pull(repository: GithubRepository, at: At, value: dict[str, Any]) -> Pull:
+def read_pull(repository: GithubRepository, at: At, value: dict[str, Any]) -> Pull:
     """Return a pull request with all pages of its lists."""
     parts: dict[str, list[dict[str, Any]]] = {}
     try:

@@ -7,12 +7,13 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Literal
 
 from auditor.collectors.github.changes.activity import BranchUpdate
 from auditor.collectors.github.changes.pulls import Pull, is_signed_by_github
 from auditor.model.facts.hosting import UNKNOWN_ACCOUNT
 
+Role = Literal["author", "commit author", "co-author", "pusher"]
 _TRAILER = re.compile(r"^co-authored-by:([^<>\n]*)<([^<>\n]+)>", re.IGNORECASE | re.MULTILINE)
 _NO_REPLY = re.compile(r"(?:\d+\+)?([^@+]+)@users\.noreply\.github\.com", re.IGNORECASE)
 _GITHUB_NAMES = {"web-flow", "GitHub"}
@@ -58,7 +59,7 @@ def find_writers(
     - `pushes`: commit -> the update that added it.
     - `base_merges`: commits that only merge the base branch.
     """
-    logins = {_actor_login(actor) for actor in _list_actors(pull)}
+    logins = {actor_login(actor) for actor in _list_actors(pull)}
     names: set[str] = set()
     for commit in [*pull.commits, *pull.replaced]:
         if commit["oid"] in base_merges:
@@ -72,6 +73,20 @@ def find_writers(
         frozenset(writer.lower() for writer in logins - _GITHUB_NAMES if writer),
         frozenset(writer.lower() for writer in names - _GITHUB_NAMES if writer),
     )
+
+
+def list_roles(
+    pull: Pull, logins_by_email: Mapping[str, str], pushes: Mapping[str, BranchUpdate]
+) -> Iterator[tuple[str, Role, bool]]:
+    """Yield everyone whom `find_writers` considers, with a role and whether the name is a login."""
+    for number, actor in enumerate(_list_actors(pull)):
+        yield actor_login(actor), "pusher" if number else "author", True
+    for commit in [*pull.commits, *pull.replaced]:
+        for number, (login, name, address) in enumerate(_list_people(commit)):
+            account = login or _login_of_address(address, logins_by_email)
+            yield account or name or address, "commit author" if number < 2 else "co-author", bool(account)
+        if push := pushes.get(commit["oid"]):
+            yield push.actor, "pusher", bool(push.account)
 
 
 def _list_people(commit: dict[str, Any]) -> Iterator[tuple[str, str, str]]:
@@ -93,7 +108,7 @@ def find_accounts(
     """Return the accounts that wrote a pull request. Names and addresses in a commit can be forged. They can add
     accounts, but a commit only counts as complete if GitHub knows who pushed it, or signed it."""
     accounts = {
-        _actor_login(actor) if (actor or {}).get("__typename") in _ACCOUNT_TYPES else "" for actor in _list_actors(pull)
+        actor_login(actor) if (actor or {}).get("__typename") in _ACCOUNT_TYPES else "" for actor in _list_actors(pull)
     }
     if pull.replaced_error is not None:
         accounts.add("")
@@ -136,7 +151,7 @@ def _user_login(person: dict[str, Any] | None) -> str:
     return ((person or {}).get("user") or {}).get("login") or ""
 
 
-def _actor_login(actor: dict[str, Any] | None) -> str:
+def actor_login(actor: dict[str, Any] | None) -> str:
     """Return the login of an account, or "" if it was deleted. As elsewhere on GitHub, that of an App ends in
     `[bot]`."""
     login = (actor or {}).get("login") or ""

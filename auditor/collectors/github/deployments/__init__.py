@@ -82,17 +82,17 @@ def _read_environment(
     )
     groups = group_records([runs.verify_link(record) for record in listed.entries])
     in_period = [number for number, group in enumerate(groups) if period.start <= group.started <= period.end]
-    drafts = {number: _Draft(groups[number]) for number in in_period}
+    drafts = {number: Draft(groups[number]) for number in in_period}
     for number in reversed(in_period):  # the history of the latest commit contains the earlier ones
-        _add_commits(drafts[number], _previous_commit(groups, number), graph, is_first=listed.is_all)
+        add_commits(drafts[number], previous_commit(groups, number), graph, is_first=listed.is_all)
     gate = Gate(environment, People(repository))
     for draft in drafts.values():
-        _add_run(draft, repository, runs, gate)
+        add_run(draft, repository, runs, gate)
         yield from _deployment_facts(repository, environment, draft)
 
 
 @dataclass
-class _Draft:
+class Draft:
     """A deployment while its fields are being read."""
 
     group: Group
@@ -115,7 +115,7 @@ class _Draft:
         return None if unidentified or not self.possible_authors.isdisjoint({login, UNKNOWN_ACCOUNT}) else False
 
 
-def _previous_commit(groups: list[Group], number: int) -> str:
+def previous_commit(groups: list[Group], number: int) -> str:
     """Return the commit of the last successful deployment of another run, or ""."""
     run = groups[number].first.run
     earlier = (groups[index] for index in range(number - 1, -1, -1))
@@ -124,7 +124,7 @@ def _previous_commit(groups: list[Group], number: int) -> str:
     )
 
 
-def _add_commits(draft: _Draft, previous: str, graph: CommitGraph, *, is_first: bool) -> None:
+def add_commits(draft: Draft, previous: str, graph: CommitGraph, *, is_first: bool) -> None:
     """Add the deployed commits and their authors. `is_first`: without `previous`, there is no earlier deployment."""
     commit = draft.group.first.commit
     if not previous:
@@ -141,7 +141,7 @@ def _add_commits(draft: _Draft, previous: str, graph: CommitGraph, *, is_first: 
             draft.values |= {"commits": commits, "authors": sorted(draft.certain_authors)}
 
 
-def _add_run(draft: _Draft, repository: GithubRepository, runs: Runs, gate: Gate) -> None:
+def add_run(draft: Draft, repository: GithubRepository, runs: Runs, gate: Gate) -> None:
     """Add the workflow run, its reviews, and whether the gate was bypassed."""
     first = draft.group.first
     if not gate.environment.reviews:
@@ -171,7 +171,7 @@ def _starters(group: Group, run: WorkflowRun) -> list[str]:
 
 
 def _add_reviews(
-    draft: _Draft, repository: GithubRepository, run: WorkflowRun, all_reviews: list[Review], gate: Gate
+    draft: Draft, repository: GithubRepository, run: WorkflowRun, all_reviews: list[Review], gate: Gate
 ) -> None:
     """Add the reviews of a run. Raises RequestError if approvals or bypass are unknown."""
     reviews = [review for review in all_reviews if review.environment.lower() == gate.environment.name.lower()]
@@ -200,7 +200,7 @@ def _add_reviews(
         gate.remember(draft.group, reviews)
 
 
-def _deployment_facts(repository: GithubRepository, environment: Environment, draft: _Draft) -> Iterator[Item]:
+def _deployment_facts(repository: GithubRepository, environment: Environment, draft: Draft) -> Iterator[Item]:
     """Yield the fact of a deployment, and a gap for each unknown field."""
     group = draft.group
     identity = f"{repository.name}#deployments/{group.first.number}"

@@ -57,6 +57,8 @@ class DeploymentRecord:
     """Whether GitHub Actions created it for a job."""
     is_complete: bool
     """Whether GitHub returned all statuses that it ever had."""
+    payload: str = ""
+    """Additional data from the program that created it, if that was requested."""
 
 
 @dataclass
@@ -80,12 +82,13 @@ def has_records(repository: GithubRepository) -> bool:
     return bool(response.value)
 
 
-def read(repository: GithubRepository, environment: str, period: Period) -> Records:
+def read(repository: GithubRepository, environment: str, period: Period, *, with_payload: bool = False) -> Records:
     """Read the records of an environment, from the latest one back to the audit period's start."""
+    name, fields = ("payloads", f"{_FIELDS} payload") if with_payload else ("deployments", _FIELDS)
     spellings = sorted({environment, environment.lower(), environment.capitalize(), environment.upper()})
     text = (
         f"deployments(environments: {json.dumps(spellings, ensure_ascii=False)}, first: $first, after: $after, "
-        f"orderBy: {{field: CREATED_AT, direction: DESC}}) {{ {PAGE_INFO} nodes {{ {_FIELDS} }} }}"
+        f"orderBy: {{field: CREATED_AT, direction: DESC}}) {{ {PAGE_INFO} nodes {{ {fields} }} }}"
     )
     oldest_complete = moment(period.end, days_before=RETENTION_DAYS)
     records = Records()
@@ -93,7 +96,7 @@ def read(repository: GithubRepository, environment: str, period: Period) -> Reco
     earlier: list[DeploymentRecord] = []
     try:
         for response, page in read_pages(
-            repository, f"deployments:{environment}", text, "deployments", needs=NEEDS, page=PAGE, merged=False
+            repository, f"{name}:{environment}", text, "deployments", needs=NEEDS, page=PAGE, merged=False
         ):
             for at, value in response.each("data", "repository", "deployments", "nodes", show="databaseId"):
                 record = _parse_record(at, value, oldest_complete)
@@ -136,4 +139,5 @@ def _parse_record(at: At, value: dict[str, Any], oldest_complete: str) -> Deploy
         run=int(links[0][1]) if links else 0,
         is_job="WAITING" in times or any(match[2] for match in links),
         is_complete=is_complete,
+        payload=value.get("payload") or "",
     )
