@@ -26,6 +26,7 @@ from auditor.readers.text.yaml import Node
 
 if TYPE_CHECKING:
     from auditor.collectors.github.writing import GithubWriter
+    from auditor.model.readings import Interruption, Reading, Wanted
 
 KINDS = (
     "hosted_repository",
@@ -139,6 +140,13 @@ def collect(config: Config, context: CollectContext) -> Iterator[Yielded | Outpu
         yield from read_repositories(
             api, [entry for entry in configured if isinstance(entry, ConfiguredRepository)], seen, files=config.files
         )
+
+
+def read_changes(config: Config, context: CollectContext, wanted: Wanted) -> Iterator[Reading | Interruption]:
+    """Yield what the register of changes needs. Raises UsageError if GitHub rejects the credentials."""
+    from auditor.collectors.github import register
+
+    yield from register.read(config, context, wanted)
 
 
 def open_attestations(config: Config, context: CollectContext) -> AttestationReader:

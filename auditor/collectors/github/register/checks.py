@@ -1,0 +1,246 @@
+"""Read the checks and commit statuses of changes as they were at the merge, for many commits with each query."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Any, Literal
+
+from auditor.collectors.github import moment
+from auditor.collectors.github.changes.connection import PAGE_INFO
+from auditor.collectors.github.register.requests import explain, query_repository
+from auditor.collectors.github.register.retention import Retention
+from auditor.collectors.github.register.texts import clean_title
+from auditor.collectors.github.repository import GithubRepository
+from auditor.model.readings import BranchRules, CheckResult, Coverage, Unread
+from auditor.readers.http.errors import RequestError
+
+NEEDS = "Checks: read"
+SOURCE = "GitHub's checks"
+COMMITS_PER_QUERY = 40
+MAX_PROBES = 10
+"""Checks are read beyond the retention until this many changes in a row have none. The setting can be unreadable, or
+shorter than it was."""
+MAX_PAGES = 20
+"""Limit for the check suites of a commit, the runs of a suite, and the commit statuses."""
+_State = Literal["passed", "failed", "skipped", "pending"]
+_STATES: dict[str, _State] = {
+    "SUCCESS": "passed",
+    "SKIPPED": "skipped",
+    "NEUTRAL": "skipped",
+    "PENDING": "pending",
+    "EXPECTED": "pending",
+}
+"""All other conclusions and states are failures. GitHub merges after a neutral check, but it tested nothing."""
+
+
+@dataclass(frozen=True)
+class Tested:
+    """The commit whose checks count for a change."""
+
+    commit: str
+    pushed: str
+    """The earliest time at which a check can have started."""
+    merged: str
+
+
+@dataclass(frozen=True)
+class _Run:
+    """One run of a check, or a commit status."""
+
+    started: str
+    result: CheckResult
+
+
+class Checks:
+    """The checks of a repository. `read` must be called for the newest changes first."""
+
+    def __init__(self, repository: GithubRepository, retention: Retention, rules: list[BranchRules]) -> None:
+        self._repository, self._retention = repository, retention
+        self._required = {
+            branch.branch: {
+                check.name.lower()
+                for rule in [*(branch.current or []), *(version.rule for version in branch.versions)]
+                if rule.active
+                for check in rule.checks
+            }
+            for branch in rules
+        }
+        self._batch_size = COMMITS_PER_QUERY
+        self._refusal: Unread | None = None
+        self._empty_probes = 0
+        self._oldest = retention.now
+        """The start of the oldest run that GitHub returned."""
+
+    def coverage(self, start: str) -> Coverage:
+        """Return from when the checks of the changes since `start` are complete."""
+        if self._refusal is not None:
+            return Coverage(topic="checks", source=SOURCE, start="", unread=self._refusal)
+        complete = max(self._list_limits())
+        unread = self._retention.explain_start("checks") if start < complete else None
+        return Coverage(topic="checks", source=SOURCE, start=max(start, complete), unread=unread)
+
+    def read(self, branch: str, changes: list[Tested]) -> dict[Tested, list[CheckResult] | Unread]:
+        """Return the checks of each change, or why they are unknown."""
+        runs: dict[str, list[_Run] | Unread] = {}
+        pending = sorted(changes, key=lambda change: change.merged, reverse=True)
+        while batch := [change for change in pending[: self._batch_size] if self._may_exist(change)]:
+            try:
+                runs |= self._read_batch([change.commit for change in batch])
+            except RequestError as error:
+                if error.too_large and len(batch) > 1:
+                    self._batch_size = len(batch) // 2
+                    continue
+                unread = explain(self._repository, "The checks", error)
+                runs |= {change.commit: unread for change in batch}
+                self._refusal = None if error.too_large else unread
+            for change in batch:
+                if change.merged < self._retention.start:
+                    self._empty_probes = 0 if runs[change.commit] else self._empty_probes + 1
+            pending = pending[len(batch) :]
+        return {change: self._evaluate(branch, change, runs.get(change.commit)) for change in changes}
+
+    def _may_exist(self, change: Tested) -> bool:
+        return self._refusal is None and (change.merged >= self._retention.start or self._empty_probes < MAX_PROBES)
+
+    def _list_limits(self) -> set[str]:
+        """Return the times before which checks may be deleted. An older run proves that a longer retention applied."""
+        retention = self._retention
+        return {retention.start} | ({retention.certain_start} if self._oldest >= retention.certain_start else set())
+
+    def _evaluate(self, branch: str, change: Tested, runs: list[_Run] | Unread | None) -> list[CheckResult] | Unread:
+        if runs is None and self._refusal is not None and change.merged >= self._retention.start:
+            return self._refusal
+        if isinstance(runs, Unread) and change.merged >= self._retention.start:
+            return runs
+        runs = runs if isinstance(runs, list) else []
+        results = _find_results(runs, change.merged)
+        oldest = min((run.started for run in runs), default=self._retention.now)
+        if not any(change.pushed < limit <= oldest for limit in self._list_limits()):
+            return results
+        # GitHub deletes the oldest runs first, so the remaining results are the latest ones.
+        required = self._required.get(branch)
+        if required and required <= {result.name.lower() for result in results}:
+            return results
+        if results:
+            return self._retention.explain("any checks from the time of the last push", change.pushed)
+        is_merge_expired = change.merged < self._retention.certain_start
+        return self._retention.explain("the checks", change.merged if is_merge_expired else change.pushed)
+
+    def _read_batch(self, commits: list[str]) -> dict[str, list[_Run] | Unread]:
+        """Return all runs of these commits. Raises RequestError."""
+        fields = f"{_suites_query('first: 20')} {_statuses_query('')}"
+        values = self._query(commits, fields)
+        runs: dict[str, list[_Run] | Unread] = {}
+        for commit, value in zip(commits, values, strict=True):
+            if value is None:
+                today = self._retention.now[:10]
+                runs[commit] = Unread(reason=f"GitHub no longer had commit {commit[:12]} on {today}.", deleted=True)
+                continue
+            runs[commit] = found = [*self._list_runs(commit, value["checkSuites"]), *self._list_statuses(commit, value)]
+            self._oldest = min([self._oldest, *(run.started for run in found)])
+        return runs
+
+    def _query(self, commits: list[str], fields: str) -> list[Any]:
+        text = " ".join(
+            f"c{number}: object(oid: {json.dumps(commit)}) {{ ... on Commit {{ {fields} }} }}"
+            for number, commit in enumerate(commits)
+        )
+        name = f"checks:{hashlib.sha256(text.encode()).hexdigest()[:16]}"
+        values = query_repository(self._repository, name, text, needs=NEEDS)
+        return [values[f"c{number}"] for number in range(len(commits))]
+
+    def _list_runs(self, commit: str, suites: dict[str, Any] | None) -> Iterator[_Run]:
+        """Yield the runs of all check suites, beginning with their first page."""
+        previous = ""
+        for _ in range(MAX_PAGES):
+            if suites is None:
+                return
+            for edge in suites["edges"]:
+                yield from self._list_suite_runs(commit, edge["node"], previous)
+                previous = edge["cursor"]
+            if not suites["pageInfo"]["hasNextPage"]:
+                return
+            suites = self._query([commit], _suites_query(f"first: 100{_after(previous)}"))[0]["checkSuites"]
+        raise _too_many(commit)
+
+    def _list_suite_runs(self, commit: str, suite: dict[str, Any], previous: str) -> Iterator[_Run]:
+        """Yield the runs of a check suite. `previous`: the cursor of the suite before it."""
+        app = (suite["app"] or {}).get("databaseId") or 0
+        for _ in range(MAX_PAGES):
+            runs = suite["checkRuns"]
+            if runs is None:
+                return
+            yield from (_parse_run(value, app) for value in runs["nodes"] if value["startedAt"] or value["completedAt"])
+            if not runs["pageInfo"]["hasNextPage"]:
+                return
+            fields = _suites_query(f"first: 1{_after(previous)}", f"first: 100{_after(runs['pageInfo']['endCursor'])}")
+            suite = self._query([commit], fields)[0]["checkSuites"]["edges"][0]["node"]
+        raise _too_many(commit)
+
+    def _list_statuses(self, commit: str, value: dict[str, Any]) -> Iterator[_Run]:
+        """Yield the latest commit status of each context."""
+        for _ in range(MAX_PAGES):
+            if value["statusCheckRollup"] is None:
+                return
+            contexts = value["statusCheckRollup"]["contexts"]
+            for status in filter(None, contexts["nodes"]):
+                yield self._parse_status(commit, status["context"], status["state"], status["createdAt"])
+            if not contexts["pageInfo"]["hasNextPage"]:
+                return
+            value = self._query([commit], _statuses_query(contexts["pageInfo"]["endCursor"]))[0]
+        raise _too_many(commit)
+
+    def _parse_status(self, commit: str, context: str, state: str, created: str) -> _Run:
+        result = _STATES.get(state.upper(), "failed")
+        page = self._repository.page(f"/commit/{commit}")
+        finished = "" if result == "pending" else moment(created)
+        return _Run(moment(created), CheckResult(name=clean_title(context), state=result, finished=finished, page=page))
+
+
+def _suites_query(suites: str, runs: str = "first: 50") -> str:
+    """Return the query for check suites with all their runs. Other lists omit runs that were repeated."""
+    return (
+        f"checkSuites({suites}) {{ {PAGE_INFO} edges {{ cursor node {{ app {{ databaseId }} "
+        f"checkRuns({runs}, filterBy: {{checkType: ALL}}) {{ {PAGE_INFO} nodes {{ "
+        "name conclusion startedAt completedAt url } } } } }"
+    )
+
+
+def _statuses_query(cursor: str) -> str:
+    return (
+        f"statusCheckRollup {{ contexts(first: 100{_after(cursor)}) {{ {PAGE_INFO} nodes {{ "
+        "... on StatusContext { context state createdAt } } } }"
+    )
+
+
+def _after(cursor: str) -> str:
+    return f", after: {json.dumps(cursor)}" if cursor else ""
+
+
+def _too_many(commit: str) -> RequestError:
+    return RequestError(f"Commit {commit[:12]} has more than {MAX_PAGES} pages of checks.", too_large=True)
+
+
+def _parse_run(value: dict[str, Any], app: int) -> _Run:
+    finished = moment(value["completedAt"]) if value["conclusion"] and value["completedAt"] else ""
+    state = _STATES.get(value["conclusion"], "failed") if finished else "pending"
+    result = CheckResult(name=clean_title(value["name"]), state=state, finished=finished, app=app, page=value["url"])
+    started = moment(value["startedAt"] or value["completedAt"])
+    return _Run(min(started, finished or started), result)
+
+
+def _find_results(runs: list[_Run], merged: str) -> list[CheckResult]:
+    """Return the latest result of each check before the merge. A check that had only started is pending."""
+    results: dict[tuple[str, int], CheckResult] = {}
+    for run in runs:
+        result = run.result
+        if run.started > merged:
+            continue
+        if result.finished > merged:
+            result = CheckResult(name=result.name, state="pending", app=result.app, page=result.page)
+        other = results.get((result.name, result.app), result)
+        results[result.name, result.app] = max(other, result, key=lambda one: (one.finished, one.state == "failed"))
+    return [result for _, result in sorted(results.items())]

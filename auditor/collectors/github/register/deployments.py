@@ -1,0 +1,177 @@
+"""Read the deployments to production with their approvals. Approvals take one request for each workflow run, so they are
+not requested for settled deployments and for runs that GitHub has deleted."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from auditor.collectors.github import environments, moment
+from auditor.collectors.github.deployments import Draft, add_commits, add_run, previous_commit, records
+from auditor.collectors.github.deployments.commits import CommitGraph
+from auditor.collectors.github.deployments.gates import Gate
+from auditor.collectors.github.deployments.grouping import Group, group_records
+from auditor.collectors.github.deployments.runs import Runs
+from auditor.collectors.github.people import People
+from auditor.collectors.github.register.requests import explain
+from auditor.collectors.github.register.retention import Retention
+from auditor.collectors.github.register.texts import find_digest
+from auditor.collectors.github.repository import GithubRepository
+from auditor.model.evidence import Period
+from auditor.model.facts.hosting import Environment
+from auditor.model.readings import Coverage, DeploymentApprover, DeploymentRecord, Reading, Unread, Wanted
+from auditor.readers.http.errors import RequestError
+
+SOURCE = "GitHub's deployments"
+APPROVALS_SOURCE = "GitHub's workflow runs"
+MAX_WAIT_DAYS = 35
+"""How long a deployment can start after its record was created: the maximum duration of a workflow run."""
+MAX_PRECEDENTS = 3
+"""Number of settled deployments that are read to prove that an environment had reviewers before an unapproved one."""
+_BYPASSES = {
+    "outside": "was recorded without a workflow run, so no reviewer was asked",
+    "rejected": "started although a reviewer had rejected it",
+    "unapproved": "started without the approval of a required reviewer",
+}
+
+
+def read(repository: GithubRepository, wanted: Wanted, retention: Retention) -> Reading:
+    """Return the deployments since `wanted.start`, oldest first, except settled ones."""
+    reader = _Reader(repository, wanted, retention)
+    deployments: list[DeploymentRecord] = []
+    start, unread = wanted.start, None
+    try:
+        listed = environments.list_facts(repository) if records.has_records(repository) else []
+        for _, environment in listed:
+            if environment.production:
+                deployments += reader.read_environment(environment)
+        unclear = [environment.name for _, environment in listed if environment.production is None]
+        if unclear and not any(environment.production for _, environment in listed):
+            start, unread = "", explain(repository, "The deployments", environments.undeclared_error(unclear[0]))
+    except RequestError as error:
+        start, unread = "", explain(repository, "The deployments", error)
+    coverage = [Coverage(topic="deployments", source=SOURCE, start=start, unread=unread)]
+    if start and start < retention.certain_start:
+        start, unread = retention.certain_start, retention.explain_start("approvals of deployments")
+    coverage.append(Coverage(topic="deployment approvals", source=APPROVALS_SOURCE, start=start, unread=unread))
+    return Reading(
+        repository=repository.name,
+        read_at=retention.now,
+        deployments=sorted(deployments, key=lambda deployment: deployment.when),
+        coverage=coverage,
+    )
+
+
+class _Reader:
+    """Reads the deployments of one repository with the logic of ordinary audits."""
+
+    def __init__(self, repository: GithubRepository, wanted: Wanted, retention: Retention) -> None:
+        self._repository, self._wanted, self._retention = repository, wanted, retention
+        self._runs = Runs(repository, Period(start=wanted.start, end=retention.now))
+        self._graph = CommitGraph(repository)
+
+    def read_environment(self, environment: Environment) -> Iterator[DeploymentRecord]:
+        """Yield the deployments to an environment that are not settled. Raises RequestError."""
+        listed = self._list_records(environment)
+        unsettled = [group for group in group_records(listed.entries) if self._is_wanted(group)]
+        self._runs.load(
+            {group.first.run: group.started for group in unsettled if group.first.run and self._is_kept(group)}
+        )
+        groups = group_records([self._runs.verify_link(record) for record in listed.entries])
+        drafts = {number: Draft(group) for number, group in enumerate(groups) if self._is_wanted(group)}
+        gate = Gate(environment, People(self._repository))
+        for number, draft in reversed(drafts.items()):  # the history of the latest commit contains the earlier ones
+            if self._is_kept(draft.group):
+                add_commits(draft, previous_commit(groups, number), self._graph, is_first=listed.is_all)
+        for number, draft in drafts.items():
+            if self._is_kept(draft.group):
+                self._add_run(draft, gate, groups[:number])
+            yield self._build_record(environment, draft)
+
+    def _list_records(self, environment: Environment) -> records.Records:
+        """Return the records since the wanted start, or only the latest ones if the earlier ones are stored."""
+        now, start = self._retention.now, self._wanted.start
+        recent = moment(now, days_before=MAX_WAIT_DAYS)
+        stored = self._wanted.stored.get(f"{self._repository.name}@{self._repository.default_branch}", [])
+        is_update = start < recent and any(first <= start for first, _ in stored)
+        for since in [recent, start] if is_update else [start]:
+            listed = records.read(self._repository, environment.name, Period(start=since, end=now), with_payload=True)
+            if listed.error is not None:
+                raise listed.error
+            oldest = [group for group in group_records(listed.entries) if group.started < recent]
+            if listed.is_all or any(self._identity(group) in self._wanted.settled_deployments for group in oldest):
+                break
+        return listed
+
+    def _add_run(self, draft: Draft, gate: Gate, earlier: list[Group]) -> None:
+        """Add the approvals. If there are none, it depends on earlier deployments whether the gate was bypassed."""
+        group = draft.group
+        if group.first.run:
+            self._runs.load({group.first.run: group.started})
+        add_run(draft, self._repository, self._runs, gate)
+        if "bypass" not in draft.values or draft.values["bypass"] == "outside":
+            settled = [other for other in earlier if other.first.run and not self._is_wanted(other)]
+            same_commit = [other for other in settled if other.first.commit == group.first.commit]
+            if draft.values.get("approvals") == [] and settled:
+                for other in filter(self._is_kept, [*same_commit[-1:], *settled[-MAX_PRECEDENTS:]]):
+                    self._remember(gate, other)
+                draft.errors.clear()
+                draft.values.pop("bypass", None)
+                add_run(draft, self._repository, self._runs, gate)
+
+    def _remember(self, gate: Gate, group: Group) -> None:
+        try:
+            reviews = self._runs.reviews(group.first.run)
+        except RequestError:
+            return
+        name = gate.environment.name.lower()
+        gate.remember(group, [review for review in reviews if review.environment.lower() == name])
+
+    def _build_record(self, environment: Environment, draft: Draft) -> DeploymentRecord:
+        group, approvals = draft.group, draft.values.get("approvals")
+        approvers = None
+        if approvals is not None:
+            approvers = [
+                DeploymentApprover(
+                    by=approval.by,
+                    machine=approval.machine,
+                    author=approval.author,
+                    started=approval.by in draft.values["started_by"],
+                )
+                for approval in approvals
+            ]
+        return DeploymentRecord(
+            id=self._identity(group),
+            product="GitHub Actions",
+            environment=environment.name,
+            commit=group.first.commit,
+            when=group.started,
+            outcome=group.outcome,
+            digest=find_digest("\n".join(record.payload for record in group.records)),
+            required=1 if environment.reviews else 0,
+            approvers=approvers,
+            one_of=draft.values.get("one_of", False),
+            bypass=_BYPASSES.get(draft.values.get("bypass", ""), ""),
+            unread=self._explain(draft),
+            page=draft.values.get("run") or self._repository.page(records.PAGE),
+        )
+
+    def _explain(self, draft: Draft) -> Unread | None:
+        """Return why the approvals or the bypass are unknown. Raises Interrupted for a temporary error."""
+        group = draft.group
+        reasons = {name: explain(self._repository, "The approvals", error) for name, error in draft.errors.items()}
+        is_expired = group.first.created < self._retention.certain_start and "started_by" not in draft.values
+        if is_expired and not any(error.status == 403 for error in draft.errors.values()):
+            return self._retention.explain("the approvals of the deployment", group.first.created)
+        if "approvals" not in reasons and (error := draft.errors.get("bypass")):
+            return Unread(reason=error.reason, hint=error.hint)
+        return reasons.get("approvals")
+
+    def _identity(self, group: Group) -> str:
+        return f"{self._repository.name}#deployments/{group.first.number}"
+
+    def _is_wanted(self, group: Group) -> bool:
+        is_in_period = self._wanted.start <= group.started <= self._retention.now
+        return is_in_period and self._identity(group) not in self._wanted.settled_deployments
+
+    def _is_kept(self, group: Group) -> bool:
+        return group.started >= self._retention.start

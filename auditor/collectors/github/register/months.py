@@ -1,0 +1,182 @@
+"""Read the changes of production branches month by month, newest first."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import timedelta
+from typing import Literal
+
+from auditor.collectors.github.changes.pulls import Pull
+from auditor.collectors.github.register.checks import Checks, Tested
+from auditor.collectors.github.register.population import Change, Population, SourceName
+from auditor.collectors.github.register.requests import explain
+from auditor.collectors.github.register.reviews import Reviews, describe_push
+from auditor.collectors.github.register.texts import clean_description, clean_title
+from auditor.collectors.github.repository import GithubRepository
+from auditor.model.readings import (
+    Approvals,
+    ChangeRecord,
+    CheckResult,
+    Coverage,
+    Mismatch,
+    Reading,
+    Request,
+    Span,
+    Unread,
+    Wanted,
+)
+from auditor.readers.http.errors import RequestError
+from auditor.readers.text.times import format_time, parse_time
+
+SOURCE = "GitHub's pull requests, commits and activity log"
+
+
+def read_months(repository: GithubRepository, wanted: Wanted, checks: Checks) -> Iterator[Reading]:
+    """Yield a reading for each month and branch that is not stored, as soon as it is complete. Raises RequestError if
+    the commits or the activity log cannot be read."""
+    now = repository.api.context.as_of
+    for gap in repository.unlisted_branch_gaps("change"):
+        raise RequestError(gap.reason, gap.hint)
+    parts = [
+        (start, end, branch)
+        for branch in repository.production_branches
+        for start, end in list_missing(wanted.start, now, wanted.stored.get(f"{repository.name}@{branch}", []))
+    ]
+    if not parts:
+        return
+    population = Population(repository)
+    for start, end, branch in sorted(parts, key=lambda part: part[0], reverse=True):
+        repository.api.context.progress(
+            f"github: {repository.name}, changes of {start[:7]}, {repository.api.request_count} requests"
+        )
+        span = _read_span(repository, population, checks, branch, start, end)
+        coverage = [Coverage(topic="changes", source=SOURCE, start=start), checks.coverage(start)]
+        yield Reading(repository=repository.name, read_at=now, spans=[span], coverage=coverage)
+
+
+def list_missing(start: str, end: str, stored: list[tuple[str, str]]) -> Iterator[tuple[str, str]]:
+    """Yield the parts of the time from `start` to before `end` that are not stored, divided at the ends of months."""
+    for first, last in [*sorted(stored), (end, end)]:
+        while start < min(first, end):
+            next_month = (parse_time(start).replace(day=1, hour=0, minute=0, second=0) + timedelta(32)).replace(day=1)
+            part_end = min(format_time(next_month), first, end)
+            yield start, part_end
+            start = part_end
+        start = max(start, last)
+
+
+def _read_span(
+    repository: GithubRepository, population: Population, checks: Checks, branch: str, start: str, end: str
+) -> Span:
+    changes = population.list_changes(branch, start, end)
+    unread: dict[SourceName, Unread] = {}
+    if population.pulls.error is not None:
+        unread["pull requests"] = explain(repository, "The pull requests", population.pulls.error)
+    if log_start := population.log.find_start(start):
+        unread["activity"] = Unread(reason=f"The activity log of GitHub begins on {log_start[:10]}.", deleted=True)
+    reviews = Reviews(repository, population, [change.pull for change in changes if change.pull is not None])
+    tested = [_find_tested(change, reviews) for change in changes]
+    results = checks.read(branch, [commit for commit in tested if commit is not None])
+    records = []
+    for change, commit in zip(changes, tested, strict=True):
+        reason = unread.get("pull requests") if change.kind else unread.get("activity")
+        reason = reason or Unread(reason=f"{change.entry.why} Read on {repository.api.context.as_of[:10]}.")
+        request = _find_request(change, population, branch) or _explain_removed(repository, change, reason)
+        approvals: Approvals | Unread = reason
+        if change.pull is not None:
+            approvals = reviews.find_approvals(change.pull.number)
+        elif change.entry.way in {"push", "force push"}:
+            approvals = describe_push(change, population.commits[branch].history)
+        records.append(
+            _build_record(
+                repository, change, reviews, request, approvals, reason if commit is None else results[commit]
+            )
+        )
+    return Span(
+        branch=branch,
+        start=start,
+        end=end,
+        changes=records,
+        missing_from={change.entry.commit: list(change.missing) for change in changes if change.missing},
+        mismatches=[
+            Mismatch(when=record.merged_at, commit=record.commit, message=message, page=record.page)
+            for change, record in zip(changes, records, strict=True)
+            for message in change.missing.values()
+        ],
+        unread=unread,
+    )
+
+
+def _find_tested(change: Change, reviews: Reviews) -> Tested | None:
+    """Return the commit whose checks count for a change. None if its pull request is unknown."""
+    pull, commit = change.pull, change.entry.commit
+    if pull is None and change.entry.way not in {"push", "force push"}:
+        return None
+    push = reviews.pushes.get(commit)
+    if pull is None:
+        return Tested(commit, min(push.when, change.when) if push else change.when, change.when)
+    is_queued = change.kind == "merge_queue_merge" if change.kind else bool(pull.value["queued"]["nodes"])
+    head = pull.value["headRefOid"]
+    push = reviews.pushes.get(head)
+    return Tested(commit if is_queued else head, push.when if push else pull.value["createdAt"], pull.merged_at)
+
+
+def _find_request(change: Change, population: Population, branch: str) -> Request | None:
+    if change.pull is not None:
+        return _describe_pull(change.pull)
+    commits = population.commits[branch]
+    if change.entry.way not in {"push", "force push"} or change.entry.commit not in commits.history.titles:
+        return None
+    titles = [commits.history.titles.get(commit, "") for commit in change.commits]
+    text = "\n".join([commits.descriptions[change.entry.commit], *titles[1:]])
+    return Request(title=clean_title(titles[0]), text=clean_description(text))
+
+
+def _describe_pull(pull: Pull) -> Request:
+    value = pull.value
+    edited = max([value["lastEditedAt"] or "", *(event["createdAt"] for event in value["renamed"]["nodes"])])
+    return Request(
+        title=clean_title(value["title"]),
+        text=clean_description(value["body"] or ""),
+        head_branch=clean_title(value["headRefName"]),
+        edited=edited if edited > pull.merged_at else "",
+    )
+
+
+def _explain_removed(repository: GithubRepository, change: Change, otherwise: Unread) -> Unread:
+    """Return why the title of a change is unknown."""
+    if change.entry.way not in {"push", "force push"}:
+        return otherwise
+    return Unread(
+        reason=f"The commit was no longer on the branch on {repository.api.context.as_of[:10]}.", deleted=True
+    )
+
+
+def _build_record(
+    repository: GithubRepository,
+    change: Change,
+    reviews: Reviews,
+    request: Request | Unread,
+    approvals: Approvals | Unread,
+    checks: list[CheckResult] | Unread,
+) -> ChangeRecord:
+    number = change.pull.number if change.pull is not None else 0
+    fields: dict[Literal["request", "approvals", "checks"], object] = {
+        "request": request,
+        "approvals": approvals,
+        "checks": checks,
+    }
+    return ChangeRecord(
+        commit=change.entry.commit,
+        commits=change.commits,
+        number=number,
+        entered=change.entry.way or "unknown",
+        merged_at=change.when,
+        merged_by=change.actor,
+        page=repository.page(f"/pull/{number}" if number else f"/commit/{change.entry.commit}"),
+        request=None if isinstance(request, Unread) else request,
+        approvals=None if isinstance(approvals, Unread) else approvals,
+        late_reviews=reviews.list_late_reviews(number) if number else [],
+        checks=None if isinstance(checks, Unread) else checks,
+        unread={name: value for name, value in fields.items() if isinstance(value, Unread)},
+    )

@@ -1,0 +1,110 @@
+"""Separate temporary errors from permanent ones. The register keeps what was read, so a temporary error must not become
+an unknown value."""
+
+from __future__ import annotations
+
+import contextlib
+import logging
+from collections.abc import Iterator
+from datetime import UTC, datetime
+from typing import Any
+
+from auditor.collectors.github.api import Api
+from auditor.collectors.github.repository import GithubRepository
+from auditor.model.readings import Unread
+from auditor.readers.http.client import RETRY_HINT
+from auditor.readers.http.errors import RequestError
+from auditor.readers.http.rate_limits import server_time
+from auditor.readers.http.response_store import Response
+from auditor.readers.text import redact
+from auditor.readers.text.json_locations import ResponseDocument
+from auditor.readers.text.times import format_time
+
+log = logging.getLogger("auditor")
+
+
+class Interrupted(Exception):
+    """Reading cannot continue now. It is no RequestError, so that the code of ordinary audits does not turn it into a
+    gap."""
+
+    def __init__(self, error: RequestError, resumes_at: str = "") -> None:
+        super().__init__(error.reason)
+        self.unread = Unread(reason=redact.remove_secrets(error.reason), hint=error.hint)
+        self.resumes_at = resumes_at
+
+
+class InterruptingApi(Api):
+    """An API that raises Interrupted for rate limits and temporary errors, and RequestError for all others."""
+
+    _limit_end = ""
+    """When the rate limit in the last response ends."""
+    _outage: Interrupted | None = None
+    """An error that every further request would have."""
+
+    def get(self, path: str, *, needs: str = "", page: str = "", **parameters: str | int) -> ResponseDocument:
+        with self._interrupting():
+            return super().get(path, needs=needs, page=page, **parameters)
+
+    def pages(self, path: str, **arguments: Any) -> Iterator[ResponseDocument]:
+        with self._interrupting():
+            yield from super().pages(path, **arguments)
+
+    def query(self, name: str, text: str, **arguments: Any) -> ResponseDocument:
+        with self._interrupting():
+            return super().query(name, text, **arguments)
+
+    def _delay(self, response: Response) -> float:
+        seconds = super()._delay(response)
+        end = datetime.fromtimestamp(server_time(response.headers) + seconds, UTC) if seconds else None
+        self._limit_end = format_time(end) if end else ""
+        return seconds
+
+    @contextlib.contextmanager
+    def _interrupting(self) -> Iterator[None]:
+        if self._outage is not None:
+            raise self._outage
+        try:
+            yield
+        except RequestError as error:
+            if self._limit_end:
+                limit = RequestError("The rate limit of GitHub is exceeded.", RETRY_HINT)
+                self._outage = Interrupted(limit, self._limit_end)
+            elif error.is_unreachable:
+                self._outage = Interrupted(error)
+            if self._outage is not None:
+                raise self._outage from None
+            # Only a response that GitHub recorded as its decision has a source. Smaller queries are tried first.
+            if not error.too_large and (not error.source or error.hint == RETRY_HINT or error.status >= 500):
+                raise Interrupted(error) from None
+            raise
+
+
+def explain(repository: GithubRepository, what: str, error: RequestError) -> Unread:
+    """Return why `what`, such as "The checks", could not be read today. Raises Interrupted if the server timed out
+    even for the smallest query."""
+    if error.status >= 500:
+        raise Interrupted(error)
+    today = repository.api.context.as_of[:10]
+    return Unread(reason=redact.remove_secrets(f"{what} could not be read on {today}. {error.reason}"), hint=error.hint)
+
+
+@contextlib.contextmanager
+def stopping_on_errors() -> Iterator[None]:
+    """Raise Interrupted for a failed request that nothing can replace, and for data in an undocumented format."""
+    try:
+        yield
+    except RequestError as error:
+        raise Interrupted(error) from None
+    except (LookupError, TypeError, ValueError, AttributeError) as error:
+        log.debug("a response of GitHub", exc_info=True)
+        reason = f"GitHub returned data in an unexpected format ({type(error).__name__})."
+        raise Interrupted(RequestError(reason, "Run the command again with `-vv` and report the output.")) from None
+
+
+def query_repository(repository: GithubRepository, name: str, text: str, *, needs: str) -> dict[str, Any]:
+    """Return the current values of these fields of the repository. Raises RequestError."""
+    query = (
+        f"query($owner: String!, $repository: String!) {{ repository(owner: $owner, name: $repository) {{ {text} }} }}"
+    )
+    fields: dict[str, Any] = repository.query(name, query, needs=needs).value["data"]["repository"]
+    return fields
