@@ -63,7 +63,8 @@ def command(
     """Verify an evidence bundle offline.
 
     BUNDLE is a ZIP file that `auditor export` wrote. The command checks its hashes, its signature and the order of its
-    runs. It then evaluates the evidence again and compares the results.
+    runs. It then evaluates the evidence again and compares the results. If the bundle contains a register of changes,
+    it is derived again from its readings.
 
     The exit code is 0 if the bundle is valid, 1 if it is not, and 2 if this version cannot verify it completely.
     """

@@ -36,6 +36,8 @@ class Event(Record, frozen=True, kw_only=True):
     could be read."""
     merged_by: str = ""
     """Account that merged or pushed the change, or used the bypass. Empty for a deployment."""
+    change: str = ""
+    """ID of the change in the register of changes. Empty for other events."""
 
 
 class Item(Record, frozen=True, kw_only=True):
@@ -165,6 +167,8 @@ class AspectTest(Record, frozen=True, kw_only=True):
     """Parts of the population that could not be evaluated."""
     sample: Sample | None = None
     """Sample. null for the complete population."""
+    register_sample: bool = False
+    """Whether the sample is that of the register of changes, instead of a draw from this population."""
 
     @property
     def asked(self) -> bool:
@@ -270,6 +274,10 @@ class Assessment(Record, frozen=True, kw_only=True):
     """Assumptions and omissions of the last run -> value, or what they affect."""
     pseudonyms: bool = False
     """Whether the names of people are replaced."""
+    register: list[tuple[str, str]] = []
+    """Statements about the register of changes, each with its label. Empty if the bundle contains no register."""
+    register_omitted: bool = False
+    """Whether the store has a register that the bundle does not contain, because names are replaced."""
     criteria: dict[str, Criterion] = {}
     """Clauses, by their IDs."""
     controls: dict[str, ControlEvidence] = {}

@@ -5,7 +5,9 @@ from __future__ import annotations
 
 from typing import Any, Literal
 
+from auditor.model.assessment import Sample
 from auditor.model.record import Record
+from auditor.model.register import RegisterSettings
 
 BUNDLE_VERSION = "1"
 
@@ -31,11 +33,24 @@ class Manifest(Record, frozen=True, kw_only=True):
     """Path -> SHA-256. This file, SHA256SUMS, the signature and the timestamp are not listed."""
 
 
+class RegisterInputs(Record, frozen=True, kw_only=True):
+    """`register/inputs.json`: everything that the register of changes depends on, except for the readings."""
+
+    build: str
+    """Build of `auditor` that derived the register."""
+    start: str
+    """First date of the period. Empty for the first one that was read."""
+    end: str
+    """Last date of the period. Empty for the last one that was read."""
+    sample: Sample | None
+    settings: RegisterSettings
+
+
 class Check(Record, frozen=True, kw_only=True):
     """The result of one check."""
 
     what: str
-    """Subject of the check: `file`, `contents`, `signature`, `time`, `runs`, `judgement` or `answers`."""
+    """Subject of the check: `file`, `contents`, `signature`, `time`, `runs`, `judgement`, `answers` or `register`."""
     state: State
     """Result."""
     said: str

@@ -12,6 +12,7 @@ from auditor.reports.register.wording import DEVIATIONS, TESTS, Criterion, expla
 from auditor.reports.words import ORIGIN_SIGNS, plural, shorten_list
 
 SAMPLE_NAME = "changes"
+"""The name in the sort key of the sample, in place of a control."""
 _DATE = re.compile(r"((?:\bon )?\d{4}-\d\d-\d\d(?: \d\d:\d\d)?)")
 
 

@@ -50,7 +50,7 @@ def values_of(row: Row) -> Values:
     release = _release(row)
     return Values(
         title=_tested_value(row, "requested", None if row.title is None else [row.title or "(no title)"], row.origin),
-        ticket=_tested_value(row, "requested", row.tickets, row.origin),
+        ticket=_ticket(row),
         authors=_tested_value(
             row, "approved", None if row.contributors is None else map(_contributor, row.contributors), row.origin
         ),
@@ -103,6 +103,12 @@ def _tested_value(row: Row, test: TestName, lines: Iterable[str] | None, origin:
     if lines is None:
         return Value([], unknown=result.detail)
     return Value(list(lines) or [NONE], result.origin or origin)
+
+
+def _ticket(row: Row) -> Value:
+    if not row.tickets and result_of(row, "requested").status == "not_applicable":
+        return Value(["not evaluated"])
+    return _tested_value(row, "requested", row.tickets, row.origin)
 
 
 def _contributor(contributor: Contributor) -> str:

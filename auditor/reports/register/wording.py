@@ -43,11 +43,11 @@ TESTS: dict[TestName, Criterion] = {
     "approved_as_merged": Criterion(
         "C", "Approved as merged", "The approval is for the version that was merged.", "Not approved as merged"
     ),
-    "tested": Criterion("D", "Tested", "The required checks passed before the merge.", "Not tested"),
+    "tested": Criterion("D", "Tested", "The required checks had passed at the merge. If none is required, all reported checks count.", "Not tested"),
     "under_rule": Criterion(
         "E",
         "Under the branch rule",
-        "A branch rule was in force at the merge, and it was not bypassed.",
+        "A branch rule that requires a pull request was in force at the merge.",
         "Not under the branch rule",
     ),
     "deployed_with_approval": Criterion(

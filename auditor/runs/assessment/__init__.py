@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from auditor.model.assessment import Sample
+from auditor.model.register import Register
 from auditor.model.run import Run
 from auditor.runs.history import NO_RENAMES, Names
 from auditor.runs.store import Store
@@ -29,6 +30,8 @@ def files(
     names: Names = NO_RENAMES,
     sample: Sample | None = None,
     pseudonyms: bool = False,
+    register: Register | None = None,
+    register_omitted: bool = False,
 ) -> Mapping[str, bytes]:
     """Return the files: path in the bundle -> content. The same runs always give the same files. Raises StoreError.
 
@@ -37,11 +40,13 @@ def files(
     - `period`: requested period, FROM..TO, or "" for all runs
     - `sample`: number of events to select from each population, and the seed
     - `pseudonyms`: whether the store contains pseudonyms instead of names
+    - `register`: the register of changes in the bundle, whose sample applies to all populations of changes
+    - `register_omitted`: whether the register was left out, because it contains names
     """
     from auditor.runs.assessment import page, tables
     from auditor.runs.assessment.assessing import Options, assess
 
-    options = Options(framework=framework, period=period, names=names, sample=sample, pseudonyms=pseudonyms)
+    options = Options(framework=framework, period=period, names=names, sample=sample, pseudonyms=pseudonyms, register=register, register_omitted=register_omitted)
     assessment = assess(store, runs, options)
     contents = {
         "index.html": page.render(assessment).encode("utf-8", "replace"),

@@ -16,11 +16,13 @@ from auditor.model.control import Aspect, Key, family_order
 from auditor.model.framework import Framework
 from auditor.model.history import Redefined
 from auditor.model.record import ORGANIZATION
+from auditor.model.register import Register
 from auditor.model.report import AskedControl, Report
 from auditor.model.run import Run
 from auditor.policy.frameworks import frameworks
 from auditor.readers.text.times import parse_time
 from auditor.reports import view
+from auditor.reports.register import summary as register_summary
 from auditor.runs.assessment import sampling
 from auditor.runs.assessment.details import LoadedReport, load_details, load_report
 from auditor.runs.assessment.period import Period, PeriodCalendar, covered_periods
@@ -42,6 +44,9 @@ class Options(Struct, frozen=True, kw_only=True):
     names: Names = NO_RENAMES
     sample: Sample | None = None
     pseudonyms: bool = False
+    register: Register | None = None
+    """The register of changes in the bundle. Its sample applies to all populations of changes."""
+    register_omitted: bool = False
 
 
 def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
@@ -94,8 +99,16 @@ def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options)
         unobserved=PeriodCalendar(entries, requested).days_without_run() if entries else [],
         irregular=days.run_problems(entries, parse_time(runs[-1].as_of)) if entries else [],
         pseudonyms=options.pseudonyms,
+        register=_describe_register(options.register) if options.register is not None else [],
+        register_omitted=options.register_omitted,
         criteria={name: Criterion(text=clause.text) for name, clause in framework.clauses.items()},
     )
+
+
+def _describe_register(register: Register) -> list[tuple[str, str]]:
+    """Return the statements about the register, except for the organization."""
+    sample = [("Sample", register_summary.describe_sample(register))] if register.sample is not None else []
+    return [*register_summary.facts(register)[1:], *sample]
 
 
 def _describe_scope(report: Report) -> dict[str, Any]:
@@ -132,6 +145,7 @@ class _EvidenceBuilder:
         self.calendar = PeriodCalendar(runs, requested)
         self.period = requested.with_runs([entry.run for entry in runs])
         self.number = count(1)
+        self.sampled_changes = {row.id for row in options.register.rows if row.sampled} if options.register else set()
 
     def control_evidence(self, name: str, control: AskedControl) -> ControlEvidence:
         """Return the evidence of a control."""
@@ -164,7 +178,18 @@ class _EvidenceBuilder:
         numbers = {where.subject: deviation.number for deviation in deviations for where in deviation.subjects}
         items = [replace(item, deviation=numbers.get(item.subject, 0)) for item in result.items]
         result = replace(result, deviations=deviations, items=items)
-        return sampling.draw_sample(result, name, self.options.sample) if self.options.sample is not None else result
+        sample = self.options.sample
+        if sample is None:
+            return result
+        changes = any(item.event is not None and item.event.change for item in items)
+        if self.sampled_changes and changes and not _evaluates_bypasses(control):
+            return sampling.mark_register_sample(result, sample, self.sampled_changes)
+        return sampling.draw_sample(result, name, sample)
+
+
+def _evaluates_bypasses(control: AskedControl) -> bool:
+    """Return whether the events of a control are uses of a bypass. They have the same IDs as their changes."""
+    return any(field.startswith("bypass_use.") for fields in control.reads.values() for field in fields)
 
 
 def _load_controls(store: Store, timeline: Timeline, reader: Reader, last: LoadedReport) -> dict[str, AskedControl]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Container
 
 from msgspec.structs import replace
 
@@ -22,3 +23,9 @@ def draw_sample(tested: AspectTest, control: str, sample: Sample) -> AspectTest:
     selected = set(sorted(events, key=lambda subject: sample_order(sample.seed, control, subject))[: sample.size])
     items = [replace(item, sampled=item.event is not None and item.subject in selected) for item in tested.items]
     return replace(tested, items=items, sample=sample)
+
+
+def mark_register_sample(tested: AspectTest, sample: Sample, changes: Container[str]) -> AspectTest:
+    """Mark the events that belong to the sampled changes of the register. A change can consist of several commits."""
+    items = [replace(item, sampled=item.event is not None and item.event.change in changes) for item in tested.items]
+    return replace(tested, items=items, sample=sample, register_sample=True)

@@ -1,6 +1,7 @@
 """Evidence bundles: a ZIP file with runs and reports that third parties can verify offline.
 
     index.html, evidence.xlsx, csv/…   reports for assessors and other programs (auditor/runs/assessment)
+    register/                          the register of changes, if the store has one (`register`)
     store/                             run store with the records of all runs, and the contents of the requested runs
     manifest.json                      description of the bundle, with the SHA-256 of all files above
     SHA256SUMS                         the same hashes for `sha256sum -c`, and the hash of manifest.json

@@ -1,8 +1,8 @@
 """Verify a bundle offline: its integrity, signature and timestamp, and whether the evidence gives the results in the
 reports.
 
-The checks run in this order: ZIP file, hashes, signature, timestamp, run records, contents, evaluation, and API
-responses. After a failed check, the others are skipped, because they depend on it.
+The checks run in this order: ZIP file, hashes, signature, timestamp, run records, contents, evaluation, API
+responses, and the register of changes. After a failed check, the others are skipped.
 """
 
 from __future__ import annotations
@@ -30,20 +30,21 @@ from auditor.runs.bundle import (
     compare_replay,
     keyless,
     reevaluate,
+    register,
     signing,
     timestamp,
 )
 from auditor.runs.bundle.archive import CHUNK_SIZE, BundleArchive, InvalidBundle, decompress
 from auditor.runs.bundle.writing import checksum_file
 from auditor.runs.store import RUNS, Store
-from auditor.runs.store.contents import CONTENTS
+from auditor.runs.store.contents import CONTENTS, REGISTER, content_folder
 from auditor.runs.store.references import referenced_paths
 
 MAX_MANIFEST = 1 << 28
 SHOWN = 5
 """Maximum number of entries in a list."""
-CHECKS = ("file", "contents", "signature", "time", "runs", "judgement", "answers")
-"""Checks in their order. Each is a method of `_BundleChecks`."""
+CHECKS = ("file", "contents", "signature", "time", "runs", "judgement", "answers", "register")
+"""Checks in their order. Each is a method of `_BundleChecks`, which returns None if the check does not apply."""
 Progress = Callable[[str], None]
 
 
@@ -81,7 +82,7 @@ def _run_checks(bundle: _BundleChecks, sha256: str) -> Verification:
     checks: list[Check] = []
     for name in CHECKS:
         try:
-            checks.append(getattr(bundle, name)())
+            checks += filter(None, [getattr(bundle, name)()])
         except InvalidBundle as error:
             checks.append(Check(what=name, state="wrong", said=error.message, details=error.details, hint=error.hint))
             break
@@ -157,7 +158,7 @@ class _BundleChecks:
     def _hash_file(self, path: str) -> str:
         """Return the SHA-256 of a file. Contents of the run store must also match their names after decompression."""
         digest = hashlib.sha256()
-        if not path.startswith(f"{STORE}{CONTENTS}/"):
+        if not path.startswith((f"{STORE}{CONTENTS}/", f"{STORE}{content_folder(REGISTER)}/")):
             for chunk in self._zip.pieces(path):
                 digest.update(chunk)
             return digest.hexdigest()
@@ -353,6 +354,11 @@ class _BundleChecks:
                 what=compare_replay.WHAT, state="not proven", said="There is no run with responses to compare."
             )
         return compare_replay.check(self._store, self._runs, self._sizes, self._most, self._progress)
+
+    def register(self) -> Check | None:
+        """Derive the register of changes again, if the bundle contains one."""
+        assert self.manifest is not None
+        return register.check(self._zip, self.manifest, self._sizes) if register.is_packed(self._zip) else None
 
 
 def _describe_changed_policies(count: int) -> list[str]:

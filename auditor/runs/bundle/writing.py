@@ -40,6 +40,8 @@ def write(
     requested: Mapping[str, str],
     signing_steps: SigningSteps,
     progress: Callable[[str], None] = lambda _: None,
+    *,
+    readings: Sequence[str] = (),
 ) -> Manifest:
     """Write a bundle and return its manifest. Raises StoreError and BundleError.
 
@@ -47,6 +49,7 @@ def write(
     - `records`: number of the last run whose record is included, together with all previous records
     - `files`: other files, path -> content
     - `requested`: requested contents, for the manifest
+    - `readings`: paths of the readings for the register of changes in the store, and of their contents
     """
     hashes: dict[str, str] = {}
     with zipfile.ZipFile(file, "w") as target:
@@ -60,7 +63,8 @@ def write(
 
         for name, data in sorted(files.items()):
             add(name, data, packed=name.endswith(COMPRESSED))
-        _copy_objects(store, [FILE, *map(record_path, range(1, records + 1))] if records else [], add)
+        _copy_objects(store, [FILE, *map(record_path, range(1, records + 1))] if records or readings else [], add)
+        _copy_objects(store, readings, lambda name, data: add(name, data, packed=not name.endswith(".json")))
         written: set[str] = set()
         for run in runs:
             progress(f"run {run.number}")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 
 import msgspec
 
@@ -42,19 +42,24 @@ def names_in_group(data: bytes) -> list[str]:
     return [response.body for response in msgspec.json.decode(data, type=dict[str, ResponseReference]).values()]
 
 
+def _referenced_names(
+    store: Store, month: str, names: Iterable[str], parse_names: Callable[[bytes], list[str]]
+) -> list[str]:
+    return [name for data in store.contents(month, names) for name in parse_names(data)]
+
+
+def response_names(store: Store, month: str, indexes: Collection[str]) -> set[str]:
+    """Return these indexes of API responses, with their groups and responses. Raises StoreError and MsgspecError."""
+    groups = set(_referenced_names(store, month, indexes, names_in_index))
+    return {*indexes, *groups, *_referenced_names(store, month, groups, names_in_group)}
+
+
 def referenced_paths(store: Store, run: Run) -> set[str]:
     """Return the paths of all contents that a run needs. Raises StoreError and MsgspecError."""
-
-    def referenced_names(names: Iterable[str], parse_names: Callable[[bytes], list[str]]) -> list[str]:
-        return [name for data in store.contents(run.month, names) for name in parse_names(data)]
-
-    groups = referenced_names(response_index(run), names_in_index)
     names = {
         *text_names(run),
         *tree_names(run),
-        *referenced_names(tree_names(run), names_in_tree),
-        *response_index(run),
-        *groups,
-        *referenced_names(groups, names_in_group),
+        *_referenced_names(store, run.month, tree_names(run), names_in_tree),
+        *response_names(store, run.month, response_index(run)),
     }
     return {content_path(run.month, name) for name in names}

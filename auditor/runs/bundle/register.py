@@ -1,0 +1,167 @@
+"""The register of changes in a bundle: its files, and the check that the packed readings give the same register."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+
+import msgspec
+from msgspec.structs import replace
+
+from auditor import __version__, package_data
+from auditor.errors import StoreError
+from auditor.model.assessment import Sample
+from auditor.model.bundle import Check, Manifest, RegisterInputs
+from auditor.model.readings import Reading
+from auditor.model.register import Register, RegisterSettings, Row
+from auditor.model.run import StoredReading
+from auditor.reports import register as formats
+from auditor.reports.json import encode_value
+from auditor.reports.words import plural
+from auditor.runs.bundle import STORE
+from auditor.runs.bundle.archive import MAX_FILE, BundleArchive, InvalidBundle
+from auditor.runs.bundle.reevaluate import MALFORMED, SHOWN, parse_version
+from auditor.runs.register import build_register, load_readings
+from auditor.runs.register.storing import list_names, load_records, reading_path
+from auditor.runs.store import Store, references
+from auditor.runs.store.contents import REGISTER, content_path
+
+WHAT = "register"
+PATHS = {name: f"register/register.{name}" for name in ("html", "xlsx", "json")}
+"""Format -> path in the bundle."""
+INPUTS = "register/inputs.json"
+
+
+class PackedRegister(msgspec.Struct, frozen=True):
+    """A register with what a bundle needs to contain for it."""
+
+    register: Register
+    files: dict[str, bytes]
+    """Path in the bundle -> content."""
+    objects: list[str]
+    """Paths of the readings and their contents in the store."""
+
+
+def pack(store: Store, settings: RegisterSettings, start: str, end: str, sample: Sample | None) -> PackedRegister:
+    """Return the register of a period. An empty date stands for the first or last one that was read. Raises
+    StoreError."""
+    readings = load_readings(store)
+    inputs = RegisterInputs(
+        build=package_data.build_hash(), start=start, end=end, sample=sample, settings=settings
+    )
+    register = _derive(readings, inputs, store.organization)
+    files = {path: formats.render(register, name) for name, path in PATHS.items()}
+    files[INPUTS] = f"{encode_value(inputs)}\n".encode()
+    # readings that were added in the meantime are not part of this register
+    return PackedRegister(register, files, _object_paths(store, load_records(store)[: len(readings)]))
+
+
+def _derive(readings: Sequence[Reading], inputs: RegisterInputs, organization: str) -> Register:
+    return build_register(
+        readings, inputs.settings, organization=organization, start=inputs.start, end=inputs.end, sample=inputs.sample
+    )
+
+
+def _object_paths(store: Store, records: Sequence[StoredReading]) -> list[str]:
+    """Return the paths of these records, their lists and their API responses."""
+    names = {name for record in records for name in list_names(record)}
+    names |= references.response_names(store, REGISTER, {record.answers for record in records if record.answers})
+    contents = sorted(content_path(REGISTER, name) for name in names)
+    return [*(reading_path(record.number) for record in records), *contents]
+
+
+def is_packed(archive: BundleArchive) -> bool:
+    """Return whether a bundle contains any part of a register."""
+    return any(path.startswith(("register/", f"{STORE}{REGISTER}/")) for path in archive.files)
+
+
+def check(archive: BundleArchive, manifest: Manifest, sizes: Mapping[str, int]) -> Check:
+    """Check the chain of the readings, and derive the register from them again. Raises InvalidBundle.
+
+    `sizes` contains the uncompressed size of each content.
+    """
+    if parse_version(manifest.tool.get("version", "")) > parse_version(__version__):
+        return Check(
+            what=WHAT,
+            state="not checked",
+            said=f"The register is from a later version than this one, {__version__}.",
+            hint="Use the version of `auditor` that wrote the bundle, or a later one.",
+        )
+    if missing := [path for path in (*PATHS.values(), INPUTS) if path not in archive.files]:
+        raise InvalidBundle("The register of changes is incomplete.", [f"{path} is missing" for path in missing])
+    try:
+        readings = _load_readings(archive, manifest, sizes)
+        inputs = msgspec.json.decode(archive.content(INPUTS), type=RegisterInputs)
+        packed = msgspec.json.decode(archive.content(PATHS["json"]), type=Register)
+        derived = _derive(readings, inputs, manifest.organization)
+    except StoreError as error:
+        raise InvalidBundle(str(error)) from None
+    except (*MALFORMED, re.error, OverflowError) as error:
+        raise InvalidBundle(f"The register of changes cannot be derived from its readings: {error}") from None
+    identical = formats.render(derived, "json") == formats.render(packed, "json")
+    if not identical and (inputs.build == package_data.build_hash() or _results(derived) != _results(packed)):
+        raise InvalidBundle(f"{PATHS['json']} does not match the readings.", _differences(derived, packed))
+    said = (
+        f"The register with {plural(len(packed.rows), 'change')} was derived again from "
+        f"{plural(len(readings), 'reading')}. No reading is missing between the first and the last."
+    )
+    details = [
+        f"The waivers and the ticket pattern are those in {INPUTS}.",
+        "The readings are not compared with their API responses, and the bundle cannot show whether there were later "
+        "readings.",
+        *([] if identical else ["Another build of `auditor` wrote the register. Its texts differ, but not its results."]),
+    ]
+    if formats.render(packed, "html") != archive.content(PATHS["html"]):
+        return Check(
+            what=WHAT,
+            state="not proven",
+            said=f"{said} However, this build writes another {PATHS['html']} for it.",
+            details=details,
+            hint=f"Rely on {PATHS['json']}, or use the build of `auditor` that wrote the bundle.",
+        )
+    return Check(what=WHAT, state="proven", said=said, details=details)
+
+
+def _load_readings(archive: BundleArchive, manifest: Manifest, sizes: Mapping[str, int]) -> list[Reading]:
+    """Return the readings if they are complete, and the bundle contains nothing else in their folder."""
+    store = Store(archive)
+    if store.organization != manifest.organization:
+        raise InvalidBundle(f"The readings do not belong to {manifest.organization}.")
+    records = load_records(store)
+    if not records:
+        raise InvalidBundle("The bundle contains a register of changes, but no readings.")
+    if sum(sizes.get(name, 0) for name in {name for record in records for name in list_names(record)}) > MAX_FILE:
+        raise InvalidBundle(f"The readings are larger than {MAX_FILE >> 20} MiB.")
+    referenced = set(_object_paths(store, records))
+    if differences := set(archive.names(REGISTER)) ^ referenced:
+        raise InvalidBundle(
+            "The contents of the run store do not match the readings.",
+            [
+                f"{path} {'is missing' if path in referenced else 'belongs to no reading'}"
+                for path in sorted(differences)[:SHOWN]
+            ],
+        )
+    return load_readings(store)
+
+
+def _results(register: Register) -> object:
+    """Return a register without its sentences, which another build can word differently."""
+    completeness = [replace(branch, unread=[""] * len(branch.unread)) for branch in register.completeness]
+    contradictions = [replace(entry, message="") for entry in register.contradictions]
+    rows = [_row_results(row) for row in register.rows]
+    return replace(register, rows=rows, completeness=completeness, contradictions=contradictions, sources=[])
+
+
+def _row_results(row: Row) -> Row:
+    tests = {name: replace(result, detail="", waiver="") for name, result in row.tests.items()}
+    return replace(row, tests=tests, rule=row.rule and "known", unknown=dict.fromkeys(row.unknown, ""))
+
+
+def _differences(derived: Register, packed: Register) -> list[str]:
+    """Return the first changes that differ."""
+    expected, actual = ({row.id: row for row in register.rows} for register in (derived, packed))
+    return [
+        f"{name} {'is missing' if name not in actual else 'differs' if name in expected else 'is in no reading'}"
+        for name in expected | actual
+        if expected.get(name) != actual.get(name)
+    ][:SHOWN]

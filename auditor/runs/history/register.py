@@ -1,0 +1,41 @@
+"""Add the months of the register of changes to a history or a report."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from auditor.model.history import History, Past, RegisterMonth
+from auditor.model.register import RegisterSettings
+from auditor.model.report import Report
+from auditor.readers.text.times import now
+from auditor.reports.register.months import count_months
+from auditor.runs.register import build_register, load_readings
+from auditor.runs.store import Store
+
+
+def load_months(store: Store, settings: RegisterSettings, until: str, since: str = "") -> list[RegisterMonth]:
+    """Return the months of the register as it was known at the time `until`, from the date `since` on. Empty if there
+    was no register. Raises StoreError."""
+    readings = [reading for reading in load_readings(store) if reading.read_at <= until]
+    if not readings:
+        return []
+    first = min((span.start[:10] for reading in readings for span in reading.spans), default="")
+    register = build_register(readings, settings, organization=store.organization, start=max(first, since), end="")
+    return count_months(register)
+
+
+def history_without_runs(organization: str, months: list[RegisterMonth], today: str) -> History:
+    """Return the history of a store that contains only a register."""
+    first = f"{months[0].month}-01"
+    return History(
+        organization=organization, first=first, last=today, runs=0, latest=None, controls={}, register=months
+    )
+
+
+def with_register(report: Report, store: Store, settings: RegisterSettings) -> Report:
+    """Return the report with the months of the register, if the store has one. Raises StoreError."""
+    months = load_months(store, settings, max(report.as_of, now()))
+    if not months:
+        return report
+    past = report.history or Past(first=report.as_of[:10], runs=1, controls={})
+    return replace(report, history=replace(past, register=months))
