@@ -53,6 +53,8 @@ def command(
         if runs is not None:
             report = runs.with_earlier_runs(report, evidence, library)
             stored = runs.try_save(report, evidence, library)
+            if any(target.format == "html" for target in targets):
+                report = runs.with_register(report, configuration)
     report = replace(report, imported=imported)  # after the run was saved, which contains only the results of the audit
     output.emit(report, targets, everything=everything)
     if runs is not None:

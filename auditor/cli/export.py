@@ -15,7 +15,6 @@ from auditor.errors import UsageError
 
 if TYPE_CHECKING:
     from auditor.model.run import Run
-    from auditor.runs.assessment.period import Period
     from auditor.runs.bundle.writing import Sign
     from auditor.runs.store import Store
 
@@ -33,7 +32,7 @@ FILE = click.Path(path_type=Path, dir_okay=False, exists=True)
     "--sample",
     type=click.IntRange(1),
     metavar="N",
-    help="Number of events to sample for each control (default: no sample).",
+    help="Number of changes, and of other events of each control, to sample (default: no sample).",
 )
 @common.option("--seed", type=int, default=1, metavar="N", help="Seed of the sample (default: 1).")
 @common.option("--pseudonyms", is_flag=True, help="Replace names of people, and omit texts that could contain them.")
@@ -67,7 +66,8 @@ def command(
 ) -> int:
     """Write an evidence bundle for an assessor.
 
-    The ZIP file contains the runs in the run store and a report for the assessor. To verify it, run `auditor verify`.
+    The ZIP file contains the runs and the register of changes in the run store, and a report for the assessor. To
+    verify it, run `auditor verify`.
 
     EVIDENCE is a file that `auditor collect` wrote. It is evaluated and exported instead of the run store.
     """
@@ -75,15 +75,18 @@ def command(
     from auditor.policy import frameworks
     from auditor.reports.words import plural
     from auditor.runs import assessment
-    from auditor.runs.bundle import timestamp, writing
+    from auditor.runs.assessment.wording import REGISTER_OMITTED
+    from auditor.runs.bundle import register, timestamp, writing
+    from auditor.runs.register import has_register
 
     edition = frameworks.edition(framework)
-    days = _parse_period(period)
+    days = runs.parse_period(period)
     sign = _signer(**signing)  # type: ignore[arg-type]
     if sum(map(bool, (demo, evidence, store))) > 1:
         raise UsageError("--demo, EVIDENCE and --store cannot be combined.", "Specify only one of them.")
     selection = {"framework": edition, **({"period": period} if period else {})}
     selection |= {"sample": f"sample of {sample}, seed {seed}"} if sample else {}
+    requested_sample = Sample(size=sample, seed=seed) if sample else None
     with common.Progress() as progress, tempfile.TemporaryFile() as file:
         with (
             _open_store(evidence, demo, store) as original,
@@ -95,6 +98,11 @@ def command(
             pruned = set(exported.pruned_months())
             complete = [run for run in selected if run.month not in pruned]
             files: dict[str, bytes] = {}
+            packed, omitted = None, pseudonyms and has_register(original)
+            if not pseudonyms and has_register(original):
+                progress("Writing the register of changes")
+                packed = register.pack(original, runs.register_settings(), days.first, days.last, requested_sample)
+                files |= packed.files
             if pseudonyms and complete:
                 from auditor.runs.assessment.pseudonyms import ORIGINALS, list_original_records, replace_names
 
@@ -109,8 +117,10 @@ def command(
                 edition,
                 period or "",
                 names=runs.names(runs.settings(store)) if not (demo or evidence) else assessment.NO_RENAMES,
-                sample=Sample(size=sample, seed=seed) if sample else None,
+                sample=requested_sample,
                 pseudonyms="pseudonyms" in selection,
+                register=packed.register if packed else None,
+                register_omitted=omitted,
             )
             writing.write(
                 file,
@@ -124,12 +134,16 @@ def command(
                     stamp=(lambda data: timestamp.request_timestamp(data, timestamp_url)) if timestamp_url else None,
                 ),
                 lambda step: progress(f"Packing {step}"),
+                readings=packed.objects if packed else (),
             )
         _copy(file, target)
     _report_missing_runs(period, all_runs, selected, complete)
+    if omitted:
+        common.print_note(REGISTER_OMITTED)
     if target != "-":
+        changes = f" and a register of {plural(len(packed.register.rows), 'change')}" if packed else ""
         common.print_note(
-            f"Wrote {target} with {plural(len(complete), 'run')}.{'' if sign else ' The bundle is not signed.'}"
+            f"Wrote {target} with {plural(len(complete), 'run')}{changes}.{'' if sign else ' The bundle is not signed.'}"
         )
     return 0
 
@@ -162,19 +176,6 @@ def _report_missing_runs(period: str | None, all_runs: list[Run], selected: list
             f"{plural(gone, 'run')} of this period {'was' if gone == 1 else 'were'} pruned. The bundle contains only "
             f"the record of {'this run' if gone == 1 else 'these runs'}."
         )
-
-
-def _parse_period(text: str | None) -> Period:
-    """Parse an audit period. Raises UsageError."""
-    from auditor.runs.assessment.period import Period
-
-    try:
-        period = Period.parse(text or "")
-    except ValueError:
-        raise UsageError(f"--period {text}: not a valid period", "Use the format 2026-07-01..2026-09-30.") from None
-    if period.last and period.last < period.first:
-        raise UsageError(f"--period {text}: the end is before the start", "Swap the two dates.")
-    return period
 
 
 def _signer(

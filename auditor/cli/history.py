@@ -9,8 +9,11 @@ import msgspec
 
 from auditor.cli import common, runs
 from auditor.errors import UsageError
+from auditor.model.configuration import StoreSettings
+from auditor.model.history import History
 from auditor.model.run import Run
 from auditor.readers.text.times import now
+from auditor.runs.store import Store
 
 
 @click.command("history")
@@ -30,14 +33,11 @@ def command(control: str | None, store: str | None, since: str | None, form: str
     """Show when each control passed and failed.
 
     The data comes from the runs in the run store. With the ID of a CONTROL, the output lists each of its resources.
+    Without it, the output ends with the months of the register of changes, if the store has one.
     """
-    from auditor.runs.history import create_history
-    from auditor.runs.store import Store
-
     settings = runs.settings(store)
     place = Store(settings.place)
-    first_day = _parse_day(since)
-    timeline = create_history(place, _runs_until(place.runs()), _requested_time(), runs.names(settings), first_day)
+    timeline = _load_history(place, settings, _parse_day(since), with_register=control is None)
     if control is not None and control not in timeline.controls:
         from auditor.readers.text.decode import did_you_mean
 
@@ -66,6 +66,20 @@ def command(control: str | None, store: str | None, since: str | None, form: str
         )
         lines.show(output, console, width)
     return 0
+
+
+def _load_history(store: Store, settings: StoreSettings, since: date | None, *, with_register: bool) -> History:
+    """Return the history of the runs, with the months of the register of changes. Raises AuditorError."""
+    from auditor.runs.history import create_history, register
+    from auditor.runs.register import has_register
+
+    until, stored, months = _requested_time(), store.runs(), []
+    if with_register and has_register(store):
+        months = register.load_months(store, runs.register_settings(), until, since.isoformat() if since else "")
+    if months and not any(run.as_of <= until for run in stored):
+        return register.history_without_runs(store.organization, months, until[:10])
+    history = create_history(store, _runs_until(stored), until, runs.names(settings), since)
+    return msgspec.structs.replace(history, register=months) if months else history
 
 
 def _requested_time() -> str:

@@ -24,6 +24,7 @@ from auditor.runs.store import Store
 from auditor.runs.store.objects import SCHEME
 
 if TYPE_CHECKING:
+    from auditor.model.register import RegisterSettings
     from auditor.runs.assessment.period import Period
     from auditor.runs.history import Names
 
@@ -62,6 +63,14 @@ def settings(store_option: str | None) -> StoreSettings:
             "There is no run store.", "Specify it with --store PLACE, or with `store: {place: PLACE}` in auditor.yaml."
         )
     return store_settings
+
+
+def register_settings() -> RegisterSettings:
+    """Return the settings of the register of changes from auditor.yaml, or the defaults if there is none."""
+    from auditor.runs import register
+
+    path = config.find(common.current_folder(), common.setting("config"))
+    return register.register_settings(config.load(path) if path is not None else None)
 
 
 def names(store_settings: StoreSettings) -> Names:

@@ -72,6 +72,18 @@ class Runs(Struct, frozen=True):
             return report
         return msgspec.structs.replace(report, comparison=comparison, history=days)
 
+    def with_register(self, report: Report, configuration: Configuration) -> Report:
+        """Return the report with the months of the register of changes, if the store has one. If it cannot be read,
+        print an error and return the report without it."""
+        from auditor.runs.history import register
+        from auditor.runs.register import register_settings
+
+        try:
+            return register.add_to_report(report, self.store, register_settings(configuration))
+        except StoreError as error:
+            common.print_error(f"The report does not include the register of changes: {error}", *filter(None, [error.hint]))
+            return report
+
     def _compare_with(self, previous: Run, report: Report, evidence: Evidence) -> Comparison:
         """Return the comparison with the previous run."""
         from auditor.changes.compare import Changes, Sides, compare

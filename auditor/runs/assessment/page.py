@@ -15,7 +15,8 @@ from auditor.model.control import Aspect
 from auditor.model.history import IN_FORCE, State
 from auditor.reports.html import templates
 from auditor.reports.html.pages import mark_code
-from auditor.reports.words import format_time, one_line, plural
+from auditor.reports.register.wording import ORIGIN_MEANINGS
+from auditor.reports.words import ORIGIN_SIGNS, format_time, one_line, plural
 from auditor.runs.assessment import tables, wording
 
 MAX_EVENTS = 25
@@ -86,8 +87,15 @@ def render(assessment: Assessment) -> str:
                 for control in assessment.controls.values()
                 for test in control.tests
             ),
+            register_sample=any(test.register_sample for control in assessment.controls.values() for test in control.tests),
             sample=next(
-                (test.sample for control in assessment.controls.values() for test in control.tests if test.sample), None
+                (
+                    test.sample
+                    for control in assessment.controls.values()
+                    for test in control.tests
+                    if test.sample and not test.register_sample
+                ),
+                None,
             ),
         )
     )
@@ -100,6 +108,8 @@ def _environment() -> Any:
         wording=wording,
         COLUMNS=COLUMNS,
         IN_FORCE=IN_FORCE,
+        ORIGIN_MEANINGS=ORIGIN_MEANINGS,
+        ORIGIN_SIGNS=ORIGIN_SIGNS,
         CSS_CLASSES=_CSS_CLASSES,
         MAX_CONTAINERS=MAX_CONTAINERS,
         table=tables.csv_path,

@@ -129,7 +129,9 @@ def _intro_lines(assessment: Assessment, name: str) -> list[str]:
             if test.asked
         ),
     ]
-    if sample := next((test.sample for test in control.tests if test.sample), None):
+    if any(test.register_sample for test in control.tests):
+        lines.append("The sample is that of the register of changes. register/register.html describes how it was drawn.")
+    elif sample := next((test.sample for test in control.tests if test.sample), None):
         lines.append(
             f"Sample of {sample.size} events with seed {sample.seed}. index.html describes how it was selected."
         )
@@ -143,6 +145,9 @@ def _overview_rows(assessment: Assessment) -> Iterator[Row]:
     yield "Runs", str(len(assessment.runs))
     for note in wording.limits(assessment):
         yield "Limit", note
+    if assessment.register:
+        yield "Register of changes", "register/register.xlsx"
+        yield from ((f"Register: {label.lower()}", one_line(statement)) for label, statement in assessment.register)
     for name, container_type in assessment.containers.items():
         yield f"In scope: {container_type}", name
     for assumption in wording.format_assumptions(assessment):

@@ -222,7 +222,8 @@ def describe_sample(sampled: Sequence[Item], test: AspectTest) -> str:
     assert test.sample is not None
     events = sum(item.event is not None for item in test.items)
     passed = sum(item.outcome == "conformed" for item in sampled)
-    return f"{len(sampled):,} of {events:,} events, selected with seed {test.sample.seed}; {passed:,} passed"
+    how = "from the sample of the register" if test.register_sample else f"selected with seed {test.sample.seed}"
+    return f"{len(sampled):,} of {events:,} events, {how}; {passed:,} passed"
 
 
 def describe_waiver(waiver: Exemption) -> str:
@@ -247,8 +248,19 @@ def format_change(change: Redefined) -> str:
     return f"{describe_change(change)} (run {change.run.run} of {change.run.as_of[:10]})"
 
 
+REGISTER_OMITTED = (
+    "The register of changes is not included, because it contains names and free text that pseudonyms cannot replace."
+)
+
+
 def limits(assessment: Assessment) -> Iterator[str]:
     """Yield the limits of the evidence: missing runs, missing data and pseudonyms."""
+    yield from _run_limits(assessment)
+    if assessment.register_omitted:
+        yield REGISTER_OMITTED
+
+
+def _run_limits(assessment: Assessment) -> Iterator[str]:
     first, _, last = assessment.asked.partition("..")
     if not assessment.runs:
         available = (
@@ -256,7 +268,8 @@ def limits(assessment: Assessment) -> Iterator[str]:
             if assessment.kept
             else "There are no runs at all"
         )
-        yield f"There is no run in this period. {available}. This page contains no evidence for the period."
+        evidence = "only the register of changes" if assessment.register else "no evidence for the period"
+        yield f"There is no run in this period. {available}. This page contains {evidence}."
         return
     if not assessment.controls and len(assessment.bare) < len(assessment.runs):
         yield "No evaluated control has evidence relevant to this framework."
@@ -294,6 +307,8 @@ def _activity_limits(assessment: Assessment) -> Iterator[str]:
                 yield f"{name} covers only {format_covered_periods(control)}, because GitHub deletes older records."
     elif assessment.controls:
         yield "Past changes were not evaluated, because their authors, approvals and merges were not read."
+    if assessment.register and assessment.controls:
+        yield "These limits apply to the controls. The register of changes states its own, and can reach further back."
 
 
 def format_covered_periods(evidence: Assessment | ControlEvidence) -> str:

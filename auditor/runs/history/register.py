@@ -7,7 +7,6 @@ from msgspec.structs import replace
 from auditor.model.history import History, Past, RegisterMonth
 from auditor.model.register import RegisterSettings
 from auditor.model.report import Report
-from auditor.readers.text.times import now
 from auditor.reports.register.months import count_months
 from auditor.runs.register import build_register, load_readings
 from auditor.runs.store import Store
@@ -32,9 +31,9 @@ def history_without_runs(organization: str, months: list[RegisterMonth], today: 
     )
 
 
-def with_register(report: Report, store: Store, settings: RegisterSettings) -> Report:
+def add_to_report(report: Report, store: Store, settings: RegisterSettings) -> Report:
     """Return the report with the months of the register, if the store has one. Raises StoreError."""
-    months = load_months(store, settings, max(report.as_of, now()))
+    months = load_months(store, settings, report.as_of)
     if not months:
         return report
     past = report.history or Past(first=report.as_of[:10], runs=1, controls={})
