@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Literal
 
 import msgspec
 
-from auditor.collectors import Access, Template, Yielded
+from auditor.collectors import Access, Notice, Template, Yielded
 from auditor.errors import UsageError
 from auditor.evidence.collected import HostedRepository, Output
 from auditor.evidence.context import AttestationReader, CollectContext, FileServer
@@ -218,7 +218,7 @@ def sender(api_url: str, owner: str) -> GithubWriter:
     return GithubWriter(api_url.rstrip("/"), credentials)
 
 
-def access(config: Config, context: CollectContext) -> Iterator[Access]:
+def access(config: Config, context: CollectContext) -> Iterator[Access | Notice]:
     """Yield what the credentials can read for each owner. Raises UsageError if GitHub rejects the credentials."""
     from auditor.collectors.github.preflight import check_access
 

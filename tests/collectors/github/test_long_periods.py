@@ -1,9 +1,13 @@
 """Audit periods of many months: write access at the time of a review, and long activity logs."""
 
 import pytest
+from msgspec.structs import replace
 
-from auditor.collectors.github.changes import activity, approvals, connection
+from auditor import evidence as documents
+from auditor.collectors.github.changes import access, activity, approvals, connection
+from auditor.model import Gap
 from auditor.readers.http import client
+from auditor.runs.bundle import replay
 from tests.collectors.github.test_changes import PAY, counts, of
 from tests.github import compliant, history
 from tests.github.server import GitHub
@@ -152,3 +156,22 @@ def test_beyond_the_limit_only_pushes_to_other_branches_are_missing(made, audit,
     ]
     assert (changes[0].approvals, changes[1].approvals, counts(changes[3])) == (None, [], True)
     assert not [gap for gap in evidence.gaps if gap.kind in {"change", "change.entered"}]
+
+
+def test_evidence_of_earlier_versions_matches_its_responses(world, made, collect, tmp_path):
+    """Earlier versions accepted today's access without a lookup, and reported older bypasses as a gap. `verify` must
+    not report this as a manipulation."""
+    push(made, "02-01", "sam")
+    merge(made, "06-10", "lou")
+    merge(made, "06-11", "lou", "sam")
+    with GitHub(world) as github, pytest.MonkeyPatch.context() as patch:
+        patch.setattr(access, "RECENT_DAYS", 400)
+        earlier = collect(github, since="365d", repositories=[PAY])
+    reason = "GitHub keeps records of bypassed rules for one month, so those before 2026-10-27 are missing."
+    gaps = [*earlier.gaps, Gap(kind="bypass_use", path=PAY, reason=reason, origin="history")]
+    next(tmp_path.glob("answers-*")).rename(tmp_path / replay.ANSWERS)
+    (tmp_path / replay.FILES).mkdir()
+    (tmp_path / "auditor.yaml").rename(tmp_path / replay.FILES / "auditor.yaml")
+    (tmp_path / replay.EVIDENCE).write_bytes(b"".join(documents.pieces(replace(earlier, gaps=gaps))))
+    result = replay.replay(tmp_path)
+    assert (result.error, result.examples, len(result.not_compared)) == ("", [], 1)
