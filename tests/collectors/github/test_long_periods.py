@@ -1,5 +1,7 @@
 """Audit periods of many months: write access at the time of a review, and long activity logs."""
 
+from types import SimpleNamespace
+
 import pytest
 from msgspec.structs import replace
 
@@ -125,14 +127,24 @@ def test_a_ruleset_that_changed_after_the_merge_proves_nothing(made, audit):
 
 
 def test_long_lists_are_read_beyond_the_limit_of_other_lists(made, audit, monkeypatch):
-    """The activity log, the pull requests and the commits have limits of their own."""
-    assert connection.MAX_PAGES >= 10 * client.MAX_PAGES
+    """The activity log has a limit of its own."""
     monkeypatch.setattr(client, "MAX_PAGES", 2)
     push(made, "02-01")
     merge(made, "03-01", "lou")
     push(made, "04-01", "bo", 300)
     evidence, _ = audit()
     assert [counts(change) for change in of(evidence) if change.number] == [True]
+
+
+def test_pull_requests_and_commits_can_have_more_than_200_pages():
+    """Their lists end only at a much higher limit."""
+
+    def query(*_, after, **__):
+        number = int(after or 0) + 1
+        page = {"pageInfo": {"hasNextPage": number < 500, "endCursor": str(number)}}
+        return SimpleNamespace(value={"data": {"repository": page}})
+
+    assert len(list(connection.read_pages(SimpleNamespace(query=query), "pulls", "", needs=""))) == 500
 
 
 def test_beyond_the_limit_only_pushes_to_other_branches_are_missing(made, audit, monkeypatch):
