@@ -1,7 +1,8 @@
 """A year of changes in `my-org/payouts`, with the expected result of each test of the register (model-labelled).
 
 `build()` returns 60 changes with monthly releases and deployments. `busy()` returns a year with many ordinary changes.
-The labels were written before the register existed. They apply to a first reading at `NOW` with the token of an owner.
+The labels were written before the register existed, except for `n`: three of them were `+`, but "approved as merged"
+does not apply without a valid approval. They apply to a first reading at `NOW` with the token of an owner.
 At that time, GitHub has checks and workflow runs from 2026-08-26, and ruleset versions from 2026-06-08.
 """
 
@@ -28,8 +29,7 @@ STATUSES = {
     "x": {"fail"},
     "?": {"unknown"},
     "-": {"pending"},
-    "n": {"fail", "not_applicable"},  # there is no approval to compare
-    "p": {"pass", "unknown"},  # the approval is for the merged version, but may not count
+    "n": {"not_applicable"},
 }
 
 # date, author, approver, the expected results in the order of TESTS, first release, and what is special
@@ -50,17 +50,17 @@ CHANGES = """
 2026-02-17 sam           eli           +++??? v1.3.0
 2026-02-23 bo            cleo          +++??? v1.3.0  merge commit
 2026-03-03 finn          eli           +++??? v1.4.0
-2026-03-09 renovate[bot] approver[bot] +x+??? v1.4.0  approved by an app
+2026-03-09 renovate[bot] approver[bot] +xn??? v1.4.0  approved by an app
 2026-03-12 cleo          bo            +++??? v1.4.0
 2026-03-17 eli           sam           +++??? v1.4.0  approved by an app and a person
 2026-03-23 sam           bo            +++??? v1.4.0
 2026-04-02 bo            eli           +++??? v1.5.0
-2026-04-08 cleo          sam           +x+??? v1.5.0  approver is co-author
+2026-04-08 cleo          sam           +xn??? v1.5.0  approver is co-author
 2026-04-13 eli           bo            +++??? v1.5.0  another co-author
-2026-04-16 sam           rita          +?p??? v1.5.0  approver without proof of access
+2026-04-16 sam           rita          +????? v1.5.0  approver without proof of access
 2026-04-22 bo            cleo          +++??? v1.5.0
 2026-05-04 cleo          eli           +++??? v1.6.0
-2026-05-07 eli           cleo          +x+??? v1.6.0  approver's commit squashed away
+2026-05-07 eli           cleo          +xn??? v1.6.0  approver's commit squashed away
 2026-05-12 sam           bo            +++??? v1.6.0  own commits squashed
 2026-05-18 bo            sam           +++??? v1.6.0
 2026-05-21 cleo          bo            +++??? v1.6.0
@@ -160,7 +160,7 @@ class Year:
 
 def build() -> Year:
     """Return the year of CHANGES."""
-    year = _start()
+    year = start()
     changes = [Change(*line.split(maxsplit=5)) for line in CHANGES.strip().splitlines()]
     for change, following in zip(changes, [*changes[1:], None], strict=True):
         year.add(change)
@@ -181,7 +181,7 @@ def build() -> Year:
 def busy(count: int = 2000) -> Year:
     """Return a year with `count` changes without deviations, and a deployment each week. A change has about five
     entries in the activity log."""
-    year = _start()
+    year = start()
     cases = {7: "branch updated after approval", 19: "own commits squashed", 31: "rebase merge", 43: "merge commit"}
     previous_day = 0
     for number in range(count):
@@ -214,7 +214,7 @@ class _Numbered(Change):
         return later(super().at(time), timedelta(minutes=self.place))
 
 
-def _start() -> Year:
+def start() -> Year:
     """Return the organization with one deployed release. All developers push on the first day of the year."""
     world = World(NOW)
     people = {*DEVELOPERS, OPERATOR, "rita"}
