@@ -53,7 +53,7 @@ def command(
         if runs is not None:
             report = runs.with_earlier_runs(report, evidence, library)
             stored = runs.try_save(report, evidence, library)
-            if any(target.format == "html" for target in targets):
+            if any(target.format in {"html", "json"} for target in targets):
                 report = runs.with_register(report, configuration)
     report = replace(report, imported=imported)  # after the run was saved, which contains only the results of the audit
     output.emit(report, targets, everything=everything)

@@ -16,7 +16,7 @@ import pytest
 from auditor import schemas
 from auditor.model.readings import Contributor, Mismatch, Review
 from auditor.model.register import Contradiction, Register
-from auditor.reports.register import FORMATS, render, summary
+from auditor.reports.register import FORMATS, months, render, summary
 from auditor.reports.register.values import values_of
 from tests.reports import hostile, registers
 from tests.reports.browsing import Page, browsers
@@ -195,3 +195,18 @@ def test_the_page_can_be_searched_and_filtered(tmp_path):
             assert shown.all_inner_texts() == ["#1", "#2"]
             page.click("a[href='#change-4']")
             assert shown.count() == 5
+
+
+def test_months_distinguish_reconstructed_observed_and_not_read():
+    """A month without changes before the first reading is reconstructed, and an unread one has no counts."""
+    source = register(
+        mixed().rows,
+        start="2026-06-01",
+        end="2026-08-31",
+        completeness=[branch(5, not_read=[("2026-06-01", "2026-07-01")])],
+    )
+    assert [months.cells(month) for month in months.count_months(source)] == [
+        ("2026-06", "?", "?", "?", "?", "not read yet"),
+        ("2026-07", "5", "1", "1", "2", "□ 4 reconstructed, ■ 1 observed, partly not read yet"),
+        ("2026-08", "0", "0", "0", "0", "□ reconstructed"),
+    ]
