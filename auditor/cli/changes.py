@@ -190,7 +190,7 @@ def _find_obstacle(configuration: Configuration, sources: ChangeSources) -> Usag
 def _print_location(opened: RegisterStore, *, is_new: bool) -> None:
     name = opened.store.objects.name
     common.print_note(f"Created the run store {name} for the changes." if is_new else f"Saved the changes in {name}.")
-    if opened.is_default:
+    if opened.is_default and is_new:
         common.print_note(
             "Keep this folder, because GitHub deletes old data. For audits and exports to use it, add "
             f"`organization: {opened.owner}` and `store: {{place: {name}}}` to auditor.yaml."

@@ -44,6 +44,9 @@ class Update:
 
     def run(self, organization: str, start: str, *, wait: bool) -> None:
         """Read from `start` on. Raises StoreError, and UsageError if a server rejects the credentials."""
+        is_live = not common.setting("replay")
+        if is_live and abs(times.seconds_between(self._as_of, times.now())) > MAX_WAIT:
+            common.print_note(f"Because of --as-of, the register records today's responses as read at {self._as_of}.")
         useless = 0
         while True:
             months = sum(len(reading.spans) for reading in self.new)

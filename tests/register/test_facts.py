@@ -137,3 +137,10 @@ def test_the_last_14_days_and_readable_unknown_values_are_read_again(why, stored
 def test_an_audit_reads_from_the_end_of_the_last_reading():
     assert planning.start_of_update([reading()], {}, "2026-09-01T02:00:00Z") == at(20, "00:00")
     assert planning.start_of_update([reading()], {}, at(21)) == at(7, "00:00")
+
+
+def test_a_reading_with_a_clock_in_the_future_hides_no_later_changes():
+    wrong = reading(change(), day=30)
+    assert planning.plan([wrong], [], {}, at(1, "00:00"), at(20)).stored == {}
+    register = build(wrong, reading(change(), change(15)))
+    assert (len(register.rows), register.contradictions) == (2, [])

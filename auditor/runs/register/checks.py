@@ -17,12 +17,22 @@ def _find(required: RequiredCheck, checks: list[CheckResult]) -> CheckResult | N
     return min(matching, key=lambda check: _WORST_FIRST.index(check.state), default=None)
 
 
+def _find_status(required: RequiredCheck, checks: list[CheckResult]) -> CheckResult | None:
+    """Return the commit status with the name of a required check, whose app is unknown."""
+    return _find(RequiredCheck(name=required.name), [check for check in checks if not check.app])
+
+
 def required_results(checks: list[CheckResult] | None, rules: RulesAt) -> list[CheckResult] | None:
     """Return the results of the required checks, or all results if no check was required."""
     required = [*rules.required, *rules.assumed]
     if checks is None or not required:
         return checks
-    return [_find(check, checks) or CheckResult(name=check.name, state="pending", app=check.app) for check in required]
+    return [
+        _find(check, checks)
+        or _find_status(check, checks)
+        or CheckResult(name=check.name, state="pending", app=check.app)
+        for check in required
+    ]
 
 
 def evaluate_checks(change: Change, rules: RulesAt) -> TestResult:
@@ -40,7 +50,11 @@ def evaluate_checks(change: Change, rules: RulesAt) -> TestResult:
         note = f" The rule of that time {state}, so its nearest known version is used."
     problems, missing = [], []
     for required, result in results.items():
-        if result is None and required in rules.assumed:
+        if result is None and (status := _find_status(required, checks)) is not None and status.state == "passed":
+            missing.append(
+                f"`{required.name}` had passed as a commit status, but it is unknown whether the required app set it."
+            )
+        elif result is None and required in rules.assumed:
             missing.append(_describe_problem(required, result, checks))
         elif result is None or result.state in {"failed", "pending"}:
             problems.append(_describe_problem(required, result, checks))
@@ -58,6 +72,7 @@ def evaluate_checks(change: Change, rules: RulesAt) -> TestResult:
 
 
 def _describe_problem(required: RequiredCheck, result: CheckResult | None, checks: list[CheckResult]) -> str:
+    result = result or _find_status(required, checks)
     if result is not None:
         problem = "had failed" if result.state == "failed" else "had not finished"
     elif any(check.name == required.name for check in checks):

@@ -175,7 +175,8 @@ class Repository:
 
     def _add_change(self, name: str, record: ChangeRecord, seen: Seen) -> None:
         branch = self.branches[name]
-        earlier = next((before for span, before in branch.spans if _must_list(span, before, record)), None)
+        spans = (before for span, before in branch.spans if before.at <= seen.at and _must_list(span, before, record))
+        earlier = next(spans, None)
         if earlier is not None and record.entered != "unknown":
             difference = Difference(differences.name_change(record), "missing", f"on `{name}`")
             self._contradict(difference, earlier, seen, record.merged_at, record.commit, name)

@@ -25,7 +25,8 @@ def plan(
     """Return what to read from `start` on. `new` are the readings of this command, which are never repeated."""
     stored: dict[str, list[Interval]] = {}
     settled = set()
-    for repository in combine(earlier, renamed):
+    # a reading with a wrong clock covers changes that had not happened yet
+    for repository in combine([reading for reading in earlier if reading.read_at <= as_of], renamed):
         for name, branch in repository.branches.items():
             stored[f"{repository.name}@{name}"] = _settled_times(branch, start, as_of)
         settled |= {identity for identity, entry in repository.deployments.items() if _is_settled(entry)}
@@ -64,7 +65,7 @@ def start_of_update(readings: Sequence[Reading], renamed: Mapping[str, str], as_
     """Return from when an audit reads: early enough to leave no gap after the readings of the past year."""
     read: dict[tuple[str, str], list[Interval]] = {}
     for reading in readings:
-        for span in reading.spans:
+        for span in reading.spans if reading.read_at <= as_of else ():
             read.setdefault((current_name(reading.repository, renamed), span.branch), []).append((span.start, span.end))
     oldest = intervals.shift(as_of, -365 * DAY)
     ends = [next((end for _, end in intervals.merge(times) if end > oldest), as_of) for times in read.values()]

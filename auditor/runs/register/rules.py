@@ -179,7 +179,9 @@ class RuleHistory:
         state = f"The state of {_name(rule)} on {time[:10]} is unknown"
         start = next((version.since for version in self._versions.get(rule.id, ()) if version.since > time), "")
         if start:
-            return f"{state}. It is known from {start[:10]} on. {explain(self._unread, '')}".strip()
+            known = f"It is known from {start[:10]} on."
+            why = explain(self._unread, "")
+            return f"{state}. {why}" if start[:10] in why else f"{state}. {known} {why}".strip()
         if self._snapshots and time <= self._snapshots[0][0].at:
             return f"{state}. No history of it is available, and it was first read on {self._snapshots[0][0].at[:10]}."
         return f"{state}. No history of it is available, and there are no equal readings shortly before and after."
