@@ -16,8 +16,8 @@ _TIPS = (
     f'refs(refPrefix: "refs/heads/", first: $first, after: $after) {{ {PAGE_INFO} nodes {{ name target {{ '
     f"oid ... on Commit {{ committedDate }} }} }} }}"
 )
-AUTHORS = "authors(first: 10) { totalCount nodes { user { login } } }"
-_COMMITS = f"{PAGE_INFO} nodes {{ oid messageHeadline parents(first: 2) {{ nodes {{ oid }} }} {AUTHORS} }}"
+_AUTHORS = "authors(first: 10) { totalCount nodes { user { login } } }"
+_COMMITS = f"{PAGE_INFO} nodes {{ oid messageHeadline parents(first: 2) {{ nodes {{ oid }} }} {_AUTHORS} }}"
 _LOG = f"target {{ ... on Commit {{ history(first: $first) {{ {_COMMITS} }} }} }}"
 
 

@@ -18,7 +18,7 @@ from auditor.readers.http.errors import RequestError
 
 MAX_COMMITS = 1000
 """Maximum number of commits that are compared for one deployment."""
-_FIELDS = (
+FIELDS = (
     "oid committedDate committer { name } parents(first: 10) { totalCount nodes { oid } } "
     "authors(first: 10) { totalCount nodes { name email user { login } } }"
 )
@@ -82,10 +82,14 @@ class CommitGraph:
         """Read a commit and its nearest ancestors. Raises RequestError."""
         text = (
             f"object(oid: {json.dumps(commit)}) {{ ... on Commit {{ history(first: $first, after: $after) {{ "
-            f"nodes {{ {_FIELDS} }} }} }} }}"
+            f"nodes {{ {FIELDS} }} }} }} }}"
         )
         _, repository = next(read_pages(self._repository, f"deployed:{commit}", text, needs=NEEDS))
-        for value in repository["object"]["history"]["nodes"] if repository["object"] else ():
+        self.add(repository["object"]["history"]["nodes"] if repository["object"] else [])
+
+    def add(self, values: list[dict[str, Any]]) -> None:
+        """Add commits that were read with `FIELDS`."""
+        for value in values:
             self._commits[value["oid"]] = _Commit(
                 order=-int("".join(filter(str.isdigit, moment(value["committedDate"])))),
                 parents=tuple(parent["oid"] for parent in value["parents"]["nodes"]),

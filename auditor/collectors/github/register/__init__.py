@@ -8,7 +8,8 @@ from auditor.collectors.github import Config
 from auditor.collectors.github.auth import Credentials, read_credentials
 from auditor.collectors.github.register import bypasses, deployments, releases, rules
 from auditor.collectors.github.register.checks import Checks
-from auditor.collectors.github.register.months import read_months
+from auditor.collectors.github.register.commits import Commits
+from auditor.collectors.github.register.months import list_parts, read_months
 from auditor.collectors.github.register.requests import Interrupted, InterruptingApi, stopping_on_errors
 from auditor.collectors.github.register.retention import read_retention
 from auditor.collectors.github.repositories import ConfiguredRepository, group_by_owner, list_repositories
@@ -72,11 +73,13 @@ def _read_until_interrupted(repository: GithubRepository, wanted: Wanted) -> Ite
 def _read_repository(repository: GithubRepository, wanted: Wanted) -> Iterator[Reading]:
     yield bypasses.read(repository)
     retention = read_retention(repository)
-    yield deployments.read(repository, wanted, retention)
+    parts = list_parts(repository, wanted)
+    commits = Commits(repository, parts[-1].start if parts else retention.now)
+    yield deployments.read(repository, wanted, retention, commits)
     branch_rules = rules.read(repository, wanted.start)
     yield branch_rules
     yield releases.read(repository, wanted.start)
-    yield from read_months(repository, wanted, Checks(repository, retention, branch_rules.rules))
+    yield from read_months(repository, parts, commits, Checks(repository, retention, branch_rules.rules))
 
 
 def _describe(repository: str, stop: Interrupted) -> Interruption:

@@ -106,9 +106,10 @@ class Checks:
         return self._refusal is None and (change.merged >= self._retention.start or self._empty_probes < MAX_PROBES)
 
     def _list_limits(self) -> set[str]:
-        """Return the times before which checks may be deleted. An older run proves that a longer retention applied."""
+        """Return the times before which checks may be deleted. A longer retention than the default has applied at
+        least since the oldest run."""
         retention = self._retention
-        return {retention.start} | ({retention.certain_start} if self._oldest >= retention.certain_start else set())
+        return {retention.start, max(retention.start, min(retention.certain_start, self._oldest))}
 
     def _evaluate(self, branch: str, change: Tested, runs: list[_Run] | Unread | None) -> list[CheckResult] | Unread:
         if runs is None and self._refusal is not None and change.merged >= self._retention.start:
@@ -116,18 +117,32 @@ class Checks:
         if isinstance(runs, Unread) and change.merged >= self._retention.start:
             return runs
         runs = runs if isinstance(runs, list) else []
+        try:
+            runs = [*runs, *self._read_replaced_statuses(branch, change, runs)]
+        except RequestError as error:
+            return explain(self._repository, "The commit statuses at the time of the merge", error)
         results = _find_results(runs, change.merged)
-        oldest = min((run.started for run in runs), default=self._retention.now)
+        required = self._required.get(branch)
+        # A remaining commit status does not prove that required check runs were kept as well.
+        oldest = min((run.started for run in runs if run.result.app or not required), default=self._retention.now)
         if not any(change.pushed < limit <= oldest for limit in self._list_limits()):
             return results
         # GitHub deletes the oldest runs first, so the remaining results are the latest ones.
-        required = self._required.get(branch)
         if required and required <= {result.name.lower() for result in results}:
             return results
         if results:
             return self._retention.explain("any checks from the time of the last push", change.pushed)
         is_merge_expired = change.merged < self._retention.certain_start
         return self._retention.explain("the checks", change.merged if is_merge_expired else change.pushed)
+
+    def _read_replaced_statuses(self, branch: str, change: Tested, runs: list[_Run]) -> Iterator[_Run]:
+        """Yield all commit statuses if one that may be required was set again after the merge. GraphQL returns only the
+        latest ones. Raises RequestError."""
+        later = {run.result.name.lower() for run in runs if not run.result.app and run.started > change.merged}
+        if later & (self._required.get(branch) or later):
+            for page in self._repository.pages(f"/commits/{change.commit}/statuses", needs="Commit statuses: read"):
+                for status in page.value:
+                    yield self._parse_status(change.commit, status["context"], status["state"], status["created_at"])
 
     def _read_batch(self, commits: list[str]) -> dict[str, list[_Run] | Unread]:
         """Return all runs of these commits. Raises RequestError."""

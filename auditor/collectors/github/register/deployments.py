@@ -34,9 +34,9 @@ _BYPASSES = {
 }
 
 
-def read(repository: GithubRepository, wanted: Wanted, retention: Retention) -> Reading:
+def read(repository: GithubRepository, wanted: Wanted, retention: Retention, graph: CommitGraph) -> Reading:
     """Return the deployments since `wanted.start`, oldest first, except settled ones."""
-    reader = _Reader(repository, wanted, retention)
+    reader = _Reader(repository, wanted, retention, graph)
     deployments: list[DeploymentRecord] = []
     start, unread = wanted.start, None
     try:
@@ -64,10 +64,10 @@ def read(repository: GithubRepository, wanted: Wanted, retention: Retention) -> 
 class _Reader:
     """Reads the deployments of one repository with the logic of ordinary audits."""
 
-    def __init__(self, repository: GithubRepository, wanted: Wanted, retention: Retention) -> None:
+    def __init__(self, repository: GithubRepository, wanted: Wanted, retention: Retention, graph: CommitGraph) -> None:
         self._repository, self._wanted, self._retention = repository, wanted, retention
         self._runs = Runs(repository, Period(start=wanted.start, end=retention.now))
-        self._graph = CommitGraph(repository)
+        self._graph = graph
 
     def read_environment(self, environment: Environment) -> Iterator[DeploymentRecord]:
         """Yield the deployments to an environment that are not settled. Raises RequestError."""

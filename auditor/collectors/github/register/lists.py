@@ -1,18 +1,15 @@
-"""The three sources of changes: the activity log, the merged pull requests and the commits of a branch. Each is read
-from the newest entry, and only as far as it is needed."""
+"""The activity log and the merged pull requests. Each list is read from the newest entry, and only as far as it is
+needed."""
 
 from __future__ import annotations
 
-import json
 from collections import defaultdict
 from collections.abc import Iterator
-from typing import Any
 
 from auditor.collectors.github import moment
-from auditor.collectors.github.changes import activity, history, pulls
+from auditor.collectors.github.changes import activity, pulls
 from auditor.collectors.github.changes.activity import NO_COMMIT, Activity, BranchUpdate
-from auditor.collectors.github.changes.connection import PAGE_INFO, read_pages
-from auditor.collectors.github.changes.history import History, Tip
+from auditor.collectors.github.changes.connection import read_pages
 from auditor.collectors.github.changes.pulls import Pull, Pulls
 from auditor.collectors.github.repository import GithubRepository
 from auditor.readers.http.errors import RequestError
@@ -23,10 +20,6 @@ _DETAILS = (
     "body lastEditedAt headRefName "
     "renamed: timelineItems(last: 1, itemTypes: RENAMED_TITLE_EVENT) { nodes { ... on RenamedTitleEvent { createdAt } } } "
     "queued: timelineItems(last: 1, itemTypes: ADDED_TO_MERGE_QUEUE_EVENT) { nodes { __typename } }"
-)
-_HISTORY = (
-    f"... on Commit {{ history(first: $first, after: $after) {{ {PAGE_INFO} nodes {{ "
-    f"oid committedDate messageHeadline messageBody parents(first: 2) {{ nodes {{ oid }} }} {history.AUTHORS} }} }} }}"
 )
 
 
@@ -209,7 +202,7 @@ class MergedPulls:
         """Read the pages, and yield the last update of the last pull request on each."""
         text = pulls.merged_query(_DETAILS)
         for response, page in read_pages(
-            self._repository, "register pulls", text, "pullRequests", needs=pulls.NEEDS, first=50, merged=False
+            self._repository, "register-pulls", text, "pullRequests", needs=pulls.NEEDS, first=50, merged=False
         ):
             for at, value in response.each("data", "repository", "pullRequests", "nodes", show="title"):
                 self._started = max(self._started, value["updatedAt"])
@@ -221,47 +214,3 @@ class MergedPulls:
 def merge_commit(pull: Pull) -> str:
     """Return the commit with which a pull request entered its base branch."""
     return str((pull.value["mergeCommit"] or {}).get("oid") or pull.value["headRefOid"])
-
-
-class BranchCommits:
-    """The commits of a branch. Its head is read at once. Its methods raise RequestError."""
-
-    def __init__(self, repository: GithubRepository, branch: str) -> None:
-        self.history = History()
-        self.descriptions: dict[str, str] = {}
-        """Commit -> its message without the first line."""
-        self.tip: Tip | None = None
-        self._pages: Iterator[tuple[Any, dict[str, Any]]] = iter(())
-        self._line: dict[str, None] = {}
-        """The first parents of the head, up to the first one that was not read."""
-        self._oldest = "9"
-        text = f"ref(qualifiedName: {json.dumps('refs/heads/' + branch)}) {{ target {{ {_HISTORY} }} }}"
-        response, value = next(
-            read_pages(repository, f"register branch:{branch}", text, needs=history.NEEDS, merged=False)
-        )
-        if value["ref"] is not None:
-            page = value["ref"]["target"]["history"]
-            head = page["nodes"][0]
-            self.tip = Tip(head["oid"], head["committedDate"], response.at())
-            self._line[head["oid"]] = None
-            self._add(page)
-            if page["pageInfo"]["hasNextPage"]:
-                text = f"object(oid: {json.dumps(head['oid'])}) {{ {_HISTORY} }}"
-                name, after = f"register history:{head['oid']}", page["pageInfo"]["endCursor"]
-                self._pages = read_pages(repository, name, text, "object", "history", needs=history.NEEDS, after=after)
-
-    def __contains__(self, commit: str) -> bool:
-        return commit in self.history.parents or commit in self._line
-
-    def read_until(self, commit: str, time: str) -> None:
-        """Read the history back to a commit. A force push may have removed it, so commits with a date before `time`
-        end the search."""
-        while commit not in self and self._oldest >= time and (item := next(self._pages, None)):
-            self._add(item[1])
-
-    def _add(self, page: dict[str, Any]) -> None:
-        self.history.add(page)
-        self.descriptions |= {commit["oid"]: commit["messageBody"] for commit in page["nodes"]}
-        self._oldest = max((moment(commit["committedDate"]) for commit in page["nodes"]), default="")
-        while (parents := self.history.parents.get(next(reversed(self._line)))) and parents[0] not in self._line:
-            self._line[parents[0]] = None

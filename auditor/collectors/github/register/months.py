@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import timedelta
-from typing import Literal
+from typing import Literal, NamedTuple
 
 from auditor.collectors.github.changes.pulls import Pull
 from auditor.collectors.github.register.checks import Checks, Tested
+from auditor.collectors.github.register.commits import Commits
 from auditor.collectors.github.register.population import Change, Population, SourceName
 from auditor.collectors.github.register.requests import explain
 from auditor.collectors.github.register.reviews import Reviews, describe_push
@@ -31,21 +32,35 @@ from auditor.readers.text.times import format_time, parse_time
 SOURCE = "GitHub's pull requests, commits and activity log"
 
 
-def read_months(repository: GithubRepository, wanted: Wanted, checks: Checks) -> Iterator[Reading]:
-    """Yield a reading for each month and branch that is not stored, as soon as it is complete. Raises RequestError if
-    the commits or the activity log cannot be read."""
+class Part(NamedTuple):
+    """The time of one span: from `start` to before `end`."""
+
+    start: str
+    end: str
+    branch: str
+
+
+def list_parts(repository: GithubRepository, wanted: Wanted) -> list[Part]:
+    """Return each month of each production branch as far as it is not stored, newest first."""
     now = repository.api.context.as_of
-    for gap in repository.unlisted_branch_gaps("change"):
-        raise RequestError(gap.reason, gap.hint)
     parts = [
-        (start, end, branch)
+        Part(start, end, branch)
         for branch in repository.production_branches
         for start, end in list_missing(wanted.start, now, wanted.stored.get(f"{repository.name}@{branch}", []))
     ]
+    return sorted(parts, key=lambda part: part.start, reverse=True)
+
+
+def read_months(repository: GithubRepository, parts: list[Part], commits: Commits, checks: Checks) -> Iterator[Reading]:
+    """Yield a reading for each part as soon as it is complete. Raises RequestError if the branches, their commits or
+    the activity log cannot be read."""
+    now = repository.api.context.as_of
+    for gap in repository.unlisted_branch_gaps("change"):
+        raise RequestError(gap.reason, gap.hint)
     if not parts:
         return
-    population = Population(repository)
-    for start, end, branch in sorted(parts, key=lambda part: part[0], reverse=True):
+    population = Population(repository, commits)
+    for start, end, branch in parts:
         repository.api.context.progress(
             f"github: {repository.name}, changes of {start[:7]}, {repository.api.request_count} requests"
         )

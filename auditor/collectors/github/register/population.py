@@ -13,7 +13,8 @@ from auditor.collectors.github.changes.activity import MERGES, NO_COMMIT, UNKNOW
 from auditor.collectors.github.changes.entries import Entry, Sources
 from auditor.collectors.github.changes.history import Branches
 from auditor.collectors.github.changes.pulls import Pull
-from auditor.collectors.github.register.lists import ActivityLog, BranchCommits, MergedPulls, merge_commit
+from auditor.collectors.github.register.commits import BranchCommits, Commits
+from auditor.collectors.github.register.lists import ActivityLog, MergedPulls, merge_commit
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.evidence import Period
 from auditor.readers.text.times import format_time, parse_time
@@ -58,10 +59,10 @@ class Change:
 class Population:
     """The changes of a repository's production branches. Its methods raise RequestError."""
 
-    def __init__(self, repository: GithubRepository) -> None:
+    def __init__(self, repository: GithubRepository, commits: Commits) -> None:
         self._repository = repository
         # The heads are read first, so that the activity log contains all updates that led to them.
-        self.commits = {branch: BranchCommits(repository, branch) for branch in repository.production_branches}
+        self.commits = {branch: commits.of_branch(branch) for branch in repository.production_branches}
         self.log = ActivityLog(repository)
         self.pulls = MergedPulls(repository)
 

@@ -22,6 +22,9 @@ from auditor.readers.text.times import format_time
 
 log = logging.getLogger("auditor")
 
+_CHANGING = frozenset({"reviews", "timelineItems"})
+"""Queries of ordinary audits whose stored responses are not reused, because a late review changes them."""
+
 
 class Interrupted(Exception):
     """Reading cannot continue now. It is no RequestError, so that the code of ordinary audits does not turn it into a
@@ -50,8 +53,15 @@ class InterruptingApi(Api):
             yield from super().pages(path, **arguments)
 
     def query(self, name: str, text: str, **arguments: Any) -> ResponseDocument:
+        kind, _, items = name.partition(":")
         with self._interrupting():
-            return super().query(name, text, **arguments)
+            try:
+                return super().query(name, text, **arguments | ({"follows": ""} if kind in _CHANGING else {}))
+            except RequestError as error:
+                is_smallest = arguments.get("first") == 1 or (kind == "merges" and "," not in items)
+                if error.status >= 500 and is_smallest:
+                    raise Interrupted(error) from None
+                raise
 
     def _delay(self, response: Response) -> float:
         seconds = super()._delay(response)
@@ -73,7 +83,7 @@ class InterruptingApi(Api):
                 self._outage = Interrupted(error)
             if self._outage is not None:
                 raise self._outage from None
-            # Only a response that GitHub recorded as its decision has a source. Smaller queries are tried first.
+            # An error without a source had no usable response. After a timeout, the caller tries a smaller query.
             if not error.too_large and (not error.source or error.hint == RETRY_HINT or error.status >= 500):
                 raise Interrupted(error) from None
             raise

@@ -12,6 +12,7 @@ from tests.github.server import GitHub
 SEPTEMBER = "2026-09-01T00:00:00Z"
 
 
+@pytest.mark.slow
 def test_a_rate_limit_at_any_request_keeps_only_complete_parts(short, read, tmp_path):
     """The cases need the requests whose errors an ordinary audit turns into gaps."""
     add(short, "2026-09-03", approver="rita")
@@ -58,7 +59,7 @@ def test_a_server_error_is_an_interruption_without_a_time(short, read, monkeypat
     add(short, "2026-11-05")
     short.release("v1.1.0", "2026-11-06T08:00:00Z")
     with GitHub(short.world) as github:
-        github.fail(path, status=status, times=1000)
+        github.order(f"*{path}*", status=status)
         parts = read(github, NOVEMBER)
     (stop,) = parts.stops
     assert (parts.items[-1], stop.resumes_at, parts.of("spans")) == (stop, "", [])

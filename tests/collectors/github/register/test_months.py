@@ -42,12 +42,15 @@ def test_the_test_year_has_one_record_for_each_change(read):
 
 
 @pytest.mark.slow
-def test_2000_changes_take_at_most_300_requests_and_a_further_day_few(read):
+def test_2000_changes_take_at_most_300_requests_and_a_further_day_few(read, monkeypatch):
+    """All are merged with merge commits, which makes the history four times as long."""
+    merge = history.merge
+    monkeypatch.setattr(history, "merge", lambda *values, **options: merge(*values, **options | {"method": "merge"}))
     busy = year.busy()
     with GitHub(busy.world) as github:
+        github.checked = False
         parts = read(github)
-        approvals = [request for request in parts.requests if request.path.endswith("/approvals")]
-        print("REQUESTS", len(parts.requests), len(approvals))
+        approvals = [request for request in parts.requests if "/approvals" in request.path]
         assert (len(parts.changes), parts.stops, parts.mismatches()) == (2000, [], [])
         assert len(parts.requests) - len(approvals) <= 300
         assert len(approvals) == sum(one.when >= "2026-08-26T14:30" for one in parts.of("deployments"))
@@ -55,7 +58,6 @@ def test_2000_changes_take_at_most_300_requests_and_a_further_day_few(read):
         add(busy, "2026-11-25")
         settled = frozenset(one.id for one in parts.of("deployments"))
         night = read(github, stored={BRANCH: [(START, year.NOW)]}, settled_deployments=settled)
-        print("NIGHT", len(night.requests), [(one.path, one.status) for one in night.requests])
     assert [change.number for change in night.changes] == [2001]
     assert sum(request.status != 304 for request in night.requests) <= 12
 
@@ -105,7 +107,7 @@ def test_changes_that_the_activity_log_lacks_are_mismatches(short, read):
     parts = read(short.world, "2026-10-01T00:00:00Z")
     assert sorted((one.number, one.entered, len(one.commits), one.merged_by) for one in parts.changes) == [
         (0, "unknown", 1, ""), (1, "pull request", 1, "bo"), (2, "unknown", 3, "bo"), (3, "pull request", 1, "bo")
-    ] or print(parts.changes)  # fmt: skip
+    ]  # fmt: skip
     assert [span.missing_from for span in parts.of("spans")] == [
         {pushed: ["activity"]},
         {pull.merge_commit: ["activity"]},
@@ -166,13 +168,13 @@ def test_a_push_by_the_approver_long_before_the_month_is_found(short, read):
     history.merge(made, pull, "bo", "2026-11-03T11:00:00Z")
     parts = read(short.world, NOVEMBER)
     assert parts.changes[0].approvals.reviews[0].contributor
-    assert sum(request.path.endswith("/activity") for request in parts.requests) == 3
+    assert sum("/activity" in request.path for request in parts.requests) == 3
 
 
 def test_a_push_before_the_month_proves_the_access_of_a_reviewer_who_left(short, read):
     made = short.repository
     for time in ("2026-01-10T09:00:00Z", "2026-08-10T09:00:00Z"):
-        history.push(made, f"try-{time[:7]}", made.branches["main"], "finn", time, kind="branch_creation")
+        history.propose(made, "finn", "feat: x", {"x": b""}, time)
     fill_log(made, "2026-08-20T09:00:00Z")
     add(short, "2026-09-10", approver="finn")
     del made.collaborators["finn"]
@@ -198,8 +200,8 @@ def test_edits_reviews_and_checks_without_a_push_are_current(short, read):
     pull = add(short, "2026-11-05")
     with GitHub(short.world) as github:
         assert not read(github, NOVEMBER).changes[0].request.edited
-        history.describe(pull, f"PAY-7 <!-- PAY-0 --> {'x' * 3980} ghp_{'a' * 36}", "2026-11-06T09:00:00Z")
-        history.retitle(pull, f"Use ghp_{'a' * 36}", "bo", "2026-11-07T09:00:00Z")
+        history.describe(pull, f"PAY-7 <!-- PAY-0 --> {'x' * 3980} ghp_{'z' * 36}", "2026-11-06T09:00:00Z")
+        history.retitle(pull, f"Use ghp_{'z' * 36}", "bo", "2026-11-07T09:00:00Z")
         history.review(short.repository, pull, "eli", "2026-11-08T09:00:00Z")
         checks.run(short.repository.commits[pull.head], "scan", "2026-11-05T10:00:00Z")
         (change,) = read(github, NOVEMBER).changes
