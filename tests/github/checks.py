@@ -12,8 +12,9 @@ from __future__ import annotations
 
 from typing import Any
 
+from tests.github import views
 from tests.github.access import Call, need
-from tests.github.rest import REPO, route
+from tests.github.rest import REPO, route, tip
 from tests.github.world import Commit, Repository, World
 
 Run = dict[str, Any]
@@ -64,6 +65,25 @@ def kept_runs(world: World, made: Repository, commit: Commit) -> list[Run]:
 def kept_contexts(world: World, made: Repository, commit: Commit) -> list[dict[str, Any]]:
     """Return the latest commit status of each context, unless GitHub has deleted it."""
     return list({one["context"]: one for one in commit.statuses if _kept(world, made, one["created_at"])}.values())
+
+
+@route(f"GET {REPO}/commits/{{ref}}/statuses")
+def _statuses(call: Call) -> Any:
+    """Return all statuses of a commit, also replaced ones, newest first."""
+    made = call.repository()
+    need(call, made, "statuses")
+    statuses = [
+        {
+            **one,
+            "id": number,
+            "description": None,
+            "updated_at": one["created_at"],
+            "creator": views.user(call.world, one["creator"]),
+        }
+        for number, one in enumerate(tip(call, made, call.names["ref"]).statuses, 1)
+        if _kept(call.world, made, one["created_at"])
+    ]
+    return call.page(statuses[::-1])
 
 
 @route(f"GET {REPO}/actions/permissions/artifact-and-log-retention")

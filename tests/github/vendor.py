@@ -39,7 +39,7 @@ PATHS = """
 /repos/{owner}/{repo}/pulls/{pull_number}/commits /repos/{owner}/{repo}/pulls/{pull_number}/files
 /repos/{owner}/{repo}/rulesets/{ruleset_id}/history /repos/{owner}/{repo}/rulesets/{ruleset_id}/history/{version_id}
 /orgs/{org}/rulesets/{ruleset_id}/history /orgs/{org}/rulesets/{ruleset_id}/history/{version_id}
-/repos/{owner}/{repo}/releases /repos/{owner}/{repo}/actions/permissions/artifact-and-log-retention
+/repos/{owner}/{repo}/commits/{ref}/statuses /repos/{owner}/{repo}/releases /repos/{owner}/{repo}/actions/permissions/artifact-and-log-retention
 """
 SERVED = """
 Query Node Actor RateLimit PageInfo Repository RepositoryOwner RepositoryConnection RepositoryEdge RepositoryPlanFeatures Organization User Bot Mannequin
