@@ -186,6 +186,8 @@ def _text_width(line: str) -> int:
 def _cell_text(text: str) -> str:
     """Return the text for a cell, escaped and shortened to `LONGEST`."""
     text = escape_controls(text)
+    if text.startswith("<r>") and text.endswith("</r>"):
+        text += " "  # older versions of XlsxWriter write such a text as XML
     if len(text) <= LONGEST // 2:
         return text
     units = text.encode("utf-16-le")

@@ -22,6 +22,8 @@ from tests.reports import hostile, registers
 from tests.reports.browsing import Page, browsers
 from tests.reports.registers import Outcome, branch, mixed, register, row
 
+RICH_TEXT = "<r><t>a</t></r></is></c><c><f>1+1</f></c><c><is><r></r>"
+"""Older versions of XlsxWriter take a text in these tags for XML."""
 MISMATCH = Mismatch(when="2026-08-01T10:00:00Z", commit="c" * 40, message="The activity log lacks this commit.")
 
 
@@ -158,7 +160,7 @@ def with_hostile_names():
             contributors=[Contributor(name=name, roles=["author"])],
             rule=name,
         )
-        for number, name in enumerate(hostile.NAMES.values(), 1)
+        for number, name in enumerate([*hostile.NAMES.values(), RICH_TEXT], 1)
     ]
     return register(rows, organization="</style><script>alert(1)</script>\x1b[2J")
 
@@ -168,6 +170,7 @@ def test_text_of_users_stays_text():
     source = with_hostile_names()
     cells = [cell for sheet in book(source) for cells in sheet.iter_rows() for cell in cells]
     assert not [cell for cell in cells if cell.data_type == "f"]
+    assert RICH_TEXT in [str(cell.value).strip() for cell in cells]
     assert {cell.hyperlink.target[:8] for cell in cells if cell.hyperlink} == {"https://"}
     table = csv.reader(io.StringIO(render(source, "csv").decode()))
     assert not [cell for cells in table for cell in cells if cell.startswith(("=", "+", "-", "@"))]

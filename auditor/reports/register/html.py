@@ -20,6 +20,8 @@ from auditor.reports.words import ORIGIN_SIGNS, encode_text, one_line, plural
 
 MAX_NAMES = 12
 """Maximum number of changes that are named for one reason. The register states the reason for each change."""
+MAX_TABLE_ROWS = 300
+"""With more changes, a browser lays out only the visible ones. The page looks the same."""
 
 
 class Entry(NamedTuple):
@@ -57,6 +59,7 @@ def render(register: Register) -> bytes:
         readings=_readings,
         ORIGIN_SIGNS=ORIGIN_SIGNS,
         MAX_NAMES=MAX_NAMES,
+        MAX_TABLE_ROWS=MAX_TABLE_ROWS,
     )
     return encode_text(page)
 

@@ -52,7 +52,7 @@ TESTS: dict[TestName, Criterion] = {
         "F",
         "Deployed with approval",
         "A person who did not contribute to the change approved its deployment to production.",
-        "Deployed without approval",
+        "Deployed without a valid approval",
     ),
 }
 STATUS_NAMES: dict[TestStatus, str] = {
@@ -73,7 +73,7 @@ STATUS_SIGNS: dict[TestStatus, str] = {
 }
 DEVIATIONS = ("fail", "waived")
 ORIGIN_MEANINGS = {
-    "observed": "read soon after the event, by regular runs that had started before it",
+    "observed": "read within 7 days of the event, after the register was started",
     "reconstructed": "read later, from what the source still had",
 }
 ASSESSOR_COLUMNS = ("Conclusion", "Reference", "Initials, date")
