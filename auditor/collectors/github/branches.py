@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from auditor.collectors.github import classic, rulesets
+from auditor.collectors.github import classic, moment, rulesets
+from auditor.collectors.github.deployments.records import RETENTION_DAYS
 from auditor.collectors.github.granting import is_missing_in_plan
 from auditor.collectors.github.people import bypass_fact, bypass_facts
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap, build_gaps
@@ -22,7 +23,7 @@ _CHECK_RESULTS = (
     "query($owner: String!, $repository: String!, $branch: String!, $first: Int = 10) { "
     "repository(owner: $owner, name: $repository) {\n"
     "  pullRequests(states: MERGED, baseRefName: $branch, first: $first, "
-    "orderBy: {field: UPDATED_AT, direction: DESC}) { nodes {\n"
+    "orderBy: {field: UPDATED_AT, direction: DESC}) { nodes { mergedAt\n"
     f"    commits(last: 1) {{ nodes {{ commit {{ {_CHECKS} }} }} }}\n"
     "    timelineItems(first: 1, itemTypes: ADDED_TO_MERGE_QUEUE_EVENT) { totalCount } "
     f"mergeCommit {{ {_CHECKS} }} }} }} }} }}"
@@ -150,6 +151,15 @@ def _find_reporting_checks(
     contexts = [(head.get("statusCheckRollup") or {}).get("contexts") or {} for head in heads]
     if any((checks.get("pageInfo") or {}).get("hasNextPage") for checks in contexts):
         raise RequestError("A change has more than 100 check results.", source=response.source)
+    now = repository.api.context.as_of
+    last_merge = max(change.get("mergedAt") or now for change in changes)  # earlier recordings lack the time
+    if last_merge < moment(now, days_before=RETENTION_DAYS) and not any(checks.get("nodes") for checks in contexts):
+        raise RequestError(
+            f"The latest pull request was merged on {last_merge[:10]}, and GitHub deletes check results after "
+            f"{RETENTION_DAYS} days.",
+            "Run the audit again after the next merge.",
+            source=response.source,
+        )
     return sorted(
         {
             _check_name(check)
