@@ -81,7 +81,9 @@ class Runs(Struct, frozen=True):
         try:
             return register.add_to_report(report, self.store, register_settings(configuration))
         except StoreError as error:
-            common.print_error(f"The report does not include the register of changes: {error}", *filter(None, [error.hint]))
+            common.print_error(
+                f"The report does not include the register of changes: {error}", *filter(None, [error.hint])
+            )
             return report
 
     def _compare_with(self, previous: Run, report: Report, evidence: Evidence) -> Comparison:

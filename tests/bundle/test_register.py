@@ -126,6 +126,10 @@ def test_a_store_with_a_run(run, tmp_path):
         assert len(marked) >= 28
     assert verify(run, tmp_path)["state"] == "proven"
 
+    files = export(run, tmp_path, "--sample", "1")
+    bypasses = csv.DictReader(io.StringIO(files["csv/duties.bypasses_explained.csv"].decode()))
+    assert sum(bool(item["In the sample"]) for item in bypasses) == 1  # other events have a draw of their own
+
     files = export(run, tmp_path, "--pseudonyms")
     assert [path for path in files if "register" in path] == []
     assert b"The register of changes is not included" in files["index.html"]

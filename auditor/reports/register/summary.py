@@ -198,12 +198,12 @@ def sample_method(register: Register) -> tuple[str, str]:
     assert register.sample is not None
     size, seed = register.sample.size, register.sample.seed
     example = next((f", such as `{row.id}`" for row in register.rows if row.sampled), "")
-    return (
+    explanation = (
         f"To draw the sample again, run `auditor changes --period {register.start}..{register.end} --sample {size} "
         f"--seed {seed}`. For another sample, choose another seed. The sample consists of the changes with the lowest "
-        f"SHA-256 hashes. To check it without `auditor`, run this command with the ID of each change{example}:",
-        f"printf '%s\\n%s\\n%s' {seed} {SAMPLE_NAME} 'ID' | sha256sum",
+        f"SHA-256 hashes. To check it without `auditor`, run this command with the ID of each change{example}:"
     )
+    return explanation, f"printf '%s\\n%s\\n%s' {seed} {SAMPLE_NAME} 'ID' | sha256sum"
 
 
 def describe_settings(register: Register) -> str:

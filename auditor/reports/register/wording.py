@@ -41,7 +41,12 @@ TESTS: dict[TestName, Criterion] = {
     "approved_as_merged": Criterion(
         "C", "Approved as merged", "The approval is for the version that was merged.", "Not approved as merged"
     ),
-    "tested": Criterion("D", "Tested", "The required checks had passed at the merge. If none is required, all reported checks count.", "Not tested"),
+    "tested": Criterion(
+        "D",
+        "Tested",
+        "The required checks had passed at the merge. If none is required, all reported checks count.",
+        "Not tested",
+    ),
     "under_rule": Criterion(
         "E",
         "Under the branch rule",

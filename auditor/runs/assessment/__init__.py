@@ -46,7 +46,15 @@ def files(
     from auditor.runs.assessment import page, tables
     from auditor.runs.assessment.assessing import Options, assess
 
-    options = Options(framework=framework, period=period, names=names, sample=sample, pseudonyms=pseudonyms, register=register, register_omitted=register_omitted)
+    options = Options(
+        framework=framework,
+        period=period,
+        names=names,
+        sample=sample,
+        pseudonyms=pseudonyms,
+        register=register,
+        register_omitted=register_omitted,
+    )
     assessment = assess(store, runs, options)
     contents = {
         "index.html": page.render(assessment).encode("utf-8", "replace"),

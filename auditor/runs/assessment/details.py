@@ -162,5 +162,7 @@ def _event(evidence: Evidence, subject: str) -> Event | None:
         authors=None if change.people is None else change_text.writers(change),
         approvers=change_text.approvers(change),
         merged_by=bypass_use.actor if bypass_use is not None else change_text.pusher(change),
-        change=f"{change.branch.partition('@')[0]}#{change.number}" if change.number else change.entered_with or subject,
+        change=f"{change.branch.partition('@')[0]}#{change.number}"
+        if change.number
+        else change.entered_with or subject,
     )

@@ -87,7 +87,9 @@ def render(assessment: Assessment) -> str:
                 for control in assessment.controls.values()
                 for test in control.tests
             ),
-            register_sample=any(test.register_sample for control in assessment.controls.values() for test in control.tests),
+            register_sample=any(
+                test.register_sample for control in assessment.controls.values() for test in control.tests
+            ),
             sample=next(
                 (
                     test.sample

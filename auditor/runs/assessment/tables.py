@@ -130,7 +130,9 @@ def _intro_lines(assessment: Assessment, name: str) -> list[str]:
         ),
     ]
     if any(test.register_sample for test in control.tests):
-        lines.append("The sample is that of the register of changes. register/register.html describes how it was drawn.")
+        lines.append(
+            "The sample is that of the register of changes. register/register.html describes how it was drawn."
+        )
     elif sample := next((test.sample for test in control.tests if test.sample), None):
         lines.append(
             f"Sample of {sample.size} events with seed {sample.seed}. index.html describes how it was selected."

@@ -46,9 +46,7 @@ def pack(store: Store, settings: RegisterSettings, start: str, end: str, sample:
     """Return the register of a period. An empty date stands for the first or last one that was read. Raises
     StoreError."""
     readings = load_readings(store)
-    inputs = RegisterInputs(
-        build=package_data.build_hash(), start=start, end=end, sample=sample, settings=settings
-    )
+    inputs = RegisterInputs(build=package_data.build_hash(), start=start, end=end, sample=sample, settings=settings)
     register = _derive(readings, inputs, store.organization)
     files = {path: formats.render(register, name) for name, path in PATHS.items()}
     files[INPUTS] = f"{encode_value(inputs)}\n".encode()
@@ -107,9 +105,13 @@ def check(archive: BundleArchive, manifest: Manifest, sizes: Mapping[str, int]) 
     )
     details = [
         f"The waivers and the ticket pattern are those in {INPUTS}.",
-        "The readings are not compared with their API responses, and the bundle cannot show whether there were later "
-        "readings.",
-        *([] if identical else ["Another build of `auditor` wrote the register. Its texts differ, but not its results."]),
+        "The readings are not compared with their API responses.",
+        "The bundle cannot show whether there were later readings.",
+        *(
+            []
+            if identical
+            else ["Another build of `auditor` wrote the register. Its texts differ, but not its results."]
+        ),
     ]
     if formats.render(packed, "html") != archive.content(PATHS["html"]):
         return Check(
