@@ -105,8 +105,8 @@ def check(archive: BundleArchive, manifest: Manifest, sizes: Mapping[str, int]) 
     )
     details = [
         f"The waivers and the ticket pattern are those in {INPUTS}.",
-        "The readings are not compared with their API responses, and the bundle cannot show whether there were later "
-        "readings.",
+        "The readings are not compared with their API responses.",
+        "The bundle cannot show whether there were later readings.",
         *(
             []
             if identical
