@@ -137,6 +137,7 @@ def test_the_last_14_days_and_readable_unknown_values_are_read_again(why, stored
 def test_an_audit_reads_from_the_end_of_the_last_reading():
     assert planning.start_of_update([reading()], {}, "2026-09-01T02:00:00Z") == at(20, "00:00")
     assert planning.start_of_update([reading()], {}, at(21)) == at(7, "00:00")
+    assert planning.start_of_update([reading(span={"start": at(15)})], {}, at(21)) == at(1, "00:00")
 
 
 def test_a_reading_with_a_clock_in_the_future_hides_no_later_changes():

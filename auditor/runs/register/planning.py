@@ -62,15 +62,25 @@ def _is_settled(deployment: Deployment) -> bool:
 
 
 def start_of_update(readings: Sequence[Reading], renamed: Mapping[str, str], as_of: str) -> str:
-    """Return from when an audit reads: early enough to leave no gap after the readings of the past year."""
+    """Return from when an audit reads: early enough to close the gaps of the past year, also those that an interrupted
+    reading left."""
     read: dict[tuple[str, str], list[Interval]] = {}
+    requested: dict[str, str] = {}
     for reading in readings:
+        name = current_name(reading.repository, renamed)
         for span in reading.spans if reading.read_at <= as_of else ():
-            read.setdefault((current_name(reading.repository, renamed), span.branch), []).append((span.start, span.end))
+            read.setdefault((name, span.branch), []).append((span.start, span.end))
+        # releases are read before the changes, and do not expire, so their coverage shows what was requested
+        starts = [coverage.start for coverage in reading.coverage if coverage.topic == "releases" and coverage.start]
+        requested[name] = min([requested.get(name, as_of), *starts, *(span.start for span in reading.spans)])
     oldest = intervals.shift(as_of, -365 * DAY)
-    ends = [next((end for _, end in intervals.merge(times) if end > oldest), as_of) for times in read.values()]
-    recent = intervals.shift(as_of, -(READ_AGAIN if ends else FIRST_AUDIT))
-    return intervals.midnight(min([recent, *ends]))
+    gaps = [
+        gap
+        for (name, _), times in read.items()
+        for gap in intervals.subtract((max(requested[name], oldest), as_of), times)
+    ]
+    recent = intervals.shift(as_of, -(READ_AGAIN if read else FIRST_AUDIT))
+    return intervals.midnight(min([recent, *(start for start, _ in gaps)]))
 
 
 def is_covered(readings: Sequence[Reading], renamed: Mapping[str, str], period: Interval) -> bool:
