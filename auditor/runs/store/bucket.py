@@ -91,6 +91,7 @@ class Bucket:
 
     def create(self, path: str, data: bytes) -> bool:
         """See Objects."""
+        conflict: Exception
         for attempt in range(CONFLICT_ATTEMPTS):
             try:
                 self._api.put(self._store, path, data, mode="create", use_multipart=False)
@@ -101,7 +102,9 @@ class Bucket:
                     return False
                 conflict = error
             except (self._api.exceptions.BaseError, FileNotFoundError) as error:
-                raise self._store_error(error, "write") from None
+                if attempt >= ATTEMPTS - 1 or not bucket_errors.is_interrupted(str(error)):
+                    raise self._store_error(error, "write") from None
+                conflict = error
             time.sleep(0.1 * 2**attempt)
         raise self._store_error(conflict, "write")
 

@@ -62,6 +62,12 @@ def is_conflict(text: str) -> bool:
     return (match := _STATUS.search(text)) is not None and match[1] == "409"
 
 
+def is_interrupted(text: str) -> bool:
+    """Return whether the connection was closed during a request. MinIO closes it after it has rejected a conditional
+    write, and the client does not repeat the next one."""
+    return "kind: Interrupted" in text
+
+
 def store_error(name: str, error: Exception, operation: str, timeout: int) -> StoreError:
     """Return the error for a failed operation: `list`, `read`, `write` or `remove`."""
     reason, hint = _explain(name.partition("://")[0], str(error), operation, timeout)
