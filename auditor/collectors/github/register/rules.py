@@ -19,11 +19,14 @@ from auditor.model.facts.hosting import BranchRule
 from auditor.model.readings import BranchRules, Coverage, Reading, RequiredCheck, Rule, RuleVersion, Unread
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.json_locations import ResponseDocument
+from auditor.readers.text.times import seconds_between
 
 SOURCE = "GitHub's rulesets"
 HISTORY_DAYS = 180
 """How many days GitHub keeps the versions of a ruleset."""
 CLASSIC = "classic"
+_SAVING_SECONDS = 5
+"""How much later than the creation of a ruleset GitHub can record its first version."""
 
 
 @dataclass
@@ -39,6 +42,12 @@ class _Ruleset:
     @property
     def id(self) -> str:
         return f"ruleset/{self.today['id']}"
+
+    @property
+    def created(self) -> str:
+        """Return when the first version was saved, or "" if that is unknown."""
+        created, first = _created(self.today), self.states[0][0] if self.states else ""
+        return first if created and first and seconds_between(created, first) <= _SAVING_SECONDS else created
 
 
 def read(repository: GithubRepository, start: str) -> Reading:
@@ -151,12 +160,12 @@ def _read_branch(repository: GithubRepository, branch: str, histories: list[_Rul
     for ruleset in histories:
         known = _list_versions(repository, ruleset, branch)
         first = known[0].since if known else repository.api.context.as_of
-        is_complete = first <= max(start, _created(ruleset.today))
+        is_complete = first <= max(start, ruleset.created)
         if is_complete and not any(version.rule.active for version in known):
             continue  # it never applied to this branch
         versions += known
-        if time := _created(ruleset.today):
-            created[ruleset.id] = time
+        if ruleset.created:
+            created[ruleset.id] = ruleset.created
         if not is_complete:
             reasons.append(ruleset.unread or _explain_deleted(ruleset, first))
     return BranchRules(

@@ -1,12 +1,10 @@
 """Checks count as they were at the merge, and deleted ones are never an empty list."""
 
-import json
-
 import pytest
 
 from auditor.collectors.github.register import checks as reader
 from tests.collectors.github.register.reading import NOVEMBER, add
-from tests.github import checks, compliant, history, rest
+from tests.github import checks, compliant, history
 from tests.github.server import GitHub
 
 DAY = "2026-11-05T"
@@ -41,12 +39,11 @@ def test_the_latest_result_before_the_merge_counts(short, read):
     assert {check.app for check in changes[2].checks} == {0, compliant.ACTIONS}
 
 
-def test_a_required_status_that_was_set_again_after_the_merge_is_read_from_its_history(short, read, monkeypatch):
+def test_a_required_status_that_was_set_again_after_the_merge_is_read_from_its_history(short, read):
     short.repository.rulesets[0].rules[2]["parameters"]["required_status_checks"] = [{"context": "ci"}]
-    checks.status(short.repository.commits[add(short, "2026-11-05").head], "ci", f"{DAY}14:00:00Z")
-    earlier = [{"context": "ci", "state": "failure", "created_at": f"{DAY}10:00:00Z"}]
-    monkeypatch.setattr(rest, "ROUTES", [*rest.ROUTES])
-    rest.route(f"GET {rest.REPO}/commits/{{ref}}/statuses")(lambda _: json.dumps(earlier).encode())
+    head = short.repository.commits[add(short, "2026-11-05").head]
+    checks.status(head, "ci", f"{DAY}10:00:00Z", "failure")
+    checks.status(head, "ci", f"{DAY}14:00:00Z")
     with GitHub(short.world) as github:
         assert states(read(github, NOVEMBER).changes[0])["ci"] == "failed"
         github.order("*/statuses*", status=403)

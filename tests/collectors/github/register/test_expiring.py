@@ -109,3 +109,13 @@ def test_classic_protection_is_known_only_for_today(short, read):
     assert [(rule.id, rule.approvals) for rule in rules.current] == [("classic", 2), ("ruleset/41", 1)]
     assert versions(rules) == [("2025-10-01", True, "")]
     assert parts.coverage("rules").start == short.world.now
+
+
+def test_a_ruleset_of_the_organization_applies_while_it_selects_the_repository(short, read):
+    ruleset = short.repository.rulesets.pop()
+    short.world.organizations["my-org"].rulesets.append(ruleset)
+    for day, names in (("02", ["other"]), ("03", ["pay*"])):
+        conditions = ruleset.conditions | {"repository_name": {"include": names, "exclude": []}}
+        rulesets.edit(ruleset, "ada", f"2026-11-{day}T13:00:00Z", conditions=conditions)
+    (rules,) = read(short.world, NOVEMBER).of("rules")
+    assert versions(rules) == [("2026-11-02", False, "ada"), ("2026-11-03", True, "ada")]

@@ -3,6 +3,7 @@
 import msgspec
 import pytest
 
+from auditor.collectors.github.register.lists import MergedPulls
 from auditor.collectors.github.register.months import list_missing
 from auditor.model.configuration import Scope
 from tests.collectors.github.register.reading import BRANCH, NOVEMBER, START, add
@@ -219,3 +220,39 @@ def test_without_access_to_pull_requests_the_changes_are_listed_with_the_reason(
     assert (change.entered, change.approvals, parts.mismatches()) == ("pull request", None, [])
     unread = change.unread["approvals"]
     assert ("2026-11-24" in unread.reason, "Pull requests: read" in unread.hint, unread.deleted) == (True, True, False)
+
+
+def test_changes_under_the_previous_name_of_the_branch_are_listed(short, read):
+    add(short, "2026-10-05")
+    history.rename(short.repository, "trunk", "ada", "2026-11-03T09:00:00Z")
+    parts = read(short.world, "2026-10-01T00:00:00Z")
+    assert [(span.branch, len(span.changes)) for span in parts.of("spans")] == [("trunk", 0), ("trunk", 1)]
+    assert (parts.changes[0].entered, parts.mismatches()) == ("pull request", [])
+
+
+def test_a_pull_request_that_is_updated_between_two_pages_is_found(short, read, monkeypatch):
+    """A comment moves it from the second page to the first one."""
+    made = short.repository
+    old = add(short, "2026-10-05")
+    for minute in range(55):
+        pull = history.propose(made, "bo", "feat: x", {"x": b"%d" % minute}, f"2026-11-05T09:{minute:02}:00Z")
+        history.merge(made, pull, "bo", pull.created_at)
+    read_pages = MergedPulls._read_pages
+
+    def read_and_comment(self):
+        for page in read_pages(self):
+            old.updated_at = year.NOW
+            yield page
+
+    monkeypatch.setattr(MergedPulls, "_read_pages", read_and_comment)
+    parts = read(short.world, "2026-10-01T00:00:00Z")
+    assert (len(parts.changes), parts.changes[0].number, parts.mismatches()) == (56, old.number, [])
+
+
+def test_a_commit_without_a_known_pusher_is_not_only_by_the_app(short, read):
+    made = short.repository
+    add(short, "2026-11-03", author="renovate[bot]")
+    pull = add(short, "2026-11-05", author="renovate[bot]")
+    made.activity = [entry for entry in made.activity if entry["ref"] != f"refs/heads/{pull.branch}"]
+    names = [[one.name for one in change.approvals.contributors] for change in read(short.world, NOVEMBER).changes]
+    assert names == [["renovate[bot]"], ["renovate[bot]", "?"]]
