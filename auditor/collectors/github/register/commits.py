@@ -53,8 +53,8 @@ class BranchCommits:
         """Commit -> its message without the first line."""
         self.tip: Tip | None = None
         self._pages: Iterator[tuple[Any, dict[str, Any]]] = iter(())
-        self._line: dict[str, None] = {}
-        """The first parents of the head, up to the first one that was not read."""
+        self._line: dict[str, int] = {}
+        """The first parents of the head, up to the first one that was not read, each with its distance."""
         self._newest_on_page = ""
         self._error: RequestError | None = None
         text = f"ref(qualifiedName: {json.dumps('refs/heads/' + branch)}) {{ target {{ {_HISTORY} }} }}"
@@ -65,7 +65,7 @@ class BranchCommits:
             page = value["ref"]["target"]["history"]
             head = page["nodes"][0]
             self.tip = Tip(head["oid"], head["committedDate"], response.at())
-            self._line[head["oid"]] = None
+            self._line[head["oid"]] = 0
             self._add(page)
             if page["pageInfo"]["hasNextPage"]:
                 text = f"object(oid: {json.dumps(head['oid'])}) {{ {_HISTORY} }}"
@@ -74,6 +74,10 @@ class BranchCommits:
 
     def __contains__(self, commit: str) -> bool:
         return commit in self.history.parents or commit in self._line
+
+    def distance(self, commit: str) -> int:
+        """Return how many first parents a commit is away from the head. 0 if it is not one of them."""
+        return self._line.get(commit, 0)
 
     def read_until(self, commit: str, time: str) -> None:
         """Read the history back to a commit. A force push may have removed it, so commits with a date before `time`
@@ -100,4 +104,4 @@ class BranchCommits:
         self.descriptions |= {commit["oid"]: commit["messageBody"] for commit in page["nodes"]}
         self._newest_on_page = max((moment(commit["committedDate"]) for commit in page["nodes"]), default="")
         while (parents := self.history.parents.get(next(reversed(self._line)))) and parents[0] not in self._line:
-            self._line[parents[0]] = None
+            self._line[parents[0]] = len(self._line)

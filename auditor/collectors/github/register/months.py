@@ -149,12 +149,14 @@ def _find_request(change: Change, population: Population, branch: str) -> Reques
 
 def _describe_pull(pull: Pull) -> Request:
     value = pull.value
-    edited = max([value["lastEditedAt"] or "", *(event["createdAt"] for event in value["renamed"]["nodes"])])
+    renamed = max((event["createdAt"] for event in value["renamed"]["nodes"]), default="")
+    edited = max(value["lastEditedAt"] or "", renamed)
     return Request(
         title=clean_title(value["title"]),
         text=clean_description(value["body"] or ""),
         head_branch=clean_title(value["headRefName"]),
         edited=edited if edited > pull.merged_at else "",
+        title_kept=renamed <= pull.merged_at,
     )
 
 

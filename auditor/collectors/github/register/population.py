@@ -101,7 +101,7 @@ class Population:
                 self._compare(change, commits, since)
                 key = change.entry.commit, change.pull.number if change.pull is not None else 0
                 changes[key] = max(changes.get(key, change), change, key=lambda one: _SEVERITY.index(one.entry.way))
-        return sorted(changes.values(), key=lambda change: change.when)
+        return sorted(changes.values(), key=lambda change: (change.when, -commits.distance(change.entry.commit)))
 
     def _gather_sources(self, branch: str, since: str) -> Sources:
         last_second = format_time(parse_time(self._repository.api.context.as_of) - timedelta(seconds=1))

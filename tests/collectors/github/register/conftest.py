@@ -15,7 +15,7 @@ from tests.github.server import GitHub
 @pytest.fixture
 def short():
     """The organization of the test year, before its first change."""
-    return year._start()
+    return year.start()
 
 
 @pytest.fixture

@@ -58,7 +58,7 @@ def test_with_a_merge_queue_its_commit_counts(short, read):
         checks.run(made.commits[pull.head], "test", f"{DAY}10:00:00Z", "skipped")
         checks.run(made.commits[pull.merge_commit], "test", f"{DAY}12:50:00Z")
     changes = read(short.world, NOVEMBER).changes
-    assert sorted((change.number, states(change)["test"]) for change in changes) == [(1, "passed"), (2, "passed")]
+    assert [(change.number, states(change)["test"]) for change in changes] == [(1, "passed"), (2, "passed")]
 
 
 def test_all_pages_of_suites_and_runs_are_read(short, read):

@@ -5,6 +5,7 @@ import pytest
 
 from auditor.collectors.github.register.lists import MergedPulls
 from auditor.collectors.github.register.months import list_missing
+from auditor.collectors.github.register.texts import MAX_DESCRIPTION, clean_description
 from auditor.model.configuration import Scope
 from tests.collectors.github.register.reading import BRANCH, NOVEMBER, START, add
 from tests.github import checks, compliant, history, year
@@ -256,3 +257,10 @@ def test_a_commit_without_a_known_pusher_is_not_only_by_the_app(short, read):
     made.activity = [entry for entry in made.activity if entry["ref"] != f"refs/heads/{pull.branch}"]
     names = [[one.name for one in change.approvals.contributors] for change in read(short.world, NOVEMBER).changes]
     assert names == [["renovate[bot]"], ["renovate[bot]", "?"]]
+
+
+def test_a_long_description_keeps_its_tickets():
+    versions = " ".join(f"v1.{number}" for number in range(2000))
+    text = clean_description(f"PAY-1 {versions} see PAY-2, {versions} Closes #3")
+    assert len(text) <= MAX_DESCRIPTION
+    assert (text[:6], "PAY-2" in text, text[-9:]) == ("PAY-1 ", True, "Closes #3")
