@@ -30,7 +30,7 @@ class Request(Record, frozen=True, kw_only=True):
     title: str
     """Title of the pull request, or the first line of the commit message."""
     text: str = ""
-    """The beginning of the description, without secrets. Tickets are searched in it."""
+    """The description, without secrets, and shortened if it is long. Tickets are searched in it."""
     head_branch: str = ""
     """Name of the branch that was merged. Empty for a push."""
     edited: str = ""
@@ -82,7 +82,7 @@ class CheckResult(Record, frozen=True, kw_only=True):
     state: Literal["passed", "failed", "skipped", "pending"]
     finished: str = ""
     app: int = 0
-    """ID of the app that reported it. 0 for a commit status."""
+    """ID of the app that reported it. 0 for a commit status whose app is unknown, or that a person set."""
     page: str = ""
 
 

@@ -9,7 +9,9 @@ from dataclasses import dataclass
 from typing import Any, Literal
 
 from auditor.collectors.github import moment
+from auditor.collectors.github.api import encode_path
 from auditor.collectors.github.changes.connection import PAGE_INFO
+from auditor.collectors.github.changes.writers import actor_login
 from auditor.collectors.github.register.requests import explain, query_repository
 from auditor.collectors.github.register.retention import Retention
 from auditor.collectors.github.register.texts import clean_title
@@ -52,6 +54,7 @@ class _Run:
 
     started: str
     result: CheckResult
+    is_status: bool = False
 
 
 class Checks:
@@ -71,6 +74,8 @@ class Checks:
         self._batch_size = COMMITS_PER_QUERY
         self._refusal: Unread | None = None
         self._empty_probes = 0
+        self._apps: dict[str, int] = {}
+        """Slug -> ID of the apps that reported checks or statuses; 0 if it is unknown."""
         self._oldest = retention.now
         """The start of the oldest run that GitHub returned."""
 
@@ -124,7 +129,7 @@ class Checks:
         results = _find_results(runs, change.merged)
         required = self._required.get(branch)
         # A remaining commit status does not prove that required check runs were kept as well.
-        oldest = min((run.started for run in runs if run.result.app or not required), default=self._retention.now)
+        oldest = min((run.started for run in runs if not (run.is_status and required)), default=self._retention.now)
         if not any(change.pushed < limit <= oldest for limit in self._list_limits()):
             return results
         # GitHub deletes the oldest runs first, so the remaining results are the latest ones.
@@ -138,11 +143,11 @@ class Checks:
     def _read_replaced_statuses(self, branch: str, change: Tested, runs: list[_Run]) -> Iterator[_Run]:
         """Yield all commit statuses if one that may be required was set again after the merge. GraphQL returns only the
         latest ones. Raises RequestError."""
-        later = {run.result.name.lower() for run in runs if not run.result.app and run.started > change.merged}
+        later = {run.result.name.lower() for run in runs if run.is_status and run.started > change.merged}
         if later & (self._required.get(branch) or later):
             for page in self._repository.pages(f"/commits/{change.commit}/statuses", needs="Commit statuses: read"):
                 for status in page.value:
-                    yield self._parse_status(change.commit, status["context"], status["state"], status["created_at"])
+                    yield self._parse_status(change.commit, status | {"createdAt": status["created_at"]})
 
     def _read_batch(self, commits: list[str]) -> dict[str, list[_Run] | Unread]:
         """Return all runs of these commits. Raises RequestError."""
@@ -184,6 +189,8 @@ class Checks:
     def _list_suite_runs(self, commit: str, suite: dict[str, Any], previous: str) -> Iterator[_Run]:
         """Yield the runs of a check suite. `previous`: the cursor of the suite before it."""
         app = (suite["app"] or {}).get("databaseId") or 0
+        if app:
+            self._apps[suite["app"]["slug"]] = app
         for _ in range(MAX_PAGES):
             runs = suite["checkRuns"]
             if runs is None:
@@ -202,23 +209,40 @@ class Checks:
                 return
             contexts = value["statusCheckRollup"]["contexts"]
             for status in filter(None, contexts["nodes"]):
-                yield self._parse_status(commit, status["context"], status["state"], status["createdAt"])
+                yield self._parse_status(commit, status)
             if not contexts["pageInfo"]["hasNextPage"]:
                 return
             value = self._query([commit], _statuses_query(contexts["pageInfo"]["endCursor"]))[0]
         raise _too_many(commit)
 
-    def _parse_status(self, commit: str, context: str, state: str, created: str) -> _Run:
-        result = _STATES.get(state.upper(), "failed")
-        page = self._repository.page(f"/commit/{commit}")
-        finished = "" if result == "pending" else moment(created)
-        return _Run(moment(created), CheckResult(name=clean_title(context), state=result, finished=finished, page=page))
+    def _parse_status(self, commit: str, status: dict[str, Any]) -> _Run:
+        state, created = _STATES.get(status["state"].upper(), "failed"), moment(status["createdAt"])
+        result = CheckResult(
+            name=clean_title(status["context"]),
+            state=state,
+            finished="" if state == "pending" else created,
+            app=self._find_app(actor_login(status["creator"])),
+            page=self._repository.page(f"/commit/{commit}"),
+        )
+        return _Run(created, result, is_status=True)
+
+    def _find_app(self, login: str) -> int:
+        """Return the ID of the app with this account. 0 for a person, or if GitHub does not show the app."""
+        slug = login.removesuffix("[bot]")
+        if slug == login:
+            return 0
+        if slug not in self._apps:
+            try:
+                self._apps[slug] = int(self._repository.api.get(f"/apps/{encode_path(slug)}").value["id"])
+            except RequestError:
+                self._apps[slug] = 0
+        return self._apps[slug]
 
 
 def _suites_query(suites: str, runs: str = "first: 50") -> str:
     """Return the query for check suites with all their runs. Other lists omit runs that were repeated."""
     return (
-        f"checkSuites({suites}) {{ {PAGE_INFO} edges {{ cursor node {{ app {{ databaseId }} "
+        f"checkSuites({suites}) {{ {PAGE_INFO} edges {{ cursor node {{ app {{ databaseId slug }} "
         f"checkRuns({runs}, filterBy: {{checkType: ALL}}) {{ {PAGE_INFO} nodes {{ "
         "name conclusion startedAt completedAt url } } } } }"
     )
@@ -227,7 +251,7 @@ def _suites_query(suites: str, runs: str = "first: 50") -> str:
 def _statuses_query(cursor: str) -> str:
     return (
         f"statusCheckRollup {{ contexts(first: 100{_after(cursor)}) {{ {PAGE_INFO} nodes {{ "
-        "... on StatusContext { context state createdAt } } } }"
+        "... on StatusContext { context state createdAt creator { __typename login } } } } }"
     )
 
 

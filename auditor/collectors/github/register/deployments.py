@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from auditor.collectors.github import environments, moment
+from auditor.collectors.github import environments
 from auditor.collectors.github.deployments import Draft, add_commits, add_run, previous_commit, records
 from auditor.collectors.github.deployments.commits import CommitGraph
 from auditor.collectors.github.deployments.gates import Gate
@@ -23,8 +23,6 @@ from auditor.readers.http.errors import RequestError
 
 SOURCE = "GitHub's deployments"
 APPROVALS_SOURCE = "GitHub's workflow runs"
-MAX_WAIT_DAYS = 35
-"""How long a deployment can start after its record was created: the maximum duration of a workflow run."""
 MAX_PRECEDENTS = 3
 """Number of settled deployments that are read to prove that an environment had reviewers before an unapproved one."""
 _BYPASSES = {
@@ -66,12 +64,15 @@ class _Reader:
 
     def __init__(self, repository: GithubRepository, wanted: Wanted, retention: Retention, graph: CommitGraph) -> None:
         self._repository, self._wanted, self._retention = repository, wanted, retention
-        self._runs = Runs(repository, Period(start=wanted.start, end=retention.now))
+        self._period = Period(start=wanted.start, end=retention.now)
+        self._runs = Runs(repository, self._period)
         self._graph = graph
 
     def read_environment(self, environment: Environment) -> Iterator[DeploymentRecord]:
         """Yield the deployments to an environment that are not settled. Raises RequestError."""
-        listed = self._list_records(environment)
+        listed = records.read(self._repository, environment.name, self._period, with_payload=True)
+        if listed.error is not None:
+            raise listed.error
         unsettled = [group for group in group_records(listed.entries) if self._is_wanted(group)]
         self._runs.load(
             {group.first.run: group.started for group in unsettled if group.first.run and self._is_kept(group)}
@@ -87,36 +88,21 @@ class _Reader:
                 self._add_run(draft, gate, groups[:number])
             yield self._build_record(environment, draft)
 
-    def _list_records(self, environment: Environment) -> records.Records:
-        """Return the records since the wanted start, or only the latest ones if the earlier ones are stored."""
-        now, start = self._retention.now, self._wanted.start
-        recent = moment(now, days_before=MAX_WAIT_DAYS)
-        stored = self._wanted.stored.get(f"{self._repository.name}@{self._repository.default_branch}", [])
-        is_update = start < recent and any(first <= start for first, _ in stored)
-        for since in [recent, start] if is_update else [start]:
-            listed = records.read(self._repository, environment.name, Period(start=since, end=now), with_payload=True)
-            if listed.error is not None:
-                raise listed.error
-            oldest = [group for group in group_records(listed.entries) if group.started < recent]
-            if listed.is_all or any(self._identity(group) in self._wanted.settled_deployments for group in oldest):
-                break
-        return listed
-
     def _add_run(self, draft: Draft, gate: Gate, earlier: list[Group]) -> None:
         """Add the approvals. If there are none, it depends on earlier deployments whether the gate was bypassed."""
         group = draft.group
         if group.first.run:
             self._runs.load({group.first.run: group.started})
         add_run(draft, self._repository, self._runs, gate)
-        if "bypass" not in draft.values or draft.values["bypass"] == "outside":
-            settled = [other for other in earlier if other.first.run and not self._is_wanted(other)]
-            same_commit = [other for other in settled if other.first.commit == group.first.commit]
-            if draft.values.get("approvals") == [] and settled:
-                for other in filter(self._is_kept, [*same_commit[-1:], *settled[-MAX_PRECEDENTS:]]):
-                    self._remember(gate, other)
-                draft.errors.clear()
-                draft.values.pop("bypass", None)
-                add_run(draft, self._repository, self._runs, gate)
+        if draft.values.get("approvals") != [] or draft.values.get("bypass", "outside") != "outside":
+            return
+        settled = [other for other in earlier if other.first.run and not self._is_wanted(other)]
+        same_commit = [other for other in settled if other.first.commit == group.first.commit]
+        for other in filter(self._is_kept, [*same_commit[-1:], *settled[-MAX_PRECEDENTS:]]):
+            self._remember(gate, other)
+        draft.errors.pop("bypass", None)
+        draft.values.pop("bypass", None)
+        add_run(draft, self._repository, self._runs, gate)
 
     def _remember(self, gate: Gate, group: Group) -> None:
         try:

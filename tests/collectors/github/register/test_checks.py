@@ -119,3 +119,11 @@ def test_without_the_permission_checks_are_unread_but_not_deleted(short, read):
     parts = read(short.world, "2026-10-01T00:00:00Z", token=compliant.AUDITOR)
     assert [(change.checks, change.unread["checks"].deleted) for change in parts.changes] == [(None, False)] * 2
     assert "Checks: read" in parts.coverage("checks").unread.hint
+
+
+def test_a_commit_status_has_the_app_that_set_it(short, read):
+    head = short.repository.commits[add(short, "2026-11-05").head]
+    for creator in ("renovate[bot]", "github-actions[bot]", "bo"):
+        checks.status(head, creator, f"{DAY}10:00:00Z", creator=creator)
+    apps = {check.name: check.app for check in read(short.world, NOVEMBER).changes[0].checks}
+    assert (apps["renovate[bot]"], apps["github-actions[bot]"], apps["bo"]) == (2740, compliant.ACTIONS, 0)

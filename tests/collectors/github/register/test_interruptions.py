@@ -36,6 +36,7 @@ def test_a_rate_limit_at_any_request_keeps_only_complete_parts(short, read, tmp_
     assert kept == set(range(len(complete.items)))
 
 
+@pytest.mark.slow
 def test_a_month_is_yielded_before_older_pages_are_requested(read):
     busy = year.busy(240)
     with GitHub(busy.world) as github:
