@@ -1,12 +1,10 @@
 """Checks count as they were at the merge, and deleted ones are never an empty list."""
 
-import json
-
 import pytest
 
 from auditor.collectors.github.register import checks as reader
 from tests.collectors.github.register.reading import NOVEMBER, add
-from tests.github import checks, compliant, history, rest
+from tests.github import checks, compliant, history
 from tests.github.server import GitHub
 
 DAY = "2026-11-05T"
@@ -41,12 +39,11 @@ def test_the_latest_result_before_the_merge_counts(short, read):
     assert {check.app for check in changes[2].checks} == {0, compliant.ACTIONS}
 
 
-def test_a_required_status_that_was_set_again_after_the_merge_is_read_from_its_history(short, read, monkeypatch):
+def test_a_required_status_that_was_set_again_after_the_merge_is_read_from_its_history(short, read):
     short.repository.rulesets[0].rules[2]["parameters"]["required_status_checks"] = [{"context": "ci"}]
-    checks.status(short.repository.commits[add(short, "2026-11-05").head], "ci", f"{DAY}14:00:00Z")
-    earlier = [{"context": "ci", "state": "failure", "created_at": f"{DAY}10:00:00Z"}]
-    monkeypatch.setattr(rest, "ROUTES", [*rest.ROUTES])
-    rest.route(f"GET {rest.REPO}/commits/{{ref}}/statuses")(lambda _: json.dumps(earlier).encode())
+    head = short.repository.commits[add(short, "2026-11-05").head]
+    checks.status(head, "ci", f"{DAY}10:00:00Z", "failure")
+    checks.status(head, "ci", f"{DAY}14:00:00Z")
     with GitHub(short.world) as github:
         assert states(read(github, NOVEMBER).changes[0])["ci"] == "failed"
         github.order("*/statuses*", status=403)
@@ -61,7 +58,7 @@ def test_with_a_merge_queue_its_commit_counts(short, read):
         checks.run(made.commits[pull.head], "test", f"{DAY}10:00:00Z", "skipped")
         checks.run(made.commits[pull.merge_commit], "test", f"{DAY}12:50:00Z")
     changes = read(short.world, NOVEMBER).changes
-    assert sorted((change.number, states(change)["test"]) for change in changes) == [(1, "passed"), (2, "passed")]
+    assert [(change.number, states(change)["test"]) for change in changes] == [(1, "passed"), (2, "passed")]
 
 
 def test_all_pages_of_suites_and_runs_are_read(short, read):
@@ -122,3 +119,11 @@ def test_without_the_permission_checks_are_unread_but_not_deleted(short, read):
     parts = read(short.world, "2026-10-01T00:00:00Z", token=compliant.AUDITOR)
     assert [(change.checks, change.unread["checks"].deleted) for change in parts.changes] == [(None, False)] * 2
     assert "Checks: read" in parts.coverage("checks").unread.hint
+
+
+def test_a_commit_status_has_the_app_that_set_it(short, read):
+    head = short.repository.commits[add(short, "2026-11-05").head]
+    for creator in ("renovate[bot]", "github-actions[bot]", "bo"):
+        checks.status(head, creator, f"{DAY}10:00:00Z", creator=creator)
+    apps = {check.name: check.app for check in read(short.world, NOVEMBER).changes[0].checks}
+    assert (apps["renovate[bot]"], apps["github-actions[bot]"], apps["bo"]) == (2740, compliant.ACTIONS, 0)
