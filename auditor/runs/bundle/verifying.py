@@ -43,8 +43,8 @@ from auditor.runs.store.references import referenced_paths
 MAX_MANIFEST = 1 << 28
 SHOWN = 5
 """Maximum number of entries in a list."""
-CHECKS = ("file", "contents", "signature", "time", "runs", "judgement", "answers", "register")
-"""Checks in their order. Each is a method of `_BundleChecks`, which returns None if the check does not apply."""
+CHECKS = ("file", "contents", "signature", "time", "runs", "judgement", "answers")
+"""Checks of every bundle in their order. Each is a method of `_BundleChecks`."""
 Progress = Callable[[str], None]
 
 
@@ -80,7 +80,7 @@ def verify(path: Path, trusted: TrustAnchors, most: int = 0, progress: Progress 
 
 def _run_checks(bundle: _BundleChecks, sha256: str) -> Verification:
     checks: list[Check] = []
-    for name in CHECKS:
+    for name in (*CHECKS, "register"):
         try:
             checks += filter(None, [getattr(bundle, name)()])
         except InvalidBundle as error:
