@@ -53,6 +53,8 @@ def command(
         if runs is not None:
             report = runs.with_earlier_runs(report, evidence, library)
             stored = runs.try_save(report, evidence, library)
+            if any(target.format in {"html", "json"} for target in targets):
+                report = runs.with_register(report, configuration)
     report = replace(report, imported=imported)  # after the run was saved, which contains only the results of the audit
     output.emit(report, targets, everything=everything)
     if runs is not None:
@@ -61,6 +63,10 @@ def command(
             common.print_note(f"Saved as run {stored.number} in {runs.store.objects.name}.")
     code = running.exit_code(report, options)
     publishing.publish(report, publish, code)
+    if runs is not None and isinstance(stored, Run):
+        from auditor.cli.updating import update_after_audit
+
+        update_after_audit(runs.store, configuration)
     if runs is not None and isinstance(stored, StoreError):
         raise stored
     return code

@@ -36,6 +36,8 @@ class Event(Record, frozen=True, kw_only=True):
     could be read."""
     merged_by: str = ""
     """Account that merged or pushed the change, or used the bypass. Empty for a deployment."""
+    change: str = ""
+    """ID of the change in the register of changes. Empty for other events."""
 
 
 class Item(Record, frozen=True, kw_only=True):
@@ -165,11 +167,22 @@ class AspectTest(Record, frozen=True, kw_only=True):
     """Parts of the population that could not be evaluated."""
     sample: Sample | None = None
     """Sample. null for the complete population."""
+    register_sample: bool = False
+    """Whether the sample is that of the register of changes, instead of a draw from this population."""
 
     @property
     def asked(self) -> bool:
         """Return whether any run in the period evaluated this aspect."""
         return not self.why_not or bool(self.items or self.undetermined)
+
+
+class CoveredPeriod(Record, frozen=True, kw_only=True):
+    """A time for which the activity records of a server were read (RFC 3339)."""
+
+    start: str
+    """First moment."""
+    end: str
+    """Last moment."""
 
 
 class ControlEvidence(Record, frozen=True, kw_only=True):
@@ -199,6 +212,8 @@ class ControlEvidence(Record, frozen=True, kw_only=True):
     """Tests of its aspects."""
     redefined: list[Redefined] = []
     """Changes of the control during the period."""
+    covered: list[CoveredPeriod] = []
+    """Times for which its activity records were read, if they are shorter than those of the assessment."""
 
 
 class Criterion(Record, frozen=True, kw_only=True):
@@ -208,15 +223,6 @@ class Criterion(Record, frozen=True, kw_only=True):
     """Content of the clause, in our own words."""
     controls: dict[str, Relationship] = {}
     """Control ID -> relationship with the clause."""
-
-
-class CoveredPeriod(Record, frozen=True, kw_only=True):
-    """A time for which the activity records of a server were read (RFC 3339)."""
-
-    start: str
-    """First moment."""
-    end: str
-    """Last moment."""
 
 
 class Assessment(Record, frozen=True, kw_only=True):
@@ -268,6 +274,10 @@ class Assessment(Record, frozen=True, kw_only=True):
     """Assumptions and omissions of the last run -> value, or what they affect."""
     pseudonyms: bool = False
     """Whether the names of people are replaced."""
+    register: list[tuple[str, str]] = []
+    """Statements about the register of changes, each with its label. Empty if the bundle contains no register."""
+    register_omitted: bool = False
+    """Whether the store has a register that the bundle does not contain, because names are replaced."""
     criteria: dict[str, Criterion] = {}
     """Clauses, by their IDs."""
     controls: dict[str, ControlEvidence] = {}

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Literal
 
 import msgspec
 
-from auditor.collectors import Access, Template, Yielded
+from auditor.collectors import Access, Notice, Template, Yielded
 from auditor.errors import UsageError
 from auditor.evidence.collected import HostedRepository, Output
 from auditor.evidence.context import AttestationReader, CollectContext, FileServer
@@ -26,6 +26,7 @@ from auditor.readers.text.yaml import Node
 
 if TYPE_CHECKING:
     from auditor.collectors.github.writing import GithubWriter
+    from auditor.model.readings import Interruption, Reading, Wanted
 
 KINDS = (
     "hosted_repository",
@@ -141,6 +142,13 @@ def collect(config: Config, context: CollectContext) -> Iterator[Yielded | Outpu
         )
 
 
+def read_changes(config: Config, context: CollectContext, wanted: Wanted) -> Iterator[Reading | Interruption]:
+    """Yield what the register of changes needs. Raises UsageError if GitHub rejects the credentials."""
+    from auditor.collectors.github import register
+
+    yield from register.read(config, context, wanted)
+
+
 def open_attestations(config: Config, context: CollectContext) -> AttestationReader:
     """Return a reader for the attestations that GitHub stores for images."""
     from auditor.collectors.github.attestations import Attestations
@@ -218,7 +226,7 @@ def sender(api_url: str, owner: str) -> GithubWriter:
     return GithubWriter(api_url.rstrip("/"), credentials)
 
 
-def access(config: Config, context: CollectContext) -> Iterator[Access]:
+def access(config: Config, context: CollectContext) -> Iterator[Access | Notice]:
     """Yield what the credentials can read for each owner. Raises UsageError if GitHub rejects the credentials."""
     from auditor.collectors.github.preflight import check_access
 

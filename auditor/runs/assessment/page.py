@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Iterator
 from importlib.resources import files
@@ -16,7 +15,8 @@ from auditor.model.control import Aspect
 from auditor.model.history import IN_FORCE, State
 from auditor.reports.html import templates
 from auditor.reports.html.pages import mark_code
-from auditor.reports.words import escape_controls, format_time, one_line, plural
+from auditor.reports.register.wording import ORIGIN_MEANINGS
+from auditor.reports.words import ORIGIN_SIGNS, format_time, one_line, plural
 from auditor.runs.assessment import tables, wording
 
 MAX_EVENTS = 25
@@ -60,7 +60,7 @@ def render(assessment: Assessment) -> str:
     style = files(__package__).joinpath("page.css").read_text(encoding="utf-8")
     not_tested = _group_by_reason(assessment)
     untested = {name for name, control in assessment.controls.items() if wording.result(control) == "not tested"}
-    footer = _css_string(
+    footer = templates.css_string(
         f"{one_line(assessment.organization)}: evidence relevant to {assessment.title}, {assessment.first} to {assessment.last}"
     )
     text: str = (
@@ -87,8 +87,17 @@ def render(assessment: Assessment) -> str:
                 for control in assessment.controls.values()
                 for test in control.tests
             ),
+            register_sample=any(
+                test.register_sample for control in assessment.controls.values() for test in control.tests
+            ),
             sample=next(
-                (test.sample for control in assessment.controls.values() for test in control.tests if test.sample), None
+                (
+                    test.sample
+                    for control in assessment.controls.values()
+                    for test in control.tests
+                    if test.sample and not test.register_sample
+                ),
+                None,
             ),
         )
     )
@@ -101,6 +110,8 @@ def _environment() -> Any:
         wording=wording,
         COLUMNS=COLUMNS,
         IN_FORCE=IN_FORCE,
+        ORIGIN_MEANINGS=ORIGIN_MEANINGS,
+        ORIGIN_SIGNS=ORIGIN_SIGNS,
         CSS_CLASSES=_CSS_CLASSES,
         MAX_CONTAINERS=MAX_CONTAINERS,
         table=tables.csv_path,
@@ -110,11 +121,6 @@ def _environment() -> Any:
         moment=format_time, plural=plural, one_line=one_line, names=wording.format_names, code=mark_code
     )
     return environment
-
-
-def _css_string(text: str) -> str:
-    """Return a text as a CSS string. All characters that could end it are escaped."""
-    return '"' + re.sub(r"[^\w ,.:-]", lambda match: f"\\{ord(match[0]):x} ", escape_controls(text)) + '"'
 
 
 def _count_results(assessment: Assessment, controls: object) -> dict[wording.Result, int]:
