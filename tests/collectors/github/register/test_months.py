@@ -3,7 +3,9 @@
 import msgspec
 import pytest
 
+from auditor.collectors.github.register.lists import MergedPulls
 from auditor.collectors.github.register.months import list_missing
+from auditor.collectors.github.register.texts import MAX_DESCRIPTION, clean_description
 from auditor.model.configuration import Scope
 from tests.collectors.github.register.reading import BRANCH, NOVEMBER, START, add
 from tests.github import checks, compliant, history, year
@@ -42,12 +44,15 @@ def test_the_test_year_has_one_record_for_each_change(read):
 
 
 @pytest.mark.slow
-def test_2000_changes_take_at_most_300_requests_and_a_further_day_few(read):
+def test_2000_changes_take_at_most_300_requests_and_a_further_day_few(read, monkeypatch):
+    """All are merged with merge commits, which makes the history four times as long."""
+    merge = history.merge
+    monkeypatch.setattr(history, "merge", lambda *values, **options: merge(*values, **options | {"method": "merge"}))
     busy = year.busy()
     with GitHub(busy.world) as github:
+        github.checked = False
         parts = read(github)
-        approvals = [request for request in parts.requests if request.path.endswith("/approvals")]
-        print("REQUESTS", len(parts.requests), len(approvals))
+        approvals = [request for request in parts.requests if "/approvals" in request.path]
         assert (len(parts.changes), parts.stops, parts.mismatches()) == (2000, [], [])
         assert len(parts.requests) - len(approvals) <= 300
         assert len(approvals) == sum(one.when >= "2026-08-26T14:30" for one in parts.of("deployments"))
@@ -55,7 +60,6 @@ def test_2000_changes_take_at_most_300_requests_and_a_further_day_few(read):
         add(busy, "2026-11-25")
         settled = frozenset(one.id for one in parts.of("deployments"))
         night = read(github, stored={BRANCH: [(START, year.NOW)]}, settled_deployments=settled)
-        print("NIGHT", len(night.requests), [(one.path, one.status) for one in night.requests])
     assert [change.number for change in night.changes] == [2001]
     assert sum(request.status != 304 for request in night.requests) <= 12
 
@@ -105,7 +109,7 @@ def test_changes_that_the_activity_log_lacks_are_mismatches(short, read):
     parts = read(short.world, "2026-10-01T00:00:00Z")
     assert sorted((one.number, one.entered, len(one.commits), one.merged_by) for one in parts.changes) == [
         (0, "unknown", 1, ""), (1, "pull request", 1, "bo"), (2, "unknown", 3, "bo"), (3, "pull request", 1, "bo")
-    ] or print(parts.changes)  # fmt: skip
+    ]  # fmt: skip
     assert [span.missing_from for span in parts.of("spans")] == [
         {pushed: ["activity"]},
         {pull.merge_commit: ["activity"]},
@@ -166,13 +170,13 @@ def test_a_push_by_the_approver_long_before_the_month_is_found(short, read):
     history.merge(made, pull, "bo", "2026-11-03T11:00:00Z")
     parts = read(short.world, NOVEMBER)
     assert parts.changes[0].approvals.reviews[0].contributor
-    assert sum(request.path.endswith("/activity") for request in parts.requests) == 3
+    assert sum("/activity" in request.path for request in parts.requests) == 3
 
 
 def test_a_push_before_the_month_proves_the_access_of_a_reviewer_who_left(short, read):
     made = short.repository
     for time in ("2026-01-10T09:00:00Z", "2026-08-10T09:00:00Z"):
-        history.push(made, f"try-{time[:7]}", made.branches["main"], "finn", time, kind="branch_creation")
+        history.propose(made, "finn", "feat: x", {"x": b""}, time)
     fill_log(made, "2026-08-20T09:00:00Z")
     add(short, "2026-09-10", approver="finn")
     del made.collaborators["finn"]
@@ -198,8 +202,8 @@ def test_edits_reviews_and_checks_without_a_push_are_current(short, read):
     pull = add(short, "2026-11-05")
     with GitHub(short.world) as github:
         assert not read(github, NOVEMBER).changes[0].request.edited
-        history.describe(pull, f"PAY-7 <!-- PAY-0 --> {'x' * 3980} ghp_{'a' * 36}", "2026-11-06T09:00:00Z")
-        history.retitle(pull, f"Use ghp_{'a' * 36}", "bo", "2026-11-07T09:00:00Z")
+        history.describe(pull, f"PAY-7 <!-- PAY-0 --> {'x' * 3980} ghp_{'z' * 36}", "2026-11-06T09:00:00Z")
+        history.retitle(pull, f"Use ghp_{'z' * 36}", "bo", "2026-11-07T09:00:00Z")
         history.review(short.repository, pull, "eli", "2026-11-08T09:00:00Z")
         checks.run(short.repository.commits[pull.head], "scan", "2026-11-05T10:00:00Z")
         (change,) = read(github, NOVEMBER).changes
@@ -217,3 +221,46 @@ def test_without_access_to_pull_requests_the_changes_are_listed_with_the_reason(
     assert (change.entered, change.approvals, parts.mismatches()) == ("pull request", None, [])
     unread = change.unread["approvals"]
     assert ("2026-11-24" in unread.reason, "Pull requests: read" in unread.hint, unread.deleted) == (True, True, False)
+
+
+def test_changes_under_the_previous_name_of_the_branch_are_listed(short, read):
+    add(short, "2026-10-05")
+    history.rename(short.repository, "trunk", "ada", "2026-11-03T09:00:00Z")
+    parts = read(short.world, "2026-10-01T00:00:00Z")
+    assert [(span.branch, len(span.changes)) for span in parts.of("spans")] == [("trunk", 0), ("trunk", 1)]
+    assert (parts.changes[0].entered, parts.mismatches()) == ("pull request", [])
+
+
+def test_a_pull_request_that_is_updated_between_two_pages_is_found(short, read, monkeypatch):
+    """A comment moves it from the second page to the first one."""
+    made = short.repository
+    old = add(short, "2026-10-05")
+    for minute in range(55):
+        pull = history.propose(made, "bo", "feat: x", {"x": b"%d" % minute}, f"2026-11-05T09:{minute:02}:00Z")
+        history.merge(made, pull, "bo", pull.created_at)
+    read_pages = MergedPulls._read_pages
+
+    def read_and_comment(self):
+        for page in read_pages(self):
+            old.updated_at = year.NOW
+            yield page
+
+    monkeypatch.setattr(MergedPulls, "_read_pages", read_and_comment)
+    parts = read(short.world, "2026-10-01T00:00:00Z")
+    assert (len(parts.changes), parts.changes[0].number, parts.mismatches()) == (56, old.number, [])
+
+
+def test_a_commit_without_a_known_pusher_is_not_only_by_the_app(short, read):
+    made = short.repository
+    add(short, "2026-11-03", author="renovate[bot]")
+    pull = add(short, "2026-11-05", author="renovate[bot]")
+    made.activity = [entry for entry in made.activity if entry["ref"] != f"refs/heads/{pull.branch}"]
+    names = [[one.name for one in change.approvals.contributors] for change in read(short.world, NOVEMBER).changes]
+    assert names == [["renovate[bot]"], ["renovate[bot]", "?"]]
+
+
+def test_a_long_description_keeps_its_tickets():
+    versions = " ".join(f"v1.{number}" for number in range(2000))
+    text = clean_description(f"PAY-1 {versions} see PAY-2, {versions} Closes #3")
+    assert len(text) <= MAX_DESCRIPTION
+    assert (text[:6], "PAY-2" in text, text[-9:]) == ("PAY-1 ", True, "Closes #3")
