@@ -68,6 +68,8 @@ def evaluate_checks(change: Change, rules: RulesAt) -> TestResult:
         parts.append(f"{passed} had passed before the merge.")
     if skipped := join_code(result.name for result in found if result.state == "skipped"):
         parts.append(f"GitHub skipped {skipped}, and counts a skipped check as passed.")
+    if not passed:
+        return unknown(f"{parts[0]} No required check ran, so it is unknown whether the change was tested.{note}")
     return TestResult(status="pass", detail=" ".join(parts) + note, origin=origin)
 
 
