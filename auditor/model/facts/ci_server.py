@@ -27,7 +27,7 @@ class ServerProject(Fact, frozen=True, kw_only=True):
     name: str
     """Slug of the project."""
     pull_request_definitions: bool | None
-    """Whether a pull request runs the pipeline files of its own branch, which nobody has reviewed."""
+    """Whether a pull request runs the pipeline files of its own branch, before any review."""
     earlier_uses: list[Remark] = []
     """Times in the audit period when this was on, each as "from 2026-12-08 15:00 to 2026-12-10 09:00 UTC". Listed only
     if it is off today, and if the audit log could be read."""

@@ -50,7 +50,7 @@ TESTS: dict[TestName, Criterion] = {
     "under_rule": Criterion(
         "E",
         "Under the branch rule",
-        "A branch rule that requires a pull request was in force at the merge.",
+        "A branch rule that requires a pull request was active at the merge.",
         "Not under the branch rule",
     ),
     "deployed_with_approval": Criterion(

@@ -17,7 +17,7 @@ _CHANGE = (("Change", 28), ("Title", 40), ("Merged at", 17))
 _REGISTER = (
     *_CHANGE, ("Result", 12), ("Repository", 24), ("Branch", 10), ("Ticket", 14), ("Written or pushed by", 24),
     ("Approved by", 34), ("First approved at", 17), ("Merged by", 16), ("Required checks", 36),
-    ("Branch rule in force", 36), ("Release", 16), ("Image digest", 38), ("Deployment", 30), ("First deployed at", 17),
+    ("Branch rule at the merge", 36), ("Release", 16), ("Image digest", 38), ("Deployment", 30), ("First deployed at", 17),
     ("Deployment approved by", 36), *((test.heading, 15) for test in wording.TESTS.values()),
     ("Deviations and unknown results", 70), ("Observed or reconstructed", 16), ("How each value is known", 110),
     ("In the sample", 10), ("Commit", 43), *_ASSESSOR,

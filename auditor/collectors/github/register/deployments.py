@@ -26,7 +26,7 @@ APPROVALS_SOURCE = "GitHub's workflow runs"
 MAX_PRECEDENTS = 3
 """Number of settled deployments that are read to prove that an environment had reviewers before an unapproved one."""
 _BYPASSES = {
-    "outside": "was recorded without a workflow run, so no reviewer was asked",
+    "outside": "was recorded without a workflow run, so it had no approval",
     "rejected": "started although a reviewer had rejected it",
     "unapproved": "started without the approval of a required reviewer",
 }
