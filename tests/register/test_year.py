@@ -62,7 +62,7 @@ def serve(auditor, monkeypatch, tmp_path, request):  # noqa: F811
 
 
 def find_row(register, change):
-    (row,) = (row for row in register.rows if row.commit == change.commit)
+    (row,) = (row for row in register.rows if (row.commit, row.number) == (change.commit, change.number))
     return row
 
 
@@ -278,7 +278,7 @@ def test_a_commit_status_counts_as_it_was_at_the_merge(serve):
 def test_a_change_whose_only_required_check_was_skipped_does_not_pass(serve):
     made = year.start()
     merge(made, open_pull(made, "05", check="skipped"))
-    assert results(serve(made).register(), "tested") != ["pass"]
+    assert results(serve(made).register(), "tested") == ["unknown"]
 
 
 def test_changes_that_a_merge_queue_merged_together_are_deployed_together(serve):
