@@ -111,7 +111,7 @@ def test_a_force_push_to_the_commit_of_another_change_has_its_own_row():
         ([], None, "fail", "had no result"),
         ([check(), check("failed", app=3)], None, "fail", "had failed"),
         ([check(), check("failed", "lint")], None, "pass", "`test` had passed"),
-        ([check("skipped")], None, "pass", "skipped"),
+        ([check("skipped")], None, "unknown", "skipped"),
         ([check()], history((1, rule(checks=[RequiredCheck(name="test", app=1)]))), "unknown", "commit status"),
         ([check(app=2)], history((1, rule(checks=[RequiredCheck(name="test", app=1)]))), "fail", "required app"),
         ([check()], history((1, rule()), (15, rule(checks=[RequiredCheck(name="new")]))), "pass", "`test`"),

@@ -1,5 +1,6 @@
 """`auditor changes` on the command line, with the test year on a mock of GitHub."""
 
+import copy
 import csv
 import io
 import zipfile
@@ -108,6 +109,7 @@ def test_each_change_has_the_expected_row(serve):
     assert (sources.mismatches, sources.unread, sources.not_read, register.contradictions) == ([], [], [], [])
 
 
+@pytest.mark.slow
 def test_without_the_ruleset_history_results_become_unknown_but_not_wrong(serve):
     """A token with read permissions shows only that the ruleset has not changed since 2026-10-12."""
     team = serve(token=compliant.AUDITOR)
@@ -117,6 +119,7 @@ def test_without_the_ruleset_history_results_become_unknown_but_not_wrong(serve)
     assert find_row(register, changes[-9]).tests["under_rule"].status == "unknown"
 
 
+@pytest.mark.slow
 def test_the_first_day_and_the_register_for_an_assessor(serve, tmp_path):
     team = serve()
     first = team.run("changes", *YEAR)
@@ -170,6 +173,7 @@ def test_the_rate_limit_keeps_complete_months_and_the_next_run_continues(serve):
     assert (complete.completeness[0].not_read, complete.contradictions, complete.notices) == ([], [], [])
 
 
+@pytest.mark.slow
 def test_the_command_waits_for_the_end_of_the_rate_limit(serve, monkeypatch):
     team = serve()
     team.github.exhaust(REQUESTS_FOR_SOME_MONTHS)
@@ -197,6 +201,7 @@ def test_a_nightly_audit_adds_observed_changes(serve):
     assert [str(one.deployments[0].origin) for one in (row, earlier)] == ["observed on 2026-11-27"] * 2
 
 
+@pytest.mark.slow
 def test_stored_values_remain_after_github_has_deleted_them(serve):
     team = serve()
     period = ("--period", "2025-12-01..2026-11-24")
@@ -224,6 +229,7 @@ def test_a_different_response_is_a_contradiction_and_the_first_value_remains(ser
     assert ([review.by for review in row.reviews], row.status) == ([change.approver], "fail")
 
 
+@pytest.mark.slow
 def test_ordinary_events_after_a_reading_are_no_contradictions(serve):
     """A rerun, a late approval, a reviewer who leaves and an edit of the ruleset do not change what was true."""
     team = serve()
@@ -321,3 +327,20 @@ def test_a_required_check_is_no_finding_when_github_has_deleted_all_its_results(
     report = team.run("audit", "--control", "branches.required_checks")
     assert "did not report" not in report.out
     assert "merged on 2026-11-23, and GitHub deletes check results" in " ".join(report.out.split())
+
+
+@pytest.mark.parametrize("removed", ["approvals", "checks"])
+def test_requirements_that_were_removed_for_some_days_are_a_deviation(serve, removed):
+    """A removal that is not undone is a new rule, and no deviation."""
+    made = year.start()
+    ruleset = made.repository.rulesets[0]
+    strict, weak = ruleset.rules, copy.deepcopy(ruleset.rules[: 2 if removed == "checks" else 3])
+    weak[1]["parameters"]["required_approving_review_count"] = int(removed == "checks")
+    for day, rules in enumerate((strict, weak, strict, weak), 1):
+        rulesets.edit(ruleset, year.OWNER, f"2026-10-0{day}T08:00:00Z", rules=rules)
+        made.add(year.Change(f"2026-10-0{day}", "bo", "cleo"))
+    register = serve(made).register()
+    assert results(register, "under_rule") == ["pass", "fail", "pass", "pass"]
+    assert (
+        f"no {removed} by ada on 2026-10-02 08:00 UTC, until 2026-10-03" in register.rows[1].tests["under_rule"].detail
+    )

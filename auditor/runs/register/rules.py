@@ -169,6 +169,27 @@ class RuleHistory:
         until = f", until {format_time(end)}" if end else ""
         return f"{_capitalize(_name(version.rule))} was {action}{by} on {format_time(version.since)}{until}."
 
+    def _describe_suspension(self, identity: str, rules: RulesAt, time: str) -> str:
+        """Return who removed all approvals or all checks from a rule that later required them again. "" if nobody did,
+        or if another rule required them."""
+        versions = self._versions.get(identity, [])
+        index = bisect_right(versions, time, key=lambda version: version.since)
+        for field in ("approvals", "checks"):
+            if any(getattr(known.rule, field) for known in rules.active):
+                continue
+            requiring = [
+                i for i, version in enumerate(versions) if version.rule.active and getattr(version.rule, field)
+            ]
+            place = bisect_left(requiring, index)
+            if 0 < place < len(requiring) and requiring[place - 1] + 1 < index:
+                first, end = versions[requiring[place - 1] + 1], versions[requiring[place]].since
+                by = f" by {first.by}" if first.by else ""
+                return (
+                    f"{_capitalize(_name(first.rule))} was changed to require no {field}{by} on "
+                    f"{format_time(first.since)}, until {format_time(end)}."
+                )
+        return ""
+
     def _nearest_checks(self, identity: str, time: str) -> list[RequiredCheck]:
         """Return the checks that a rule last required before a time, or else first required after it."""
         states = self._active[identity]
@@ -187,8 +208,13 @@ class RuleHistory:
         return f"{state}. No history of it is available, and there are no equal readings shortly before and after."
 
     def evaluate(self, rules: RulesAt, time: str, bypass: BypassRecord | None) -> TestResult:
-        """Return whether a rule required a pull request at a time."""
+        """Return whether a rule required a pull request at a time, and none of its requirements was suspended."""
         note = f" GitHub recorded a bypass by {bypass.actor} on {format_time(bypass.when)}." if bypass else ""
+        for known in rules.known:
+            if _enforces(known.rule) and (suspension := self._describe_suspension(known.rule.id, rules, time)):
+                if rules.unknown:
+                    return unknown(" ".join([suspension, *rules.unknown]) + note)
+                return TestResult(status="fail", detail=suspension + note, origin=known.origin)
         for known in rules.known:
             if _enforces(known.rule):
                 detail = f"{_capitalize(_name(known.rule))} required a pull request, {known.proof}.{note}"
