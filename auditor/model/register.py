@@ -84,7 +84,8 @@ class Row(Record, frozen=True, kw_only=True):
     """A change. A value is `null` if it is unknown; the test that uses it states why."""
 
     id: str
-    """`REPOSITORY#NUMBER`, or `REPOSITORY@BRANCH/COMMIT` for a push. The sample is drawn from these IDs."""
+    """`REPOSITORY#NUMBER`, or `REPOSITORY@BRANCH/COMMIT` for a push, followed by `/TIME` for a force push. The sample
+    is drawn from these IDs."""
     repository: str
     branch: str
     number: int

@@ -10,7 +10,6 @@ import pytest
 from auditor.collectors import github
 from auditor.errors import UsageError
 from auditor.model.readings import Interruption, Request, Unread
-from auditor.readers.text.regular_expressions import find_pattern_error
 from auditor.runs.register import load_readings
 from auditor.runs.store import Store
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
@@ -135,27 +134,6 @@ def test_an_invalid_setting_is_reported_with_its_line(auditor, server, tmp_path,
     (tmp_path / "auditor.yaml").write_text(f"{CONFIG}changes:\n  {setting}\n")
     outcome = auditor(*SINCE)
     assert (outcome.code, "auditor.yaml:4: changes." in outcome.err) == (2, True)
-
-
-@pytest.mark.parametrize(
-    "pattern",
-    [
-        r"PAY-\d+",
-        r"(?i)\b[A-Z][A-Z0-9]+-\d+\b",
-        r"(PAY|OPS)-\d{1,6}|#\d+",
-        r"https://\S+/issues/\d+",
-        r"(?<!\w)#\s*\d+",
-    ],
-)
-def test_usual_ticket_patterns_are_accepted(pattern):
-    assert find_pattern_error(pattern) == ""
-
-
-@pytest.mark.parametrize(
-    "pattern", [r"(a|aa)+b", r"(\w+\s?)*!", r"\w+\w+x", r".*a.*b", r"(a)\1", "a?" * 30 + "b", r"\d*", "[[:digit:]]"]
-)
-def test_slow_and_misleading_patterns_are_rejected(pattern):
-    assert find_pattern_error(pattern)
 
 
 @pytest.mark.slow

@@ -2,7 +2,7 @@
 
 import pytest
 
-from auditor.model.readings import Coverage, Mismatch, ReleaseRecord, Request
+from auditor.model.readings import Coverage, DeploymentApprover, Mismatch, ReleaseRecord, Request
 from auditor.runs.register import planning
 from tests.register.samples import (
     DELETED,
@@ -46,6 +46,56 @@ def test_a_different_value_is_a_contradiction_and_the_first_remains(later, text)
     assert row.tests == build(first).rows[0].tests
 
 
+@pytest.mark.parametrize(
+    ("former", "later"),
+    [
+        ("ben", reading(change(approvals=approvals(review("new"))), day=25)),
+        ("ann", reading(change(approvals=approvals(review(), authors=["new"])), day=25)),
+        ("ann", reading(change(merged_by="new"), day=25)),
+        ("olga", reading(change(), day=25, deployments=[deployment(by=["new"])])),
+    ],
+)
+def test_another_login_is_a_contradiction_unless_both_belong_to_one_person(former, later):
+    (contradiction,) = build(reading(change()), later).contradictions
+    assert "`scope.people`" in contradiction.message
+    assert build(reading(change()), later, people={"someone": [former, "new"]}).contradictions == []
+
+
+def test_one_approval_does_not_replace_two_of_the_same_time():
+    first = change(approvals=approvals(review("ben"), review("cy")))
+    later = change(approvals=approvals(review("ghost"), review("new")))
+    assert build(reading(first), reading(later, day=25)).contradictions
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [
+        {"bypass": "started although ben had rejected it"},
+        {"bypass": "started although ben had rejected it", "by": None},
+        {"approvers": [DeploymentApprover(by="olga", started=True)]},
+        {"approvers": [DeploymentApprover(by="olga", author=True)]},
+        {"required": 2},
+    ],
+)
+def test_a_more_complete_reading_of_a_deployment_keeps_its_deviation(fields):
+    first = reading(change(), deployments=[deployment(unread=FORBIDDEN, **fields)])
+    assert build(first, reading(change(), day=25)).rows[0].tests["deployed_with_approval"].status == "fail"
+
+
+def test_a_force_push_has_its_own_id_and_contradictions():
+    push = change(number=0, entered="push")
+    back = {"commit": commit(10), "commits": [], "number": 0, "entered": "force push"}
+    first, later = reading(push, change(12, **back)), reading(push, change(12, **back, merged_by="eve"), day=25)
+    register = build(first, later)
+    assert len({row.id for row in register.rows}) == 2
+    assert [contradiction.row for contradiction in register.contradictions] == [register.rows[1].id]
+
+
+def test_a_force_push_with_readable_unknown_values_is_read_again():
+    read = reading(change(number=0, entered="force push", checks=None, unread={"checks": FORBIDDEN}))
+    assert planning.plan([read], [], {}, at(1, "00:00"), at(25)).stored == {"my-org/pay@main": []}
+
+
 def test_a_change_that_appears_in_a_span_that_was_read_is_a_contradiction():
     register = build(reading(change()), reading(change(5), change(), day=25))
     assert [contradiction.row for contradiction in register.contradictions] == ["my-org/pay#5"]
@@ -57,7 +107,7 @@ def test_a_change_that_appears_in_a_span_that_was_read_is_a_contradiction():
         reading(change(checks=None, unread={"checks": DELETED}), day=25),
         reading(change(checks=[]), day=25),
         reading(change(late_reviews=[review("cy", at(22))]), day=25),
-        reading(change(approvals=approvals(review("ben-new"), authors=["ann-new"]), merged_by="ann-new"), day=25),
+        reading(change(approvals=approvals(review("ghost"), authors=["Ann"]), merged_by="Ann"), day=25),
         reading(change(approvals=approvals(review(authorized=None))), day=25),
         reading(change(request=Request(title="Fix PAY-1", text="Summary by a bot", edited=at(22))), day=25),
         reading(change(), day=25, deployments=[deployment(by=None, unread=DELETED)]),

@@ -1,34 +1,38 @@
-"""Check a regular expression from a user before it is searched in texts that other people wrote.
+"""Check a regular expression from a user, and search it in texts that other people wrote.
 
-`re` backtracks, so some patterns need hours for a short text. They are rejected by their structure.
+`re` backtracks, so some patterns need hours for a short text, and it has no time limit. The best-known of these patterns
+are rejected by their structure. For all others, the search runs in a process that ends after `MAX_SECONDS`.
 """
 
 from __future__ import annotations
 
-import importlib
+import json
+import math
 import re
+import subprocess
+import sys
 import warnings
 from collections.abc import Iterable
-from typing import Any, NamedTuple
 
 MAX_LENGTH = 500
-MAX_ALTERNATIVES = 256
-_CHARACTERS = "".join(map(chr, range(0x250)))
-"""The characters by which two parts of a pattern are compared."""
-_parser: Any = importlib.import_module("re._parser")
-_compiler: Any = importlib.import_module("re._compiler")
+MAX_REPETITIONS = 1_000_000
+"""Limit for the product of the counts in `{N}`. Each repetition of a group needs memory, even if it matches nothing."""
+MAX_SECONDS = 20
+_ESCAPE_OR_SET = re.compile(r"\\.|\[\^?\]?(?:\\.|[^\]\\])*\]", re.DOTALL)
+_INNERMOST_GROUP = re.compile(r"\(\??([^()]*)\)([*+]|\{\d*,\d*\})?")
+_VARIABLE = re.compile(r"[*+?|]|\{\d*,")
+_SEARCH = """
+import faulthandler, json, re, sys
+pattern, texts, seconds = json.load(sys.stdin)
+faulthandler.dump_traceback_later(seconds, exit=True)
+matches = re.compile(pattern).finditer
+print(json.dumps([list(dict.fromkeys(match[0] for match in matches(text))) for text in texts]))
+"""
+"""The process ends itself, so that it cannot keep running if `auditor` is killed."""
 
 
-class _TooSlow(Exception):
-    """The pattern can backtrack. The message names the cause."""
-
-
-class _Step(NamedTuple):
-    """A part of a pattern that matches one character, or repeats."""
-
-    characters: frozenset[str] = frozenset()
-    repeats: bool = False
-    optional: bool = False
+class SearchError(Exception):
+    """A pattern could not be searched. The message is a predicate."""
 
 
 def find_pattern_error(pattern: str) -> str:
@@ -38,59 +42,54 @@ def find_pattern_error(pattern: str) -> str:
     try:
         with warnings.catch_warnings():
             warnings.simplefilter("error")  # such as for `[[:digit:]]`, which `re` reads differently
-            compiled, parsed = re.compile(pattern), _parser.parse(pattern)
-        for steps in _alternatives(parsed, parsed.state):
-            _check_overlap(steps)
-    except (re.error, OverflowError, RecursionError, Warning) as error:
+            re.compile(pattern)
+    except (re.error, OverflowError, RecursionError, ValueError, Warning) as error:
         return f"is not a valid regular expression: {error}"
-    except _TooSlow as error:
-        return f"can take too long to search, because it {error}"
-    return "also matches an empty text" if compiled.search("") else ""
+    if math.prod(max(int(count), 1) for count in re.findall(r"\{([0-9]+)", pattern)) > MAX_REPETITIONS:
+        return "can take too long to search, because its numbers of repetitions are too high"
+    if _repeats_variable_group(pattern):
+        return "can take too long to search, because it repeats a group that contains a repetition or alternatives"
+    try:
+        return "also matches an empty text" if _matches_empty_text(pattern) else ""
+    except SearchError as error:
+        return str(error)
 
 
-def _alternatives(items: Iterable[tuple[Any, Any]], state: Any) -> list[list[_Step]]:
-    """Return each sequence of steps that a parsed pattern allows. Raises _TooSlow."""
-    sequences: list[list[_Step]] = [[]]
-    for item in items:
-        endings = _item_alternatives(item, state)
-        if len(sequences) * len(endings) > MAX_ALTERNATIVES:
-            raise _TooSlow(f"has more than {MAX_ALTERNATIVES} alternatives")
-        sequences = [start + ending for start in sequences for ending in endings]
-    return sequences
+def _repeats_variable_group(pattern: str) -> bool:
+    """Return whether a pattern repeats a group that can match in several ways."""
+    rest = _ESCAPE_OR_SET.sub("x", pattern)
+    while group := _INNERMOST_GROUP.search(rest):
+        is_variable = _VARIABLE.search(group[1]) is not None
+        if is_variable and group[2]:
+            return True
+        rest = rest[: group.start()] + ("x+" if is_variable or group[2] else "x") + rest[group.end() :]
+    return False
 
 
-def _item_alternatives(item: tuple[Any, Any], state: Any) -> list[list[_Step]]:
-    operation, value = str(item[0]), item[1]
-    if operation == "BRANCH":
-        return [steps for branch in value[1] for steps in _alternatives(branch, state)]
-    if operation in {"SUBPATTERN", "ATOMIC_GROUP"}:
-        return _alternatives(value[-1] if operation == "SUBPATTERN" else value, state)
-    if operation.startswith("ASSERT"):
-        return [[_Step(optional=True)], *([*steps, _Step()] for steps in _alternatives(value[1], state))]
-    if operation.startswith("GROUPREF"):
-        raise _TooSlow("refers to a group")
-    if operation.endswith("REPEAT"):
-        least, most, body = value
-        inner = _alternatives(body, state)
-        if most <= 1:
-            return inner if least else [*inner, []]
-        if len(inner) > 1 or any(step.repeats for step in inner[0]):
-            raise _TooSlow("repeats a group that contains a repetition or alternatives")
-        characters = frozenset[str]().union(*(step.characters for step in inner[0]))
-        return [[_Step(characters, repeats=least != most, optional=not least)]]
-    if operation in {"AT", "FAILURE"}:
-        return [[_Step(optional=True)]]
-    single = _compiler.compile(_parser.SubPattern(state, [item]))
-    return [[_Step(frozenset(single.findall(_CHARACTERS)) or frozenset("\uffff"))]]
+def _matches_empty_text(pattern: str) -> bool:
+    """Even this search can backtrack, if the pattern has many optional groups."""
+    return bool(_run(pattern, [""])[0])
 
 
-def _check_overlap(steps: list[_Step]) -> None:
-    """Raise _TooSlow if a text can be divided between two repetitions in many ways. A repetition at the end is
-    harmless, because nothing fails after it."""
-    for index, first in enumerate(steps):
-        for step in steps[index + 1 : -1] if first.repeats else ():
-            overlaps = not first.characters.isdisjoint(step.characters)
-            if overlaps and step.repeats:
-                raise _TooSlow("has two repetitions that match the same characters")
-            if not overlaps and not step.optional:
-                break
+def search_all(pattern: str, texts: Iterable[str]) -> dict[str, list[str]]:
+    """Return the different matches in each text. Raises SearchError."""
+    if error := find_pattern_error(pattern):
+        raise SearchError(error)
+    unique = list(dict.fromkeys(texts))
+    return {text: list(filter(None, matches)) for text, matches in zip(unique, _run(pattern, unique), strict=True)}
+
+
+def _run(pattern: str, texts: list[str]) -> list[list[str]]:
+    request = json.dumps([pattern, texts, MAX_SECONDS]).encode()
+    try:
+        process = subprocess.run(
+            [sys.executable, "-I", "-S", "-c", _SEARCH], input=request, capture_output=True, check=False
+        )
+    except OSError as error:
+        raise SearchError(f"could not be searched, because Python did not start: {error}") from None
+    if process.stderr.startswith(b"Timeout"):
+        raise SearchError(f"takes more than {MAX_SECONDS} seconds to search")
+    if process.returncode:
+        raise SearchError(f"could not be searched: the search ended with exit code {process.returncode}")
+    matches: list[list[str]] = json.loads(process.stdout)
+    return matches

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from heapq import nsmallest
 from typing import Literal, get_args
 
@@ -28,7 +28,7 @@ from auditor.runs.register.approvals import evaluate_approvals
 from auditor.runs.register.checks import evaluate_checks, required_results
 from auditor.runs.register.completeness import compare_sources, find_reach
 from auditor.runs.register.deployments import DeploymentTest
-from auditor.runs.register.facts import Branch, Change, Repository, combine
+from auditor.runs.register.facts import Branch, Change, Repository, change_key, combine
 from auditor.runs.register.people import People
 from auditor.runs.register.requests import Tickets
 from auditor.runs.register.rules import RuleHistory, describe_rules
@@ -50,28 +50,29 @@ def build_register(
     notices: Sequence[str] = (),
 ) -> Register:
     """Return the register from the date `start` to the date `end`. An empty date stands for the first or the last one
-    that was read."""
+    that was read. Raises ConfigurationError if the ticket pattern cannot be searched."""
     times = [reading.read_at for reading in readings]
     last_read_at = max(times, default="")
     starts = [span.start for reading in readings for span in reading.spans]
     start = (start or min(starts or times, default=end or "1970-01-01"))[:10]
     end = (end or max(last_read_at, start))[:10]
     period = intervals.of_dates(start, end)
-    tickets, people, waivers = Tickets(settings), People(settings), Waivers(settings, last_read_at[:10] or end)
-    repositories = combine(readings, settings.renamed, tickets.search)
+    tickets, people = Tickets(settings, readings), People(settings)
+    waivers = Waivers(settings, last_read_at[:10] or end)
+    repositories = combine(readings, settings.renamed, tickets.search, people)
     rows: list[Row] = []
     completeness: list[Completeness] = []
     contradictions: list[Contradiction] = []
     for repository in repositories:
-        own: list[Row] = []
+        own: dict[tuple[str, str], Row] = {}
         for name, branch in sorted(repository.branches.items()) or [("", Branch())]:
             builder = _RowBuilder(repository, name, branch, tickets, people, waivers)
             indexes = [i for i, change in enumerate(builder.line) if period[0] <= change.record.merged_at < period[1]]
-            own += map(builder.build, indexes)
+            own |= {(name, change_key(builder.line[index].record)): builder.build(index) for index in indexes}
             records = [builder.line[index].record for index in indexes]
             completeness.append(compare_sources(repository.name, name, branch, records, period, last_read_at))
         contradictions += _assign_conflicts(repository, own, period)
-        rows += own
+        rows += own.values()
     contradicted = {contradiction.row for contradiction in contradictions}
     sampled = _draw_sample(rows, sample) if sample is not None else set()
     return Register(
@@ -99,13 +100,14 @@ def _draw_sample(rows: list[Row], sample: Sample) -> set[str]:
     return set(nsmallest(sample.size, identities, key=lambda row: sample_order(sample.seed, SAMPLE_NAME, row)))
 
 
-def _assign_conflicts(repository: Repository, rows: list[Row], period: intervals.Interval) -> Iterator[Contradiction]:
-    """Yield the contradictions that concern the rows or other events of the period."""
-    by_commit = {(row.branch, row.commit): row.id for row in rows}
+def _assign_conflicts(
+    repository: Repository, rows: Mapping[tuple[str, str], Row], period: intervals.Interval
+) -> Iterator[Contradiction]:
+    """Yield the contradictions that concern the rows or other events of the period. `rows`: by branch and `change_key`."""
     for conflict in repository.conflicts.values():
         branches = [conflict.branch] if conflict.branch else list(repository.branches)
-        keys = [(name, repository.branches[name].owners.get(conflict.commit, "")) for name in branches]
-        identities = [by_commit[key] for key in keys if key in by_commit]
+        keys = [(name, repository.branches[name].owners.get(conflict.commit, conflict.commit)) for name in branches]
+        identities = [rows[key].id for key in keys if key in rows]
         for identity in identities:
             yield Contradiction(row=identity, message=conflict.message, found_on=conflict.found_at[:10])
         if not identities and period[0] <= conflict.when < period[1]:
@@ -156,7 +158,7 @@ class _RowBuilder:
         digests = [route.first.record.digest for route in routes if route.first is not None]
         statuses = {result.status for result in tests.values()}
         return Row(
-            id=f"{self._repository}#{record.number}" if record.number else self._subject(record),
+            id=self._row_id(record),
             repository=self._repository,
             branch=self._name,
             number=record.number,
@@ -178,6 +180,12 @@ class _RowBuilder:
             status=next((status for status in get_args(RowStatus) if status in statuses), "pass"),
             origin=change.origin(),
         )
+
+    def _row_id(self, record: ChangeRecord) -> str:
+        """Return the ID of a row. A force push can return to the commit of another row, so its ID contains the time."""
+        if record.number:
+            return f"{self._repository}#{record.number}"
+        return self._subject(record) + (f"/{record.merged_at}" if record.entered == "force push" else "")
 
     def _subject(self, record: ChangeRecord) -> str:
         """Return the ID of the fact `change`."""

@@ -1,4 +1,4 @@
-"""The test "deployed with approval"."""
+"""The test "deployed with approval". An approval that the controls reject does not count here either."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ from auditor.runs.register.words import explain, join_names, unknown
 
 _WORST_FIRST: tuple[TestStatus, ...] = ("fail", "unknown", "waived", "pass")
 _APPROVED = "duties.deployments_approved"
+_CONTRIBUTED, _WROTE = "contributed to the change", "wrote a deployed commit"
 _NO_DEPLOYMENTS = (
     "No source lists a deployment of this repository to production. Check `scope.production.environments`, or add the "
     "system that deploys it to `sources`."
@@ -96,15 +97,13 @@ class DeploymentTest:
         valid = [approver for approver, objection in objections if objection == ""]
         possible = {self._people.person(approver.by) for approver, objection in objections if not objection}
         excluded = list(dict.fromkeys(f"{approver.by}, who {why}" for approver, why in objections if why))
+        others = f" It was also approved by {', and by '.join(excluded)}." if excluded else ""
         if min(len(possible), 1 if record.one_of else needed) < needed:
-            has_author = record.product == "gocdnext" and any(
-                why == "contributed to the change" for _, why in objections
-            )
+            has_author = record.product == "gocdnext" and any(why in {_CONTRIBUTED, _WROTE} for _, why in objections)
             controls = ["duties.author_exclusion_in_force" if has_author else _APPROVED]
             if not possible:
                 return "fail", f"was approved only by {', and by '.join(excluded)}.", controls
             count = plural(1 if record.one_of else len(possible), "independent approval")
-            others = f" It was also approved by {', and by '.join(excluded)}." if excluded else ""
             return "fail", f"had {count}, not {needed}.{others}", controls
         if record.one_of and excluded:
             return "unknown", f"may have been approved by {', or by '.join(excluded)}.", []
@@ -116,7 +115,11 @@ class DeploymentTest:
         if record.unread is not None:
             return "unknown", f"was approved by {names}, but a bypass is not ruled out. {explain(record.unread)}", []
         started = join_names(approver.by for approver in valid if approver.started)
-        return "pass", f"was approved by {names}." + (f" The run was started by {started}." if started else ""), []
+        return (
+            "pass",
+            f"was approved by {names}.{others}" + (f" The run was started by {started}." if started else ""),
+            [],
+        )
 
     def _objection(self, approver: DeploymentApprover, record: DeploymentRecord, change: ChangeRecord) -> str | None:
         """Return why an approval does not count for a change. "" if it counts, and None if that is unknown."""
@@ -125,7 +128,11 @@ class DeploymentTest:
         contributors = change.approvals.contributors if change.approvals is not None else []
         is_pusher = not change.number and self._people.person(change.merged_by) == self._people.person(approver.by)
         if is_pusher or self._people.find_contributor(approver.by, contributors) is not None:
-            return "contributed to the change"
+            return _CONTRIBUTED
+        if approver.started and record.product != "gocdnext":
+            return "started the run"
+        if approver.author:
+            return _WROTE
         has_login = record.product != "gocdnext" or self._people.has_login(approver.by)
         is_comparable = has_login and bool(contributors) and all(person.has_account for person in contributors)
         return "" if approver.author is False or is_comparable else None

@@ -1,7 +1,8 @@
-"""Compare two readings of the same fact. Deleted data, late reviews and renamed accounts are no differences."""
+"""Compare two readings of the same fact. Deleted data, deleted accounts and late reviews are no differences."""
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from typing import Literal, NamedTuple
 
@@ -10,17 +11,17 @@ from auditor.model.readings import (
     ChangeRecord,
     CheckResult,
     DeploymentRecord,
-    Reading,
     ReleaseRecord,
-    Request,
 )
 from auditor.reports.words import format_time
+from auditor.runs.register.people import People
 from auditor.runs.register.words import join_names
 
-TicketSearch = Callable[[str], list[str]]
-"""Returns the tickets in a text."""
+TicketSearch = Callable[[ChangeRecord], dict[str, list[str]]]
+"""Returns the tickets of a change, by the name of the text that contains them."""
 _NO_ACCOUNT = frozenset({"", "?", "ghost"})
 """Names of deleted and unknown accounts."""
+_RENAME_HINT = "If the account was renamed, list both logins under one name in `scope.people`."
 
 
 class Difference(NamedTuple):
@@ -29,34 +30,15 @@ class Difference(NamedTuple):
     what: str
     first: str
     later: str
+    hint: str = ""
 
 
-class Accounts:
-    """When the name of each account was read. The readings contain no IDs of accounts."""
-
-    def __init__(self) -> None:
-        self._times: dict[str, tuple[str, str]] = {}
-        """Name -> the first and the last reading with it."""
-
-    def add(self, reading: Reading) -> None:
-        """Record the accounts that merged, opened or approved something."""
-        names = {name for deployment in reading.deployments for name in _approvers(deployment)}
-        for span in reading.spans:
-            for change in span.changes:
-                names.add(change.merged_by)
-                if change.approvals is not None:
-                    names.update(review.by for review in change.approvals.reviews)
-                    names.add(_author(change.approvals))
-        for name in map(str.lower, names):
-            first, last = self._times.get(name, (reading.read_at, reading.read_at))
-            self._times[name] = min(first, reading.read_at), max(last, reading.read_at)
-
-    def may_be_same(self, first: str, later: str) -> bool:
-        """Return whether two names can be one account. After a rename, the former name is never read again."""
-        first, later = first.lower(), later.lower()
-        if first == later or first in _NO_ACCOUNT or later in _NO_ACCOUNT:
-            return True
-        return self._times[first][1] < self._times[later][0]
+def _same_accounts(first: Iterable[str], later: Iterable[str], people: People) -> bool:
+    """Return whether each of the first accounts can be a different one of the later accounts. The readings contain no
+    IDs of accounts, so only `scope.people` shows that an account was renamed."""
+    old, new = (Counter(people.person(name) for name in names) for names in (first, later))
+    replaced = sum(count for name, count in (old - new).items() if name not in _NO_ACCOUNT)
+    return replaced <= sum(count for name, count in (new - old).items() if name in _NO_ACCOUNT)
 
 
 def _author(approvals: Approvals) -> str:
@@ -64,9 +46,7 @@ def _author(approvals: Approvals) -> str:
 
 
 def _approvers(deployment: DeploymentRecord) -> list[str]:
-    """Return the names of the approvers. Those in gocdnext differ from logins, even if they are spelled the same."""
-    suffix = " (gocdnext)" if deployment.product == "gocdnext" else ""
-    return sorted({approver.by + suffix for approver in deployment.approvers or ()})
+    return sorted({approver.by for approver in deployment.approvers or ()})
 
 
 def name_change(record: ChangeRecord) -> str:
@@ -75,7 +55,7 @@ def name_change(record: ChangeRecord) -> str:
 
 
 def of_change(
-    first: ChangeRecord, later: ChangeRecord, accounts: Accounts, find_tickets: TicketSearch
+    first: ChangeRecord, later: ChangeRecord, people: People, find_tickets: TicketSearch
 ) -> Iterator[tuple[Literal["request", "approvals", "checks"] | None, Difference]]:
     """Yield the differences between two records of a change, each with the part that it concerns."""
     if "unknown" in {first.entered, later.entered}:
@@ -88,12 +68,11 @@ def of_change(
         yield None, Difference("The time of the merge", format_time(first.merged_at), format_time(later.merged_at))
     # the activity log names the app that performed a merge, and the pull request names the person who requested it
     is_by_app = first.merged_by.endswith("[bot]") or later.merged_by.endswith("[bot]")
-    if not is_by_app and not accounts.may_be_same(first.merged_by, later.merged_by):
-        yield None, Difference("The account that merged the change", first.merged_by, later.merged_by)
-    if first.request is not None and later.request is not None:
-        yield from (("request", entry) for entry in _of_request(first.request, later.request, find_tickets))
+    if not is_by_app and not _same_accounts([first.merged_by], [later.merged_by], people):
+        yield None, Difference("The account that merged the change", first.merged_by, later.merged_by, _RENAME_HINT)
+    yield from (("request", entry) for entry in _of_request(first, later, find_tickets))
     if first.approvals is not None and later.approvals is not None:
-        yield from (("approvals", entry) for entry in _of_approvals(first.approvals, later.approvals, accounts))
+        yield from (("approvals", entry) for entry in _of_approvals(first.approvals, later.approvals, people))
     if first.checks is not None and later.checks is not None:
         yield from (("checks", entry) for entry in _of_checks(first.checks, later.checks))
 
@@ -102,27 +81,30 @@ def _listed(names: Iterable[str]) -> str:
     return join_names(names) or "none"
 
 
-def _of_request(first: Request, later: Request, find_tickets: TicketSearch) -> Iterator[Difference]:
+def _of_request(first: ChangeRecord, later: ChangeRecord, find_tickets: TicketSearch) -> Iterator[Difference]:
     """Only the tickets of a description are compared, because bots often edit it after the merge."""
-    if first.title != later.title:
-        yield Difference("The title", f'"{first.title}"', f'"{later.title}"')
-    tickets = [sorted(set(find_tickets(request.text))) for request in (first, later)]
+    if first.request is None or later.request is None:
+        return
+    if first.request.title != later.request.title:
+        yield Difference("The title", f'"{first.request.title}"', f'"{later.request.title}"')
+    tickets = [sorted(find_tickets(record).get("description", ())) for record in (first, later)]
     if tickets[0] != tickets[1]:
         yield Difference("The ticket in the description", *map(_listed, tickets))
 
 
-def _of_approvals(first: Approvals, later: Approvals, accounts: Accounts) -> Iterator[Difference]:
+def _of_approvals(first: Approvals, later: Approvals, people: People) -> Iterator[Difference]:
     """Pushers and commit authors are not compared. GitHub deletes the former, and assigns the latter by the e-mail
     addresses that accounts have today."""
     old, new = (sorted((review.when, review.by) for review in side.reviews) for side in (first, later))
-    if len(old) != len(new) or not all(
-        any(when == time and accounts.may_be_same(by, name) for time, name in new) for when, by in old
+    has_same_times = [when for when, _ in old] == [when for when, _ in new]
+    if not has_same_times or not all(
+        _same_accounts(*([by for when, by in side if when == time] for side in (old, new)), people) for time, _ in old
     ):
         lists = [_listed(f"{by} ({format_time(when)})" for when, by in side) for side in (old, new)]
-        yield Difference("The list of approvals", *lists)
+        yield Difference("The list of approvals", lists[0], lists[1], _RENAME_HINT if has_same_times else "")
     authors = _author(first), _author(later)
-    if not accounts.may_be_same(*authors):
-        yield Difference("The author", *authors)
+    if not _same_accounts(authors[:1], authors[1:], people):
+        yield Difference("The author", *authors, _RENAME_HINT)
 
 
 def _of_checks(first: list[CheckResult], later: list[CheckResult]) -> Iterator[Difference]:
@@ -143,7 +125,7 @@ def of_release(first: ReleaseRecord, later: ReleaseRecord) -> Iterator[Differenc
 
 
 def of_deployment(
-    first: DeploymentRecord, later: DeploymentRecord, accounts: Accounts, *, has_ended: bool
+    first: DeploymentRecord, later: DeploymentRecord, people: People, *, has_ended: bool
 ) -> Iterator[Difference]:
     """Yield the differences between two records of a deployment."""
     name = f"the deployment to `{first.environment}` of {format_time(first.when)}"
@@ -154,6 +136,7 @@ def of_deployment(
     if first.outcome == "running" or first.approvers is None or not later.approvers:
         return
     old, new = _approvers(first), _approvers(later)
-    is_kept = all(any(accounts.may_be_same(by, other) for other in new) for by in old)
+    is_kept = _same_accounts(old, new, people)
     if not is_kept or (len(new) > len(old) and not later.one_of):  # `one_of`: another job of the run was approved
-        yield Difference(f"The list of approvers of {name}", _listed(old), _listed(new))
+        hint = _RENAME_HINT if len(new) == len(old) else ""
+        yield Difference(f"The list of approvers of {name}", _listed(old), _listed(new), hint)

@@ -20,11 +20,12 @@ from auditor.model.readings import (
     ReleaseRecord,
     Span,
 )
-from auditor.model.register import Origin
+from auditor.model.register import Origin, RegisterSettings
 from auditor.readers.text.times import seconds_between
 from auditor.runs.register import differences
-from auditor.runs.register.differences import Accounts, Difference, TicketSearch
+from auditor.runs.register.differences import Difference, TicketSearch
 from auditor.runs.register.intervals import DAY
+from auditor.runs.register.people import People
 
 Part = Literal["request", "approvals", "checks"]
 PARTS: tuple[Part, ...] = ("request", "approvals", "checks")
@@ -91,6 +92,7 @@ class Conflict(Struct, frozen=True):
     when: str
     """Time of the event."""
     commit: str = ""
+    """The commit, or the `change_key` if `branch` is set."""
     branch: str = ""
     """Empty for all branches that contain the commit."""
 
@@ -116,7 +118,7 @@ class Branch(Struct):
 class Repository:
     """What is known about a repository."""
 
-    def __init__(self, name: str, find_tickets: TicketSearch) -> None:
+    def __init__(self, name: str, find_tickets: TicketSearch, people: People) -> None:
         self.name = name
         self.branches: dict[str, Branch] = defaultdict(Branch)
         self.releases: dict[str, tuple[ReleaseRecord, Seen]] = {}
@@ -124,14 +126,13 @@ class Repository:
         self.coverage: list[tuple[Coverage, Seen]] = []
         self.conflicts: dict[tuple[str, ...], Conflict] = {}
         self._find_tickets = find_tickets
-        self._accounts = Accounts()
+        self._people = people
         self._since = ""
 
     def add(self, reading: Reading) -> None:
         """Add a reading that was stored after the others."""
         self._since = min(self._since or reading.read_at, reading.read_at)
         seen = Seen(reading.read_at, self._since)
-        self._accounts.add(reading)
         for span in reading.spans:
             self._add_span(span, seen)
         for rules in reading.rules:
@@ -148,8 +149,8 @@ class Repository:
         """Record a contradiction, unless an earlier reading had the same one. `where`: the commit and the branch."""
         message = (
             f"{difference.what} was {difference.first} when read on {first.at[:10]}, "
-            f"but {difference.later} on {later.at[:10]}."
-        )
+            f"but {difference.later} on {later.at[:10]}. {difference.hint}"
+        ).strip()
         self.conflicts.setdefault(
             (*where, difference.what, difference.later), Conflict(message, later.at, when, *where)
         )
@@ -159,13 +160,9 @@ class Repository:
         listed = {commit for record in span.changes for commit in (record.commit, *record.commits)}
         for key in branch.by_month.get(span.start[:7], ()):
             change = branch.changes.get(key)
-            if (
-                change is not None
-                and (commit := change.record.commit) not in listed
-                and _must_list(span, seen, change.record)
-            ):
+            if change is not None and change.record.commit not in listed and _must_list(span, seen, change.record):
                 difference = Difference(differences.name_change(change.record), f"on `{span.branch}`", "missing")
-                self._contradict(difference, change.seen, seen, change.record.merged_at, commit, span.branch)
+                self._contradict(difference, change.seen, seen, change.record.merged_at, key, span.branch)
         for record in span.changes:
             if change_key(record) in branch.changes:
                 self._update_change(span.branch, record, seen)
@@ -179,7 +176,7 @@ class Repository:
         earlier = next(spans, None)
         if earlier is not None and record.entered != "unknown":
             difference = Difference(differences.name_change(record), "missing", f"on `{name}`")
-            self._contradict(difference, earlier, seen, record.merged_at, record.commit, name)
+            self._contradict(difference, earlier, seen, record.merged_at, change_key(record), name)
         parts = {part: seen for part in PARTS if getattr(record, part) is not None}
         branch.changes[change_key(record)] = Change(record, seen, parts, record)
         _index(branch, record)
@@ -201,9 +198,9 @@ class Repository:
             change.seen = seen
             _index(branch, change.record)
         first = change.record
-        for part, difference in differences.of_change(first, later, self._accounts, self._find_tickets):
+        for part, difference in differences.of_change(first, later, self._people, self._find_tickets):
             before = change.seen if part is None else change.parts[part]
-            self._contradict(difference, before, seen, first.merged_at, first.commit, name)
+            self._contradict(difference, before, seen, first.merged_at, change_key(first), name)
         if later.number == first.number:
             change.record = _complete(first, later)
             change.parts = {part: seen for part in PARTS if getattr(later, part) is not None} | change.parts
@@ -225,17 +222,38 @@ class Repository:
         first = known.record
         if first == later and known.has_ended:
             return
-        for difference in differences.of_deployment(first, later, self._accounts, has_ended=known.has_ended):
+        for difference in differences.of_deployment(first, later, self._people, has_ended=known.has_ended):
             self._contradict(difference, known.seen, seen, first.when, first.commit)
         outcome = first.outcome if known.has_ended else later.outcome
-        known.record = replace(first, outcome=outcome, commit=first.commit or later.commit)
-        known.record = replace(known.record, digest=first.digest or later.digest)
+        known.record = replace(
+            first, outcome=outcome, commit=first.commit or later.commit, digest=first.digest or later.digest
+        )
         if later.approvers is not None and (first.outcome == "running" or _knows_more(first, later)):
-            known.record = replace(later, outcome=outcome, commit=known.record.commit, digest=known.record.digest)
+            known.record = _with_approvals(known.record, later)
             known.approvals_seen = seen
         elif first.approvers is None and later.unread is not None and later.unread.deleted:
             known.record = replace(known.record, unread=later.unread)
         known.last_read_at = seen.at
+
+
+def _with_approvals(first: DeploymentRecord, later: DeploymentRecord) -> DeploymentRecord:
+    """Return the first record with the approvals of the later one. What counted against the deployment remains."""
+    earlier = {approver.by: approver for approver in first.approvers or ()}
+    approvers = [
+        replace(approver, author=known.author or approver.author, started=known.started or approver.started)
+        if (known := earlier.get(approver.by))
+        else approver
+        for approver in later.approvers or ()
+    ]
+    return replace(
+        first,
+        required=max(first.required, later.required),
+        approvers=approvers,
+        one_of=later.one_of,
+        bypass=first.bypass or later.bypass,
+        unread=later.unread,
+        page=later.page,
+    )
 
 
 def _knows_more(first: DeploymentRecord, later: DeploymentRecord) -> bool:
@@ -304,13 +322,17 @@ def current_name(repository: str, renamed: Mapping[str, str]) -> str:
 
 
 def combine(
-    readings: Iterable[Reading], renamed: Mapping[str, str], find_tickets: TicketSearch = lambda _: []
+    readings: Iterable[Reading],
+    renamed: Mapping[str, str],
+    find_tickets: TicketSearch = lambda _: {},
+    people: People | None = None,
 ) -> list[Repository]:
     """Return what is known about each repository, sorted by name."""
+    people = people or People(RegisterSettings())
     repositories: dict[str, Repository] = {}
     for reading in readings:
         name = current_name(reading.repository, renamed)
         if name.lower() not in repositories:
-            repositories[name.lower()] = Repository(name, find_tickets)
+            repositories[name.lower()] = Repository(name, find_tickets, people)
         repositories[name.lower()].add(reading)
     return [repository for _, repository in sorted(repositories.items())]

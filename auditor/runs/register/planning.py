@@ -8,7 +8,7 @@ from auditor.model.readings import Reading, Span, Wanted
 from auditor.readers.text.times import seconds_between
 from auditor.runs.register import intervals
 from auditor.runs.register.completeness import not_read
-from auditor.runs.register.facts import Branch, Deployment, combine, current_name
+from auditor.runs.register.facts import Branch, Deployment, change_key, combine, current_name
 from auditor.runs.register.intervals import DAY, Interval
 
 READ_AGAIN = 14 * DAY
@@ -50,7 +50,7 @@ def _settled_times(branch: Branch, start: str, as_of: str) -> list[Interval]:
 
 def _is_complete(span: Span, branch: Branch) -> bool:
     """Return whether reading a span again cannot reveal a value that is unknown."""
-    records = (change.record for record in span.changes if (change := branch.changes.get(record.commit)))
+    records = (change.record for record in span.changes if (change := branch.changes.get(change_key(record))))
     reasons = [*span.unread.values(), *(reason for record in records for reason in record.unread.values())]
     return all(reason.deleted for reason in reasons)
 

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-import re
+from collections.abc import Iterable
 
-from auditor.model.readings import ChangeRecord
+from auditor.errors import ConfigurationError
+from auditor.model.readings import ChangeRecord, Reading
 from auditor.model.register import RegisterSettings, TestResult
 from auditor.policy.waivers import matches_any
+from auditor.readers.text.regular_expressions import SearchError, search_all
 from auditor.runs.register.facts import Change
 from auditor.runs.register.words import explain, join_names, unknown
 
@@ -17,30 +19,43 @@ _NOT_CONFIGURED = TestResult(
 
 
 class Tickets:
-    """The settings under `changes`."""
+    """The settings under `changes`. Raises ConfigurationError if the pattern cannot be searched."""
 
-    def __init__(self, settings: RegisterSettings) -> None:
-        self._pattern = re.compile(settings.ticket) if settings.ticket else None
+    def __init__(self, settings: RegisterSettings, readings: Iterable[Reading] = ()) -> None:
+        """Search all texts of the readings at once, because each search starts a process."""
+        self._pattern = settings.ticket
         self._standard = [account.lower() for account in settings.standard]
+        self._found: dict[str, list[str]] = {}
+        records = (record for reading in readings for span in reading.spans for record in span.changes)
+        if self._pattern:
+            self._search_all(text for record in records for text in _places(record).values())
 
-    def search(self, text: str) -> list[str]:
-        """Return the tickets in a text."""
-        return [match[0] for match in self._pattern.finditer(text) if match[0]] if self._pattern else []
+    def _search_all(self, texts: Iterable[str]) -> None:
+        try:
+            self._found |= search_all(self._pattern, texts)
+        except SearchError as error:
+            hint = r"Use a simpler regular expression in auditor.yaml, such as 'PAY-\d+'."
+            raise ConfigurationError(f"changes.ticket {error}", hint) from None
+
+    def search(self, record: ChangeRecord) -> dict[str, list[str]]:
+        """Return the tickets in each text of a change that has any, by the name of the text."""
+        places = _places(record) if self._pattern else {}
+        if missing := [text for text in places.values() if text not in self._found]:
+            self._search_all(missing)
+        return {place: tickets for place, text in places.items() if (tickets := self._found[text])}
 
     def of_change(self, record: ChangeRecord) -> list[str] | None:
         """Return the tickets of a change. None if they are unknown."""
         if record.request is None:
             return None
-        texts = (record.request.title, record.request.text, record.request.head_branch)
-        return list(dict.fromkeys(ticket for text in texts for ticket in self.search(text)))
+        return list(dict.fromkeys(ticket for tickets in self.search(record).values() for ticket in tickets))
 
     def evaluate(self, change: Change) -> TestResult:
         """Return whether a change was requested."""
-        if self._pattern is None:
+        if not self._pattern:
             return _NOT_CONFIGURED
         record, request = change.record, change.record.request
-        places = _places(record)
-        found = {place: tickets for place, text in places.items() if (tickets := self.search(text))}
+        found = self.search(record)
         edited = request.edited if request is not None else ""
         unedited = {"branch name", *(["title"] if request is not None and request.title_kept else [])}
         for place, tickets in found.items():
@@ -63,7 +78,7 @@ class Tickets:
         if record.entered == "unknown":
             return unknown("The commit message refers to no ticket, and it is unknown whether it had a pull request.")
         where = "title, description or branch name" if record.number else "commit message"
-        detail = f"No ticket in the {where} matches `{self._pattern.pattern}`."
+        detail = f"No ticket in the {where} matches `{self._pattern}`."
         return TestResult(status="fail", detail=detail, origin=change.origin("request"))
 
     def _standard_authors(self, record: ChangeRecord) -> list[str]:
