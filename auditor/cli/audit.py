@@ -46,6 +46,9 @@ def command(
     configuration = running.override(configuration, library, options)
     runs = storing.open_for_run(configuration, store, no_store)
     if runs is not None:
+        from auditor.cli.register_copying import copy_default_register
+
+        copy_default_register(configuration.root, runs.store, runs.store.organization)
         configuration = runs.with_previous_schedule(configuration)
     with common.Progress() as progress:
         evidence = running.collect(configuration, library, assumed, progress, probe=probe)

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 import click
 
 from auditor import collectors
-from auditor.cli import common, output, runs
+from auditor.cli import common, output, register_copying, runs
 from auditor.cli.register_store import RegisterStore, load_configuration, open_register_store
 from auditor.cli.updating import Update
 from auditor.collect.register import ChangeSources
@@ -46,6 +46,7 @@ _FIRST_COMMAND = "`auditor changes --since 365d`"
     metavar="PLACE",
     help="Folder or bucket of the run store (default: `store` in auditor.yaml, or a folder in ~/.local/share/auditor).",
 )
+@common.option("--copy-from", metavar="PLACE", help="Another run store whose register is added to this one.")
 @common.option("--reread", is_flag=True, help="Also read the stored changes again, to find contradictions.")
 @common.option("--no-wait", is_flag=True, help="Stop at a rate limit instead of waiting.")
 @common.option("--exit-zero", is_flag=True, help="Exit with code 0, even if there are deviations or unknown results.")
@@ -56,6 +57,7 @@ def command(
     sample: int | None,
     seed: int,
     store: str | None,
+    copy_from: str | None,
     reread: bool,
     no_wait: bool,
     exit_zero: bool,
@@ -81,7 +83,11 @@ def command(
     first, last = _select_dates(since, period, as_of)
     configuration = load_configuration()
     settings = register_settings(configuration)
-    opened = open_register_store(configuration, store, may_create=not period)
+    opened = open_register_store(configuration, store, may_create=not period or bool(copy_from))
+    if copy_from:
+        register_copying.copy_from(copy_from, opened.store, opened.owner)
+    if not opened.is_default:
+        register_copying.copy_default_register(configuration.root, opened.store, opened.owner)
     readings = load_readings(opened.store)
     starts = [span.start for reading in readings for span in reading.spans]
     first = first or min(min(starts, default=_earlier(as_of, parse_duration(DEFAULT_SINCE)))[:10], last)
@@ -89,6 +95,7 @@ def command(
     if reread or not period or not planning.is_covered(readings, settings.renamed, intervals.of_dates(first, last)):
         start = max(intervals.midnight(first), _earlier(as_of, MAX_DAYS * intervals.DAY))
         notices = _read(configuration, opened, readings, start, reread=reread, wait=not no_wait)
+    register_copying.suggest_other_registers(configuration.root, readings)
     register = build_register(
         readings,
         settings,
@@ -192,8 +199,9 @@ def _print_location(opened: RegisterStore, *, is_new: bool) -> None:
     common.print_note(f"Created the run store {name} for the changes." if is_new else f"Saved the changes in {name}.")
     if opened.is_default and is_new:
         common.print_note(
-            "Keep this folder, because GitHub deletes old data. For audits and exports to use it, add "
-            f"`organization: {opened.owner}` and `store: {{place: {name}}}` to auditor.yaml."
+            "Keep this folder, because GitHub deletes old data. For audits and exports to use the changes, add "
+            f"`organization: {opened.owner}` and `store: {{place: PLACE}}` to auditor.yaml. Then run `auditor changes` "
+            "here again, which copies them to that folder or bucket."
         )
 
 
