@@ -126,7 +126,7 @@ def test_gaps_and_contradictions_are_listed(name):
 
 def test_reasons_that_differ_in_dates_are_joined():
     """The summary has one line for all deleted checks, with the range of dates."""
-    assert "tested (D), 2 changes: GitHub deleted the checks between 2026-09-30 and 2026-10-01" in words(
+    assert "tested (D), 2 changes: GitHub deleted the checks on dates from 2026-09-30 to 2026-10-01" in words(
         mixed(), "text"
     )
 

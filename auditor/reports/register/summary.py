@@ -129,7 +129,9 @@ def not_read(register: Register) -> Iterator[str]:
         for dates in branch.not_read:
             branches.setdefault(dates, []).append(_branch_name(branch))
     for (first, last), names in sorted(branches.items()):
-        yield f"{first if first == last else f'{first} to {last}'} is not read yet for {shorten_list(names, 4)}."
+        days = first if first == last else f"{first} to {last}"
+        reason = ", because it is after the last reading" if "" < register.last_read_on < first else ""
+        yield f"{days} is not read yet for {shorten_list(names, 4)}{reason}."
     yield from register.notices
 
 
@@ -177,7 +179,7 @@ def unknowns(register: Register) -> list[Unknown]:
     found = []
     for (topic, *_), members in groups.items():
         variants = zip(*(parts for _, parts in members), strict=True)
-        reason = "".join(_date_range(list(texts)) for texts in variants)
+        reason = "".join(_date_range(list(texts), "on dates from {} to {}") for texts in variants)
         found.append(Unknown(topic, reason, [row for row, _ in members]))
     return sorted(found, key=lambda unknown: (-len(unknown.rows), unknown.topic, unknown.reason))
 
@@ -217,11 +219,12 @@ def _branch_name(branch: Completeness) -> str:
     return f"`{branch.branch}` of {branch.repository}" if branch.branch else branch.repository
 
 
-def _date_range(texts: list[str]) -> str:
-    """Return the text if all are equal. Otherwise, they are dates, and the result is their range."""
+def _date_range(texts: list[str], template: str = "between {} and {}") -> str:
+    """Return the text if all are equal. Otherwise, they are dates, and the result is their range. `template`
+    replaces "on DATE"."""
     first, last = min(texts), max(texts)
     if first == last:
         return first
     if first.startswith("on "):
-        return f"between {first.removeprefix('on ')} and {last.removeprefix('on ')}"
+        return template.format(first.removeprefix("on "), last.removeprefix("on "))
     return f"{first} to {last.removeprefix('on ')}"

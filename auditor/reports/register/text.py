@@ -40,13 +40,7 @@ def _lines(register: Register) -> Iterator[Line]:
         [f"{wording.STATUS_SIGNS['fail']} {entry.row} {entry.message}" for entry in register.contradictions],
     )
     yield from _section("Sources that do not match or could not be compared", list(_mismatches(register)))
-    yield from _section(
-        "Unknown",
-        [
-            f"? {unknown.topic}, {plural(len(unknown.rows), 'change')}: {unknown.reason}"
-            for unknown in summary.unknowns(register)
-        ],
-    )
+    yield from _section("Unknown", list(_unknowns(register)))
     if register.sample is not None:
         sampled = shorten_list([row.id for row in register.rows if row.sampled], 40)
         yield from _section("Sample", [summary.describe_sample(register), sampled])
@@ -54,6 +48,16 @@ def _lines(register: Register) -> Iterator[Line]:
     for how, meaning in wording.ORIGIN_MEANINGS.items():
         yield Line(Text(f"{ORIGIN_SIGNS[how]} {how}: {meaning}"), hang=2)
     yield Line(Text("To list every change, add `--format html=register.html` or `--format xlsx=register.xlsx`."))
+
+
+def _unknowns(register: Register) -> Iterator[str]:
+    """Yield each reason once, with all topics that it makes unknown for the same changes."""
+    topics: dict[tuple[str, tuple[str, ...]], list[str]] = {}
+    for unknown in summary.unknowns(register):
+        topics.setdefault((unknown.reason, tuple(row.id for row in unknown.rows)), []).append(unknown.topic)
+    for (reason, rows), (first, *others) in topics.items():
+        names = ", ".join([first, *(topic.removeprefix("Unknown ") for topic in others)])
+        yield f"? {names}, {plural(len(rows), 'change')}: {reason}"
 
 
 def _mismatches(register: Register) -> Iterator[str]:
