@@ -17,6 +17,7 @@ from auditor.readers.text import times
 from auditor.reports.words import plural
 from auditor.runs.register import has_register, intervals, load_readings, planning, register_settings
 from auditor.runs.register.facts import combine
+from auditor.runs.register.people import People
 from auditor.runs.register.requests import Tickets
 from auditor.runs.register.storing import ReadingWriter
 from auditor.runs.register.words import explain
@@ -114,8 +115,9 @@ def _update(store: Store, configuration: Configuration) -> None:
     update = Update(store, sources, earlier, settings.renamed)
     start = planning.start_of_update(earlier, settings.renamed, common.as_of())
     update.run(store.organization, start, wait=False)
+    tickets, people = Tickets(settings, [*earlier, *update.new]), People(settings)
     before, after = (
-        combine(readings, settings.renamed, Tickets(settings).search) for readings in (earlier, [*earlier, *update.new])
+        combine(readings, settings.renamed, tickets.search, people) for readings in (earlier, [*earlier, *update.new])
     )
     known = {(repository.name, key) for repository in before for key in repository.conflicts}
     problems = [f"The register of changes is incomplete. {notice}" for notice in update.notices()]

@@ -178,6 +178,7 @@ def _build_record(
     checks: list[CheckResult] | Unread,
 ) -> ChangeRecord:
     number = change.pull.number if change.pull is not None else 0
+    lacks_pull = change.entry.way == "pull request" and not number  # a later reading can still identify it
     fields: dict[Literal["request", "approvals", "checks"], object] = {
         "request": request,
         "approvals": approvals,
@@ -187,7 +188,7 @@ def _build_record(
         commit=change.entry.commit,
         commits=change.commits,
         number=number,
-        entered=change.entry.way or "unknown",
+        entered="unknown" if lacks_pull else change.entry.way or "unknown",
         merged_at=change.when,
         merged_by=change.actor,
         page=repository.page(f"/pull/{number}" if number else f"/commit/{change.entry.commit}"),
