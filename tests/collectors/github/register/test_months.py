@@ -218,7 +218,7 @@ def test_without_access_to_pull_requests_the_changes_are_listed_with_the_reason(
     del short.world.tokens[compliant.AUDITOR].permissions["pull_requests"]
     parts = read(short.world, NOVEMBER, token=compliant.AUDITOR)
     (change,) = parts.changes
-    assert (change.entered, change.approvals, parts.mismatches()) == ("pull request", None, [])
+    assert (change.entered, change.approvals, parts.mismatches()) == ("unknown", None, [])
     unread = change.unread["approvals"]
     assert ("2026-11-24" in unread.reason, "Pull requests: read" in unread.hint, unread.deleted) == (True, True, False)
 
