@@ -98,7 +98,8 @@ def _of_approvals(first: Approvals, later: Approvals, people: People) -> Iterato
     old, new = (sorted((review.when, review.by) for review in side.reviews) for side in (first, later))
     has_same_times = [when for when, _ in old] == [when for when, _ in new]
     if not has_same_times or not all(
-        _same_accounts(*([by for when, by in side if when == time] for side in (old, new)), people) for time, _ in old
+        _same_accounts([by for when, by in old if when == time], [by for when, by in new if when == time], people)
+        for time, _ in old
     ):
         lists = [_listed(f"{by} ({format_time(when)})" for when, by in side) for side in (old, new)]
         yield Difference("The list of approvals", lists[0], lists[1], _RENAME_HINT if has_same_times else "")
