@@ -170,7 +170,7 @@ class RuleHistory:
         return f"{_capitalize(_name(version.rule))} was {action}{by} on {format_time(version.since)}{until}."
 
     def _describe_suspension(self, identity: str, rules: RulesAt, time: str) -> str:
-        """Return who removed all approvals or all checks from a rule that later required them again. "" if nobody did,
+        """Return who removed all approvals or all checks from a rule that later required them again. "" if no one did,
         or if another rule required them."""
         versions = self._versions.get(identity, [])
         index = bisect_right(versions, time, key=lambda version: version.since)
