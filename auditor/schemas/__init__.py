@@ -131,9 +131,9 @@ def _describe(properties: dict[str, Any], texts: dict[str, str]) -> None:
 
 def _normalize(schema: Any, key: str = "") -> Any:
     """Return the schema without differences between versions of msgspec and Python: descriptions have no indentation,
-    and `null` is the last alternative."""
+    `null` is the last alternative, and the keys of a mapping are not restricted."""
     if isinstance(schema, dict):
-        return {name: _normalize(value, name) for name, value in schema.items()}
+        return {name: _normalize(value, name) for name, value in schema.items() if name != "propertyNames"}
     if isinstance(schema, list):
         items = [_normalize(item) for item in schema]
         return sorted(items, key=lambda item: item == {"type": "null"}) if key == "anyOf" else items
