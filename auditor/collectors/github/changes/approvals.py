@@ -200,14 +200,14 @@ def _list_approvals(pull: Pull) -> Iterator[dict[str, Any]]:
     """Yield the last review of each reviewer before the merge if it was an approval. Reviews that were dismissed after
     the merge count with their previous state."""
     dismissed = {
-        (event["review"] or {}).get("databaseId"): event
+        _review_id(event["review"] or {}): event
         for event in pull.events
         if event["__typename"] == "ReviewDismissedEvent"
     }
     latest: dict[str, tuple[str, dict[str, Any]]] = {}
     for review in sorted(pull.reviews, key=lambda review_: review_["submittedAt"]):
         if review["submittedAt"] <= pull.merged_at:
-            event = dismissed.get(review["databaseId"])
+            event = dismissed.get(_review_id(review))
             state = (
                 event["previousReviewState"]
                 if event is not None and event["createdAt"] > pull.merged_at
@@ -215,6 +215,11 @@ def _list_approvals(pull: Pull) -> Iterator[dict[str, Any]]:
             )
             latest[(review["author"] or {}).get("login", "")] = (state, review)
     yield from (review for state, review in latest.values() if state == "APPROVED")
+
+
+def _review_id(review: dict[str, Any]) -> object:
+    """Return the ID of a review. Earlier recordings have `databaseId`, which GitHub has deprecated."""
+    return review.get("id") or review.get("databaseId")
 
 
 def _is_current(pull: Pull, review: dict[str, Any], base_merges: AbstractSet[str]) -> bool:

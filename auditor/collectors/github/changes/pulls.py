@@ -22,7 +22,7 @@ _PARTS = {
     "reviews": (
         50,
         ", states: [APPROVED, CHANGES_REQUESTED, DISMISSED]",
-        "databaseId state submittedAt authorCanPushToRepository author { __typename login ... on User { name } } commit { oid }",
+        "id state submittedAt authorCanPushToRepository author { __typename login ... on User { name } } commit { oid }",
     ),
     "commits": (
         100,
@@ -32,7 +32,7 @@ _PARTS = {
     "timelineItems": (
         50,
         ", itemTypes: [REVIEW_DISMISSED_EVENT, HEAD_REF_FORCE_PUSHED_EVENT, BASE_REF_CHANGED_EVENT]",
-        "__typename ... on ReviewDismissedEvent { createdAt previousReviewState review { databaseId } }"  # noqa: ISC004
+        "__typename ... on ReviewDismissedEvent { createdAt previousReviewState review { id } }"  # noqa: ISC004
         " ... on HeadRefForcePushedEvent { createdAt actor { __typename login } beforeCommit { oid } } ... "
         "on BaseRefChangedEvent { createdAt }",
     ),
@@ -53,7 +53,7 @@ def merged_query(*fields: str) -> str:
     """Return the query for the merged pull requests, with additional fields."""
     return (
         f"pullRequests(states: MERGED, first: $first, after: $after, {_ORDER}) {{ {PAGE_INFO} nodes {{"
-        " number title createdAt updatedAt mergedAt additions deletions baseRefName headRefOid author { "
+        " number title createdAt updatedAt mergedAt baseRefName headRefOid author { "
         "__typename login } mergedBy { login } mergeCommit { oid }"
         f" {' '.join([*map(_list_query, _PARTS), *fields])} }} }}"
     )
@@ -108,10 +108,10 @@ class Pulls:
 def read(repository: GithubRepository, period: Period) -> Pulls:
     """Read the pull requests that were merged in the audit period into any branch, because branches may have been
     renamed since."""
-    pulls = Pulls()
+    pulls, text = Pulls(), merged_query("additions deletions")
     try:
         for response, page in read_pages(
-            repository, "pulls", merged_query(), "pullRequests", needs=NEEDS, page="/pulls?q=is:merged", first=50
+            repository, "pulls", text, "pullRequests", needs=NEEDS, page="/pulls?q=is:merged", first=50
         ):
             for at, value in response.each("data", "repository", "pullRequests", "nodes", show="title"):
                 if period.start <= value["mergedAt"] <= period.end:

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 from dataclasses import replace
 from typing import Any
 
@@ -16,21 +16,25 @@ from auditor.readers.http.errors import RequestError
 
 COMMITS_PER_QUERY = 50
 COMMITS_PER_PAGE = 100
+MAX_GENERATIONS = 10
+"""How far the parents of replaced commits are followed. Longer lines take one request for each pull request."""
 
 
-def add_replaced_commits(repository: GithubRepository, pulls: Iterable[Pull], activity: Activity) -> list[Pull]:
+def add_replaced_commits(
+    repository: GithubRepository, pulls: Iterable[Pull], activity: Activity, base: Container[str] | None = None
+) -> list[Pull]:
     """Return the pull requests with their replaced commits. Only pull requests with reviews need them, because they
-    determine who can review independently."""
+    determine who can review independently. `base`: the latest commits of their base branch, which saves requests."""
     pulls = list(pulls)
     finder = _Finder(pulls, activity)
-    commits = _Commits(repository)
+    commits = _Commits(repository, COMMITS_PER_QUERY if base is None else COMMITS_PER_PAGE)
     heads = {pull.number: finder.replaced_updates(pull) for pull in pulls if pull.reviews}
     commits.read(oid for updates in heads.values() for oid in updates)
-    ancestors: dict[int, list[str]] = {}
+    ancestors = {} if base is None else _follow_parents(pulls, heads, commits, finder, base)
     errors = {pull.number: _deleted_error() for pull in pulls if pull.reviews and finder.lacks_replaced_commit(pull)}
     errors |= {pull.number: _unread_error(activity) for pull in pulls if pull.reviews and finder.lacks_pushes(pull)}
     for pull in pulls:
-        if updates := heads.get(pull.number):
+        if pull.number not in ancestors and (updates := heads.get(pull.number)):
             try:
                 ancestors[pull.number] = _find_ancestors(repository, pull, commits.get(updates), finder)
             except RequestError as error:
@@ -50,6 +54,36 @@ def _add_commits(pull: Pull, updates: dict[str, str], commits: _Commits, errors:
     replaced = [commit for commit in commits.get(updates) if not _is_base_merge(commit, updates[commit["oid"]])]
     error = errors.get(pull.number) or commits.error_for(updates)
     return replace(pull, replaced=replaced, replaced_error=error)
+
+
+def _follow_parents(
+    pulls: list[Pull], heads: dict[int, dict[str, str]], commits: _Commits, finder: _Finder, base: Container[str]
+) -> dict[int, list[str]]:
+    """Return what `_find_ancestors` returns, with one request for each generation of all pull requests. Those whose
+    commits do not lead to `base` are omitted."""
+    pending = {pull.number: pull for pull in pulls if heads.get(pull.number)}
+    seen = {number: list(heads[number]) for number in pending}
+    ancestors: dict[int, list[str]] = {}
+    for generation in range(MAX_GENERATIONS + 1):
+        wanted: list[str] = []
+        for number, pull in list(pending.items()):
+            own, found = {commit["oid"] for commit in pull.commits}, commits.get(seen[number])
+            parents = {parent["oid"] for commit in found for parent in commit["parents"]["nodes"]}
+            parents = {oid for oid in parents - own - set(seen[number]) if oid not in base}
+            is_broken = len(found) < len(seen[number]) or not all(commit["parents"]["nodes"] for commit in found)
+            if is_broken or parents & finder.base_commits:  # the line can be an older part of the base branch
+                del pending[number]
+            elif parents:
+                seen[number] += sorted(parents)
+                wanted += parents
+            else:
+                earlier = seen[number][len(heads[number]) :]
+                ancestors[number] = [oid for oid in earlier if not finder.is_of_other_pull(oid, pull)]
+                del pending[number]
+        if len(pending) < 2 or generation == MAX_GENERATIONS:
+            break
+        commits.read(wanted)
+    return ancestors
 
 
 def _find_ancestors(
@@ -188,8 +222,8 @@ class _Finder:
 class _Commits:
     """The authors, messages and parents of commits."""
 
-    def __init__(self, repository: GithubRepository) -> None:
-        self._repository = repository
+    def __init__(self, repository: GithubRepository, batch_size: int) -> None:
+        self._repository, self._batch_size = repository, batch_size
         self._by_oid: dict[str, dict[str, Any] | None] = {}
         self._error: RequestError | None = None
 
@@ -197,10 +231,14 @@ class _Commits:
         """Read these commits, several with each request."""
         wanted = sorted(set(oids) - set(self._by_oid))
         try:
-            for start in range(0, len(wanted), COMMITS_PER_QUERY):
-                self._by_oid |= _read_commits(self._repository, wanted[start : start + COMMITS_PER_QUERY])
+            for start in range(0, len(wanted), self._batch_size):
+                self._by_oid |= _read_commits(self._repository, wanted[start : start + self._batch_size])
         except RequestError as error:
-            self._error = error
+            if error.too_large and self._batch_size > 1:
+                self._batch_size //= 2
+                self.read(wanted)
+            else:
+                self._error = error
 
     def get(self, oids: Iterable[str]) -> list[dict[str, Any]]:
         """Return those of the commits that could be read."""

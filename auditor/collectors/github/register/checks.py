@@ -26,7 +26,9 @@ MAX_PROBES = 10
 """Checks are read beyond the retention until this many changes in a row have none. The setting can be unreadable, or
 shorter than it was."""
 MAX_PAGES = 20
-"""Limit for the check suites of a commit, the runs of a suite, and the commit statuses."""
+"""Limit for the check suites of a commit, and for the runs of a suite."""
+_STATUSES = "status { contexts { context state createdAt creator { __typename login } } }"
+"""The latest commit status of each context. Unlike `statusCheckRollup`, this list has no pages."""
 _State = Literal["passed", "failed", "skipped", "pending"]
 _STATES: dict[str, _State] = {
     "SUCCESS": "passed",
@@ -151,7 +153,7 @@ class Checks:
 
     def _read_batch(self, commits: list[str]) -> dict[str, list[_Run] | Unread]:
         """Return all runs of these commits. Raises RequestError."""
-        fields = f"{_suites_query('first: 20')} {_statuses_query('')}"
+        fields = f"{_suites_query('first: 20')} {_STATUSES}"
         values = self._query(commits, fields)
         runs: dict[str, list[_Run] | Unread] = {}
         for commit, value in zip(commits, values, strict=True):
@@ -159,7 +161,8 @@ class Checks:
                 today = self._retention.now[:10]
                 runs[commit] = Unread(reason=f"GitHub no longer had commit {commit[:12]} on {today}.", deleted=True)
                 continue
-            runs[commit] = found = [*self._list_runs(commit, value["checkSuites"]), *self._list_statuses(commit, value)]
+            statuses = [self._parse_status(commit, status) for status in (value["status"] or {}).get("contexts", [])]
+            runs[commit] = found = [*self._list_runs(commit, value["checkSuites"]), *statuses]
             self._oldest = min([self._oldest, *(run.started for run in found)])
         return runs
 
@@ -202,19 +205,6 @@ class Checks:
             suite = self._query([commit], fields)[0]["checkSuites"]["edges"][0]["node"]
         raise _too_many(commit)
 
-    def _list_statuses(self, commit: str, value: dict[str, Any]) -> Iterator[_Run]:
-        """Yield the latest commit status of each context."""
-        for _ in range(MAX_PAGES):
-            if value["statusCheckRollup"] is None:
-                return
-            contexts = value["statusCheckRollup"]["contexts"]
-            for status in filter(None, contexts["nodes"]):
-                yield self._parse_status(commit, status)
-            if not contexts["pageInfo"]["hasNextPage"]:
-                return
-            value = self._query([commit], _statuses_query(contexts["pageInfo"]["endCursor"]))[0]
-        raise _too_many(commit)
-
     def _parse_status(self, commit: str, status: dict[str, Any]) -> _Run:
         state, created = _STATES.get(status["state"].upper(), "failed"), moment(status["createdAt"])
         result = CheckResult(
@@ -245,13 +235,6 @@ def _suites_query(suites: str, runs: str = "first: 50") -> str:
         f"checkSuites({suites}) {{ {PAGE_INFO} edges {{ cursor node {{ app {{ databaseId slug }} "
         f"checkRuns({runs}, filterBy: {{checkType: ALL}}) {{ {PAGE_INFO} nodes {{ "
         "name conclusion startedAt completedAt url } } } } }"
-    )
-
-
-def _statuses_query(cursor: str) -> str:
-    return (
-        f"statusCheckRollup {{ contexts(first: 100{_after(cursor)}) {{ {PAGE_INFO} nodes {{ "
-        "... on StatusContext { context state createdAt creator { __typename login } } } } }"
     )
 
 

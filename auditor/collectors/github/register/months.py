@@ -89,7 +89,7 @@ def _read_span(
         unread["pull requests"] = explain(repository, "The pull requests", population.pulls.error)
     if log_start := population.log.find_start(start):
         unread["activity"] = Unread(reason=f"The activity log of GitHub begins on {log_start[:10]}.", deleted=True)
-    reviews = Reviews(repository, population, [change.pull for change in changes if change.pull is not None])
+    reviews = Reviews(repository, population, branch, [change.pull for change in changes if change.pull is not None])
     tested = [_find_tested(change, reviews) for change in changes]
     results = checks.read(branch, [commit for commit in tested if commit is not None])
     records = []
@@ -142,6 +142,8 @@ def _find_request(change: Change, population: Population, branch: str) -> Reques
     commits = population.commits[branch]
     if change.entry.way not in {"push", "force push"} or change.entry.commit not in commits.history.titles:
         return None
+    if change.is_reset:  # the message and its ticket belong to an earlier change
+        return Request(title=f"Reset the branch to commit {change.entry.commit[:12]}", text="")
     titles = [commits.history.titles.get(commit, "") for commit in change.commits]
     text = "\n".join([commits.descriptions[change.entry.commit], *titles[1:]])
     return Request(title=clean_title(titles[0]), text=clean_description(text))

@@ -39,6 +39,8 @@ class Change:
     """Newest first."""
     missing: dict[SourceName, str] = field(default_factory=dict)
     """The sources that lack the change, each with a sentence about it."""
+    is_reset: bool = False
+    """Whether a force push moved the branch back to one of its earlier heads."""
 
     @property
     def pull(self) -> Pull | None:
@@ -99,6 +101,9 @@ class Population:
         for change in self._group(sources, branch, updates):
             if start <= change.when < end:
                 self._compare(change, commits, since)
+                change.is_reset = change.kind == "force_push" and any(
+                    update.before == change.entry.commit and update.when < change.when for update in all_updates
+                )
                 key = change.entry.commit, change.pull.number if change.pull is not None else 0
                 changes[key] = max(changes.get(key, change), change, key=lambda one: _SEVERITY.index(one.entry.way))
         return sorted(changes.values(), key=lambda change: (change.when, -commits.distance(change.entry.commit)))

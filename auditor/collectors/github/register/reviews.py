@@ -23,7 +23,7 @@ from auditor.readers.http.errors import RequestError
 class Reviews:
     """The contributors and approvals of some pull requests. Raises RequestError."""
 
-    def __init__(self, repository: GithubRepository, population: Population, merged: list[Pull]) -> None:
+    def __init__(self, repository: GithubRepository, population: Population, branch: str, merged: list[Pull]) -> None:
         self._repository = repository
         population.log.read_pushes(merged)
         log = population.log.snapshot()
@@ -34,7 +34,8 @@ class Reviews:
             for pull in claims
         }
         pulls |= {pull.number: pull for pull in merged}
-        self._pulls = {pull.number: pull for pull in add_replaced_commits(repository, pulls.values(), log)}
+        completed = add_replaced_commits(repository, pulls.values(), log, population.commits[branch])
+        self._pulls = {pull.number: pull for pull in completed}
         self._logins = writers.logins_by_address(self._pulls.values())
         self.pushes: Mapping[str, BranchUpdate] = log.updates_by_commit()
         """Commit -> the first update that made it the head of a branch."""
