@@ -8,7 +8,9 @@ from tests.github import year
 from tests.register.test_year import CONFIG, serve  # noqa: F401 (a fixture)
 
 OFF_BRANCH = {"promotion_to_a_release_branch", "deployment_by_tag", "rollback_to_a_commit_before_the_period"}
-UNKNOWN = pytest.mark.xfail(strict=True, reason="The ancestors of a deployed commit that is not in the register are unknown.")
+UNKNOWN = pytest.mark.xfail(
+    strict=True, reason="The ancestors of a deployed commit that is not in the register are unknown."
+)
 
 
 @pytest.mark.parametrize("name", [pytest.param(name, marks=UNKNOWN if name in OFF_BRANCH else ()) for name in STORIES])
