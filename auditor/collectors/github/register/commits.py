@@ -72,7 +72,7 @@ class BranchCommits:
                 name, after = f"register-history:{head['oid']}", page["pageInfo"]["endCursor"]
                 self._pages = read_pages(repository, name, text, "object", "history", needs=history.NEEDS, after=after)
 
-    def __contains__(self, commit: str) -> bool:
+    def __contains__(self, commit: object) -> bool:
         return commit in self.history.parents or commit in self._line
 
     def distance(self, commit: str) -> int:
