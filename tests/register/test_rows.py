@@ -16,6 +16,7 @@ from auditor.model.readings import (
     ReleaseRecord,
     Request,
     RequiredCheck,
+    Unread,
 )
 from tests.register.samples import (
     DELETED,
@@ -137,7 +138,7 @@ def test_tested(checks, rules, status, text):
         (OFF, "fail", "switched off by olga on 2026-06-09 00:00 UTC, until 2026-06-12"),
         (history((1, rule()), (9, rule(pull_request=False))), "fail", "require no pull request"),
         (replace(OFF, current=[rule(), rule("classic")]), "unknown", "classic branch protection"),
-        (history((15, rule())), "unknown", "known from 2026-06-15"),
+        (history((15, rule())), "unknown", "known only from 2026-06-15"),
         (history((15, rule()), created={"ruleset/1": at(15, "00:00")}), "unknown", "deleted rules"),
         (history((1, rule(active=False)), (15, rule()), created={"ruleset/1": at(1, "00:00")}), "unknown", "deleted"),
         (current(rule("classic")), "unknown", "first read on 2026-06-20"),
@@ -306,3 +307,34 @@ def test_20000_rows_take_seconds():
     rows = build(reading(*changes, deployments=deployments), reading(*changes, day=21, deployments=deployments)).rows
     assert time.process_time() - start < 20
     assert (len(rows), {row.status for row in rows}) == (20000, {"pass"})
+
+
+@pytest.mark.parametrize(("entered", "bypass"), [("push", "a direct push"), ("force push", "a force push")])
+def test_a_push_that_bypassed_an_active_rule_is_named(entered, bypass):
+    register = build(reading(change(number=0, entered=entered)))
+    assert_result(register, "under_rule", "pass", f"but {bypass} bypassed it: see test B")
+    assert register.rows[0].rule.endswith(f"; bypassed by {bypass}")
+
+
+def test_the_rule_names_a_bypass_only_for_the_change_that_used_it():
+    bypass = BypassRecord(branch="main", commit=commit(8), actor="olga", when=at(8))
+    push = change(9, number=0, entered="push", merged_at=at(10))
+    rows = build(reading(change(7), change(8), push, change(), bypasses=[bypass])).rows
+    bypasses = {row.number: row.rule.partition("bypassed by ")[2] for row in rows if row.number}
+    assert bypasses == {7: "", 8: "olga", 10: ""}
+
+
+@pytest.mark.parametrize(
+    ("reason", "prefix"),
+    [
+        ("Ruleset main is unknown before 2026-06-15.", ""),
+        (
+            "Ruleset other is unknown before 2026-06-15.",
+            "The state of ruleset `main` is known only from 2026-06-15 on. ",
+        ),
+        ("The history of ruleset main is forbidden.", "The state of ruleset `main` is known only from 2026-06-15 on. "),
+    ],
+)
+def test_the_reason_for_an_unknown_rule_names_it_and_does_not_repeat_itself(reason, prefix):
+    (row,) = build(reading(change(), rules=history((15, rule()), unread=Unread(reason=reason)))).rows
+    assert (row.tests["under_rule"].status, row.tests["under_rule"].detail) == ("unknown", prefix + reason)

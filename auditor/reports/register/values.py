@@ -173,7 +173,7 @@ def _deployment_approvers(row: Row) -> Value:
         return Value([], unknown=result.detail)
 
     def describe(deployment: RowDeployment) -> str:
-        names = "unknown" if deployment.approvers is None else ", ".join(deployment.approvers) or "nobody"
+        names = "unknown" if deployment.approvers is None else ", ".join(deployment.approvers) or "no one"
         return f"{deployment.environment}: {names}" if len(row.deployments) > 1 else names
 
     return Value([describe(deployment) for deployment in row.deployments], result.origin or known[0].origin)

@@ -50,7 +50,8 @@ TESTS: dict[TestName, Criterion] = {
     "under_rule": Criterion(
         "E",
         "Under the branch rule",
-        "A branch rule that requires a pull request was active at the merge.",
+        "A branch rule that requires a pull request was active at the merge, even if the change bypassed it. Tests B "
+        "and D show what a bypass skipped.",
         "Not under the branch rule",
     ),
     "deployed_with_approval": Criterion(

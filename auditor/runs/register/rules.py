@@ -14,6 +14,7 @@ from auditor.runs.register.facts import OBSERVED_WITHIN, Branch, Seen
 from auditor.runs.register.words import explain, join_code, unknown
 
 HISTORY = "GitHub's ruleset history"
+_PUSHES = {"push": "a direct push", "force push": "a force push"}
 
 
 class KnownRule(NamedTuple):
@@ -37,6 +38,8 @@ class RulesAt(NamedTuple):
     """The checks of the nearest known state of the rules that were unknown or switched off."""
     observed: Origin | None
     """Set if all rules were read shortly before and after."""
+    bypass: str = ""
+    """Who or what bypassed the rules with the change at that time, such as "a direct push"."""
 
     @property
     def active(self) -> list[KnownRule]:
@@ -65,6 +68,16 @@ def _capitalize(text: str) -> str:
     return text[:1].upper() + text[1:]
 
 
+def _find_bypasses(branch: Branch) -> dict[str, str]:
+    """Return who or what bypassed the rules at the time of each change. A time is omitted if its changes differ."""
+    found: dict[str, set[str]] = defaultdict(set)
+    for change in branch.changes.values():
+        record = change.record
+        recorded = branch.bypasses.get(record.commit)
+        found[record.merged_at].add(_PUSHES.get(record.entered) or (recorded.actor if recorded else ""))
+    return {time: bypasses.pop() for time, bypasses in found.items() if len(bypasses) == 1}
+
+
 class RuleHistory:
     """All that was read about the rules of a branch."""
 
@@ -78,10 +91,13 @@ class RuleHistory:
         """Rule -> the times at which it is known to have been active, with its content."""
         self._rules: dict[str, Rule] = {}
         self._last_listed: dict[str, str] = {}
-        self._unread: Unread | None = None
+        self._unread: dict[Unread, None] = {}
+        """Why rules could not be read, in the order of the readings."""
+        self._bypasses = _find_bypasses(branch)
         for rules, seen in sorted(branch.rules, key=lambda entry: entry[1].at):
             self._created = rules.created | self._created
-            self._unread = self._unread or rules.unread
+            if rules.unread is not None:
+                self._unread.setdefault(rules.unread)
             starts: dict[str, str] = {}
             for version in rules.versions:
                 versions[version.rule.id].setdefault(version.since, version)
@@ -128,7 +144,7 @@ class RuleHistory:
                 known.append(state)
             if state is None or state.switched_off or (not state.rule.active and self._was_active(identity, time)):
                 uncertain.append(identity)
-        rules = RulesAt(known, reasons, [], observed)
+        rules = RulesAt(known, reasons, [], observed, self._bypasses.get(time, ""))
         nearest = [*uncertain, *([] if rules.is_complete else later)]
         checks = dict.fromkeys(check for identity in nearest for check in self._nearest_checks(identity, time))
         return rules._replace(assumed=[check for check in checks if check not in rules.required])
@@ -200,9 +216,12 @@ class RuleHistory:
         state = f"The state of {_name(rule)} on {time[:10]} is unknown"
         start = next((version.since for version in self._versions.get(rule.id, ()) if version.since > time), "")
         if start:
-            known = f"It is known from {start[:10]} on."
-            why = explain(self._unread, "")
-            return f"{state}. {why}" if start[:10] in why else f"{state}. {known} {why}".strip()
+            reasons = [explain(unread) for unread in self._unread]
+            named = [reason for reason in reasons if f"ruleset {rule.name} ".lower() in reason.lower()]
+            if complete := next((reason for reason in named if f"before {start[:10]}" in reason), ""):
+                return complete
+            known = f"The state of {_name(rule)} is known only from {start[:10]} on."
+            return " ".join([known, *(named or reasons)[:1]])
         if self._snapshots and time <= self._snapshots[0][0].at:
             return f"{state}. No history of it is available, and it was first read on {self._snapshots[0][0].at[:10]}."
         return f"{state}. No history of it is available, and there are no equal readings shortly before and after."
@@ -217,6 +236,8 @@ class RuleHistory:
                 return TestResult(status="fail", detail=suspension + note, origin=known.origin)
         for known in rules.known:
             if _enforces(known.rule):
+                if rules.bypass in _PUSHES.values():
+                    note = f" The rule was active, but {rules.bypass} bypassed it: see test B.{note}"
                 detail = f"{_capitalize(_name(known.rule))} required a pull request, {known.proof}.{note}"
                 return TestResult(status="pass", detail=detail, origin=known.origin)
         off = [known for known in rules.known if known.switched_off]
@@ -229,7 +250,7 @@ class RuleHistory:
             detail = f"No rule required a pull request, according to the readings before and after the change.{note}"
             return TestResult(status="fail", detail=detail, origin=rules.observed)
         if not self._snapshots:
-            return unknown(explain(self._unread, "The rules of the branch are not read yet.") + note)
+            return unknown(explain(next(iter(self._unread), None), "The rules of the branch are not read yet.") + note)
         return unknown(
             f"No known rule required a pull request on {time[:10]}. Another rule may have applied, because GitHub "
             f"keeps no history of deleted rules.{note}"
@@ -237,10 +258,13 @@ class RuleHistory:
 
 
 def describe_rules(rules: RulesAt) -> str | None:
-    """Return what the active rules required. None if it is unknown."""
+    """Return what the active rules required, and whether they were bypassed. None if it is unknown."""
     if not rules.is_complete and not any(_enforces(known.rule) for known in rules.known):
         return None
-    return "; ".join(_describe_rule(known.rule) for known in rules.active)
+    parts = [_describe_rule(known.rule) for known in rules.active]
+    if rules.bypass and any(_enforces(known.rule) for known in rules.known):
+        parts.append(f"bypassed by {rules.bypass}")
+    return "; ".join(parts)
 
 
 def _describe_rule(rule: Rule) -> str:
