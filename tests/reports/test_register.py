@@ -215,3 +215,18 @@ def test_months_distinguish_reconstructed_observed_and_not_read():
         ("2026-07", "5", "1", "1", "2", "□ 4 reconstructed, ■ 1 observed, partly not read yet"),
         ("2026-08", "0", "0", "0", "0", "□ reconstructed"),
     ]
+
+
+def test_the_workbook_counts_the_results_of_each_test():
+    """The first sheet shows how many changes failed a test, and how many are unknown."""
+    source = register(
+        [row(1), row(2, {"tested": Outcome(status="fail", detail="No.")}), registers.deleted_checks(3, "2026-09-30")]
+    )
+    assert dict(book(source)["Read first"].values)["D Tested"].endswith("passed: 1, deviation: 1, unknown: 1")
+
+
+def test_the_id_of_a_push_fits_its_column():
+    """LibreOffice does not wrap a link, so it would cut off the commit."""
+    name = "my-org/payouts@main/fbc05acbf2bf"
+    sheets = book(register([row(1, id=name)]))
+    assert all(sheets[sheet].column_dimensions["A"].width > len(name) for sheet in ("Register", "Sample", "Deviations"))

@@ -7,8 +7,8 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from auditor.model.register import Completeness, Register, Row, TestResult, TestStatus
-from auditor.reports.register.wording import DEVIATIONS, TESTS, Criterion, explain_result, result_of
+from auditor.model.register import Completeness, Register, Row, TestName, TestResult, TestStatus
+from auditor.reports.register.wording import DEVIATIONS, STATUS_NAMES, TESTS, Criterion, explain_result, result_of
 from auditor.reports.words import ORIGIN_SIGNS, plural, shorten_list
 
 SAMPLE_NAME = "changes"
@@ -66,6 +66,12 @@ def describe_results(register: Register) -> str:
     if register.contradictions:
         text += f"; {plural(len(register.contradictions), 'contradiction')} between readings"
     return text
+
+
+def describe_test(register: Register, name: TestName) -> str:
+    """Return the number of changes for each result of a test."""
+    counts = Counter(result_of(row, name).status for row in register.rows)
+    return ", ".join(f"{text}: {counts[status]:,}" for status, text in STATUS_NAMES.items() if counts[status]) or "none"
 
 
 def describe_origins(register: Register) -> str:

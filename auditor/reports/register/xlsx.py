@@ -13,13 +13,14 @@ from auditor.reports.xlsx import BLANK, Cell, Link, Sheet, workbook
 
 _ASSESSOR = tuple((title, 20) for title in wording.ASSESSOR_COLUMNS)
 _BLANKS = (BLANK,) * len(_ASSESSOR)
-_CHANGE = (("Change", 28), ("Title", 40), ("Merged at", 17))
+_CHANGE = (("Title", 40), ("Merged at", 17))
+"""The columns after the ID of a change."""
 _REGISTER = (
     *_CHANGE, ("Result", 12), ("Repository", 24), ("Branch", 10), ("Ticket", 14), ("Written or pushed by", 24),
     ("Approved by", 34), ("First approved at", 17), ("Merged by", 16), ("Required checks", 36),
-    ("Branch rule at the merge", 36), ("Release", 16), ("Image digest", 38), ("Deployment", 30), ("First deployed at", 17),
-    ("Deployment approved by", 36), *((test.heading, 15) for test in wording.TESTS.values()),
-    ("Deviations and unknown results", 70), ("Observed or reconstructed", 16), ("How each value is known", 110),
+    ("Branch rule at the merge", 44), ("Release", 16), ("Image digest", 38), ("Deployment", 30), ("First deployed at", 17),
+    ("Deployment approved by", 48), *((test.heading, 15) for test in wording.TESTS.values()),
+    ("Deviations and unknown results", 130), ("Observed or reconstructed", 16), ("How each value is known", 110),
     ("In the sample", 10), ("Commit", 43), *_ASSESSOR,
 )  # fmt: skip
 _SAMPLE = (*_CHANGE, *((test.heading, 34) for test in wording.TESTS.values()), *_ASSESSOR)
@@ -27,29 +28,42 @@ _DEVIATIONS = (
     *_CHANGE, ("Test", 28), ("Result", 12), ("What was found", 60), ("Waiver", 40), ("How it is known", 40),
     ("Management's response", 30), *_ASSESSOR,
 )  # fmt: skip
-_UNKNOWN = (("Type", 16), ("Change or repository", 32), ("Date", 17), ("Topic", 28), ("Reason", 100))
+_UNKNOWN = (("Date", 17), ("Topic", 46), ("Reason", 100))
+_GUIDE = (
+    ("Who approved a change", "See the column Approved by in the sheet Register."),
+    ("Which changes failed a test", "Filter the column Test in the sheet Deviations, for example by D Tested."),
+    ("What is unknown, and why", "See the sheet Unknown and mismatches. An unknown result is not in Deviations."),
+    ("For the assessor", "The yellow columns are for your conclusions."),
+    ("To print the register", "Use the HTML version of the register, because the sheet Register is too wide."),
+)
 
 
 def render(register: Register) -> bytes:
     """Return the workbook."""
     contradictions = wording.contradictions_by_row(register)
+    width = max([26, *(len(row.id) for row in register.rows)]) + 2  # LibreOffice does not wrap links
+    change = ("Change", width)
     sheets = (
         Sheet(name="Read first", columns=((wording.TITLE, 36), ("", 120)), rows=_read_first(register), filters=False),
         Sheet(
             name="Register",
-            columns=_REGISTER,
+            columns=(change, *_REGISTER),
             rows=(_register_row(row, contradictions.get(row.id, [])) for row in register.rows),
             frozen_columns=1,
         ),
         Sheet(
             name="Sample",
-            columns=_SAMPLE,
+            columns=(change, *_SAMPLE),
             rows=(_sample_row(row) for row in register.rows if row.sampled),
             notes=[summary.describe_sample(register)],
             frozen_columns=1,
         ),
-        Sheet(name="Deviations", columns=_DEVIATIONS, rows=_deviations(register), frozen_columns=1),
-        Sheet(name="Unknown and mismatches", columns=_UNKNOWN, rows=_unknown(register)),
+        Sheet(name="Deviations", columns=(change, *_DEVIATIONS), rows=_deviations(register), frozen_columns=1),
+        Sheet(
+            name="Unknown and mismatches",
+            columns=(("Type", 16), ("Change or repository", width + 4), *_UNKNOWN),
+            rows=_unknown(register),
+        ),
     )
     return workbook(wording.heading(register), register.last_read_on or register.end, sheets)
 
@@ -57,9 +71,11 @@ def render(register: Register) -> bytes:
 def _read_first(register: Register) -> Iterator[Sequence[Cell]]:
     yield from summary.facts(register)
     yield from (("Changes in each source", summary.describe_counts(branch)) for branch in register.completeness)
-    yield "For the assessor", "The yellow columns are for your conclusions."
     yield "", ""
-    yield from ((test.heading, f"Passes if: {test.condition}") for test in wording.TESTS.values())
+    yield from _GUIDE
+    yield "", ""
+    for name, test in wording.TESTS.items():
+        yield test.heading, f"Passes if: {test.condition}\nChanges by result: {summary.describe_test(register, name)}"
     yield "Settings", summary.describe_settings(register)
     yield "", ""
     yield from (
