@@ -11,10 +11,12 @@ from auditor.cli import common, output, register_copying, runs
 from auditor.cli.register_store import RegisterStore, load_configuration, open_register_store
 from auditor.cli.updating import Update
 from auditor.collect.register import ChangeSources
+from auditor.collect.repositories import repository_at
 from auditor.config import Configuration
 from auditor.errors import UsageError
 from auditor.model.assessment import Sample
 from auditor.model.readings import Reading
+from auditor.model.record import ORGANIZATION
 from auditor.model.register import Register
 from auditor.readers.text.durations import parse_duration
 from auditor.reports.register import FORMATS, render
@@ -188,6 +190,15 @@ def _find_obstacle(configuration: Configuration, sources: ChangeSources) -> Usag
         return UsageError(
             "There is no token for GitHub.", "Set GITHUB_TOKEN, for example to the output of `gh auth token`."
         )
+    host, _, name = repository_at(configuration.root, configuration.root, ORGANIZATION, named=True).remote.partition(
+        "/"
+    )
+    if name and host != "github.com":
+        return UsageError(
+            f"This clone is from {host}. Without auditor.yaml, only repositories on github.com are read.",
+            "For GitHub Enterprise Server, create auditor.yaml with "
+            f"`sources: {{github: {{repositories: [{name}], api_url: https://{host}/api/v3}}}}`.",
+        )
     return UsageError(
         "This folder is not a clone of a repository on github.com.",
         f"Run the command in a clone, or create auditor.yaml with {example}.",
@@ -197,9 +208,10 @@ def _find_obstacle(configuration: Configuration, sources: ChangeSources) -> Usag
 def _print_location(opened: RegisterStore, *, is_new: bool) -> None:
     name = opened.store.objects.name
     common.print_note(f"Created the run store {name} for the changes." if is_new else f"Saved the changes in {name}.")
-    if opened.is_default and is_new:
+    if opened.is_default:
+        keep = "Keep this folder, because GitHub deletes old data. " if is_new else ""
         common.print_note(
-            "Keep this folder, because GitHub deletes old data. For audits and exports to use the changes, add "
+            f"{keep}Audits do not add new changes to this folder, and exports do not read it. To change this, add "
             f"`organization: {opened.owner}` and `store: {{place: PLACE}}` to auditor.yaml. Then run `auditor changes` "
             "here again, which copies them to that folder or bucket."
         )

@@ -92,6 +92,7 @@ def _sources() -> Iterator[tuple[str, str]]:
             "·",
             "There is no auditor.yaml, so `auditor audit` evaluates what it finds. To create one, run `auditor init`.",
         )
+        yield from _retention_without_configuration()
         return
     try:
         configuration, _ = with_detected_sources(config.load(path))
@@ -106,6 +107,8 @@ def _sources() -> Iterator[tuple[str, str]]:
     else:
         yield "✕", _with_hint(config.missing_sources(path))
     yield from _missing_paths(run, configuration.root)
+    if configuration.store is None:
+        yield from _register_without_store(configuration)
     for task in run:
         yield from _access(task, configuration, library)
     assessable, readable = runner.group_collectors_by_aspect(run), runner.readable_kinds(run)
@@ -133,6 +136,34 @@ def _sources() -> Iterator[tuple[str, str]]:
             yield "·", f"Not evaluated: {subject} {reason}"
 
 
+def _retention_without_configuration() -> Iterator[tuple[str, str]]:
+    """Yield how long the server of this clone keeps evidence, if there is a token for it."""
+    from auditor import collectors
+    from auditor.cli.register_store import load_configuration
+    from auditor.cli.running import load_policies
+    from auditor.collect import runner
+
+    if collectors.load("github").without_credentials():
+        return
+    try:
+        configuration = load_configuration()
+        for task in runner.create_tasks(configuration):
+            if task.name == "github":
+                for sign, text in _access(task, configuration, load_policies(configuration.policies)):
+                    yield "·" if sign == "✕" else sign, text  # an audit can run without this source
+    except AuditorError as error:
+        yield "·", _with_hint(error)
+
+
+def _register_without_store(configuration: Configuration) -> Iterator[tuple[str, str]]:
+    """Yield a note if audits are expected to update a register of changes, but have no store for it."""
+    from auditor.cli.register_store import default_place
+
+    if configuration.changes is not None or Path(default_place(configuration.root)).is_dir():
+        step = "Add `store: {place: PLACE}`, or run `auditor changes` regularly."
+        yield "·", f"Audits do not add new changes to the register, because auditor.yaml has no `store`. {step}"
+
+
 def _unused_pipeline_sources(run: list[Task]) -> set[str]:
     """Return the sources of other CI systems than the configured one. A repository needs only one."""
     from auditor import collectors
@@ -143,11 +174,13 @@ def _unused_pipeline_sources(run: list[Task]) -> set[str]:
 
 
 def _without_sources(reason: str, sources: set[str]) -> str:
-    """Return a reason without the alternatives that are one of these sources or its `url`; "" if no other remains."""
+    """Return a reason without the alternatives that are one of these sources or its `url`; "" if no other remains.
+    An unsupported alternative remains only if it is the last one."""
     if not reason.startswith("requires "):
         return reason
     alternatives = reason.removeprefix("requires ").split(" or ")
     remaining = [name for name in alternatives if name.removesuffix(".url") not in sources]
+    remaining = [name for name in remaining if not name.endswith("not supported")] or remaining
     return f"requires {' or '.join(remaining)}" if remaining else ""
 
 

@@ -148,3 +148,27 @@ def test_an_audit_updates_only_an_existing_register(auditor, server):
     server.append([UsageError("The token was rejected.")])
     outcome = auditor(*audit)
     assert (outcome.code, "was not updated" in outcome.err, len(Store("store").runs())) == (code, True, 3)
+
+
+def test_a_clone_from_another_server_gets_the_line_that_configures_it(auditor, server, tmp_path):
+    (tmp_path / "auditor.yaml").unlink()
+    for command in ("init -q", "remote add origin git@git.example.com:my-org/pay.git"):
+        subprocess.run(["git", *command.split()], check=True)
+    outcome = auditor(*SINCE)
+    assert outcome.code == 2
+    assert "repositories: [my-org/pay], api_url: https://git.example.com/api/v3" in outcome.err
+
+
+@pytest.mark.parametrize("store", ["", STORE])
+def test_changes_and_doctor_state_that_audits_need_a_store(auditor, server, tmp_path, store):
+    (tmp_path / "auditor.yaml").write_text(CONFIG + store)
+    note = "Audits do not add new changes"
+    assert note not in auditor("doctor", "--offline").out
+    server += [[reading(change())], [reading(change())]]
+    outputs = [auditor(*SINCE).err, auditor(*SINCE).err, auditor("doctor", "--offline").out]
+    assert [note in output for output in outputs] == [not store] * 3
+
+
+def test_doctor_suggests_no_unsupported_source(auditor, server):
+    out = auditor("doctor", "--offline").out
+    assert ("require sources.gocdnext.url in" in out, "not supported or" in out) == (True, False)
