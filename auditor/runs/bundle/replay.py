@@ -53,6 +53,10 @@ LATER_KINDS = frozenset({"deployment"})
 """Fact types that earlier versions did not read."""
 LATER_FIELDS = frozenset({("image_signature", "run"), ("image_attestation", "run")})
 """Fields that are empty in the evidence of earlier versions. No built-in control reads them."""
+WORDED_FIELDS = frozenset(
+    {("image_signature", "fault"), ("image_attestation", "fault"), ("image_attestation", "problems")}
+)
+"""Fields with messages that each version can word differently. Only their presence is compared."""
 
 FORMER_GAPS = ("GitHub keeps records of bypassed rules for one month",)
 """How the reasons of gaps begin that only earlier versions reported."""
@@ -209,6 +213,8 @@ class _Comparison:
         if (change.kind, change.field) in LATER_FIELDS and not getattr(
             getattr(self._evidence, change.kind)[change.id], change.field
         ):
+            return
+        if (change.kind, change.field) in WORDED_FIELDS and not {change.before, change.after} & {'""', "[]"}:
             return
         fact: Any = self._replayed.facts[change.kind].get(change.id)
         redacted = fact is not None and MARK.encode() in encode(fact)
