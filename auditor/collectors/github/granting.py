@@ -36,7 +36,9 @@ def permission_hint(needs: str, message: str = "", token: str = "") -> str:
         return f"Use a classic token with the scope {_classic_scope(needs)} ({needs})."
     permission = f"the permission{'s' * (' and ' in needs)} {needs}"
     if "integration" in message and not needs.startswith(_WORKFLOW_PERMISSIONS):
-        return f"The token of a workflow cannot have {permission}. Use a token of a GitHub App."
+        return (
+            f"Grant {permission} to a GitHub App and use its token. The built-in token of a workflow is not sufficient."
+        )
     return f"Grant the token {permission}."
 
 
