@@ -70,6 +70,10 @@ def command(
         from auditor.cli.updating import update_after_audit
 
         update_after_audit(runs.store, configuration)
+    if runs is None and configuration.store is None and not (demo or no_store or store):
+        from auditor.cli.register_store import note_default_register
+
+        note_default_register(configuration.root)
     if runs is not None and isinstance(stored, StoreError):
         raise stored
     return code

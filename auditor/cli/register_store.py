@@ -49,6 +49,15 @@ def default_place(root: Path) -> str:
     return str(data / "auditor" / "stores" / f"{root.name}-{hashlib.sha256(os.fsencode(root)).hexdigest()[:8]}")
 
 
+def note_default_register(root: Path) -> None:
+    """After an audit without a store, print that the register of this folder was not updated, if there is one."""
+    if any(Path(default_place(folder)).is_dir() for folder in (root, git_root(root) or root)):
+        common.print_note(
+            "The register of changes was not updated, because no run store is configured. Run `auditor changes`, or "
+            "add `store: {place: PLACE}` to auditor.yaml."
+        )
+
+
 def open_register_store(configuration: Configuration, option: str | None, *, may_create: bool) -> RegisterStore:
     """Open the store. `may_create`: whether a `--store` that does not exist is meant to be created. Raises UsageError
     and StoreError."""

@@ -84,3 +84,10 @@ def test_a_location_without_a_register_is_an_error(first_day):
     outcome = first_day.team.run("changes", "--copy-from", "missing")
     assert outcome.code == 2
     assert "there is no register of changes" in outcome.err
+
+
+def test_an_audit_without_a_store_states_that_it_does_not_update_the_register(first_day):
+    note = "The register of changes was not updated"
+    assert note in first_day.team.run("audit").err
+    first_day.place.rename(first_day.place.with_name("other-clone"))
+    assert note not in first_day.team.run("audit").err
