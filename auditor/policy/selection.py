@@ -60,7 +60,8 @@ def skip_reason(
         else f"sources.{source}"
         for source in _without_other_pipelines(control.sources, assessable)
     ]
-    return f"requires {' or '.join(dict.fromkeys(filter(None, missing))) or 'an unsupported source'}"
+    alternatives = sorted(dict.fromkeys(filter(None, missing)), key=lambda name: name.endswith("not supported"))
+    return f"requires {' or '.join(alternatives) or 'an unsupported source'}"
 
 
 def unread_ci_reason(control: Control, aspect: Aspect, assessable: Mapping[str, list[str]]) -> str:
