@@ -167,10 +167,11 @@ def test_a_quota_that_runs_out_half_way(world, collect):
 
 
 def test_who_has_left_since_approved_all_the_same(world, collect):
-    """GitHub returns only the current access. An account that merged a change had write access at that time."""
+    """GitHub returns only the current access. An account that pushed before and after a review had write access."""
     made = world.repositories[PAY]
     merged(made, author="dina", reviewer="bo")
     merged(made, author="bo", reviewer="dina")
+    history.propose(made, "dina", "feat: y", {"y": b""}, f"{DAY}23:00:00Z")
     for team in world.organizations["my-org"].teams.values():
         team.members.pop("dina", None) if isinstance(team.members, dict) else team.members.discard("dina")
     world.organizations["my-org"].members.discard("dina")
@@ -213,9 +214,9 @@ def test_whose_accounts_wrote_a_change(world, collect):
     ]
 
 
-@pytest.mark.parametrize(("day", "known"), [("2026-09-04", True), ("2026-07-04", False)])
-def test_who_only_reviewed_of_late_pushed_before(world, collect, day, known):
-    """If a former member only reviewed in the audit period, their pushes in the previous quarter are also read."""
+@pytest.mark.parametrize("day", ["2026-09-04", "2026-07-04"])
+def test_an_earlier_push_does_not_prove_the_access_of_a_former_member(world, collect, day):
+    """The access can have ended between the push and the review."""
     made = world.repositories[PAY]
     history.people(world, "lou")
     first = made.activity[0]
@@ -224,10 +225,7 @@ def test_who_only_reviewed_of_late_pushed_before(world, collect, day, known):
     merged(made, author="bo", reviewer="lou")
     with GitHub(world) as github:
         evidence = collect(github, since="28d", repositories=[PAY])
-    change = of(evidence)[-1]
-    assert (change.approvals is not None) == known
-    if known:
-        assert [(approval.by, approval.left) for approval in change.approvals] == [("lou", True)]
+    assert of(evidence)[-1].approvals is None
 
 
 def _more(made, pull, actor, time="10:00", **fields):

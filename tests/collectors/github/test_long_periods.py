@@ -62,10 +62,11 @@ def audit(world, made, collect, monkeypatch):
     [
         ("06-10", [], True, ""),
         ("06-10", ["06-20"], True, ""),
-        ("06-10", ["06-01"], True, "pushed on 2026-06-01"),
+        ("06-10", ["06-01"], True, "pushed on 2026-06-01 and had write access on 2026-11-24"),
         ("06-10", ["01-10"], True, "pushed on 2026-01-10 and had write access on 2026-11-24"),
         ("11-01", [], True, "had write access on 2026-11-24"),
-        ("06-10", ["06-01"], False, "pushed on 2026-06-01"),
+        ("06-10", ["06-01"], False, ""),
+        ("11-01", ["10-30"], False, ""),
         ("06-10", ["01-10"], False, ""),
         ("11-01", ["01-10"], False, ""),
         ("06-10", ["09-01"], False, ""),
@@ -73,7 +74,7 @@ def audit(world, made, collect, monkeypatch):
     ],
 )
 def test_an_approval_needs_proof_of_access_at_its_time(made, audit, day, pushes, has_access, proof):
-    """Today's access proves only recent approvals. Others need a push that is close enough, or are unknown."""
+    """Today's access proves only recent approvals. Others need evidence from before and after the review."""
     merge(made, day, "lou")
     for pushed in pushes:
         push(made, pushed)
@@ -85,6 +86,16 @@ def test_an_approval_needs_proof_of_access_at_its_time(made, audit, day, pushes,
     assert counts(change) if proof else change.approvals is None
     reasons = [gap.reason for gap in evidence.gaps if gap.kind == "change.approvals"]
     assert ["approved by lou" in reason for reason in reasons] == ([] if proof else [True])
+
+
+def test_a_push_between_review_and_merge_proves_the_access_of_a_reviewer_who_left(made, audit):
+    """The pull request can be merged after their last day."""
+    pull = history.propose(made, "bo", "feat: x", {"x": b""}, "2026-06-10T09:00:00Z")
+    history.review(made, pull, "lou", "2026-06-10T11:00:00Z")
+    push(made, "06-11")
+    history.merge(made, pull, "bo", "2026-06-15T13:00:00Z")
+    del made.collaborators["lou"]
+    assert audit()[1][0].proof == "pushed on 2026-06-11"
 
 
 def test_a_push_before_the_audit_period_is_looked_up(made, audit):

@@ -1,4 +1,4 @@
-"""Prove that a reviewer had write access when a pull request was merged. GitHub returns only today's access, and the
+"""Prove that a reviewer had write access at the time of a review. GitHub returns only today's access, and the
 approval of an account without write access does not count."""
 
 from __future__ import annotations
@@ -18,8 +18,8 @@ from auditor.readers.text import redact
 
 RECENT_DAYS = 31
 """For pull requests that were merged in this many days, today's access is sufficient."""
-QUARTER_DAYS = 92
-"""How long a push proves the access of an account that neither has access today nor pushed again."""
+_FIRST_PUSH, _LAST_PUSH = "asc", "desc"
+"""Sort orders of the activity log."""
 _PROGRAMS = {"Integration", "DeployKey"}
 """Types of bypass actors that no person can merge as."""
 
@@ -45,31 +45,35 @@ class WriteAccess:
             events.sort()
 
     def find_proof(self, pull: Pull, review: dict[str, Any]) -> str:
-        """Return what proves the access of a reviewer at the merge, as a clause, or "" if nothing does."""
+        """Return what proves the access of a reviewer between the review and the merge, as a clause, or "" if nothing
+        does. An earlier push alone proves nothing, because the access can have ended before the review."""
         if review["author"] is None:
             return ""
-        has_access, is_recent = review["authorCanPushToRepository"], pull.merged_at >= self._recent
         events = self._events.get(review["author"]["login"].lower(), [])
         count = bisect.bisect_right(events, pull.merged_at, key=lambda event: event[0])
         time, before = events[count - 1] if count else ("", "")
-        after = events[count][1] if count < len(events) else ""
-        if before and time >= moment(pull.merged_at, days_before=QUARTER_DAYS):
+        if before and time >= review["submittedAt"]:
             return before
+        after = events[count][1] if count < len(events) else ""
+        if not after and review["authorCanPushToRepository"]:
+            after = f"had write access on {self._repository.api.context.as_of[:10]}"
         if before and after:
             return f"{before} and {after}"
-        if has_access and (before or is_recent):
-            today = f"had write access on {self._repository.api.context.as_of[:10]}"
-            return f"{before} and {today}" if before else today
-        return after if is_recent else ""
+        return after if pull.merged_at >= self._recent else ""
 
     def read_pushes(self, pull: Pull, review: dict[str, Any]) -> None:
-        """Look for a push of the reviewer before the part of the activity log that was read."""
+        """Look for pushes of the reviewer that the given part of the activity log lacks."""
         if review["author"] is None:
             return
         login, is_recent = review["author"]["login"], pull.merged_at >= self._recent
         lookups = self._repository.pushes_by_account
         if (login, is_recent) not in lookups:
-            lookups[login, is_recent] = self._read_push(login, is_recent=is_recent)
+            orders = [] if review["authorCanPushToRepository"] else [_LAST_PUSH]
+            orders += [] if is_recent else [_FIRST_PUSH]
+            try:
+                lookups[login, is_recent] = [push for order in orders for push in self._read_push(login, order)]
+            except RequestError as error:
+                lookups[login, is_recent] = error
         if not isinstance(pushes := lookups[login, is_recent], RequestError):
             for kind, when in pushes:
                 self._add(login, _describe_update(kind, when))
@@ -94,7 +98,7 @@ class WriteAccess:
                 name = redact.remove_secrets(str(ruleset.get("name") or ruleset["id"]))
                 clause = f"gave an approval that ruleset {name} required on {pull.merged_at[:10]}"
                 for review in approvals:
-                    if review["author"] is not None and review["authorCanPushToRepository"]:
+                    if review["author"] is not None:
                         self._add(review["author"]["login"], (pull.merged_at, clause))
 
     def _add(self, login: str, event: tuple[str, str]) -> None:
@@ -103,14 +107,9 @@ class WriteAccess:
         if events[index : index + 1] != [event]:
             events.insert(index, event)
 
-    def _read_push(self, login: str, *, is_recent: bool) -> list[tuple[str, str]] | RequestError:
-        """Return the kind and time of the account's last push of the quarter for a recent merge, else of its first
-        push."""
-        selection = {"time_period": "quarter"} if is_recent else {"direction": "asc"}
-        try:
-            response = self._repository.get("/activity", needs="Contents: read", actor=login, **selection, per_page=1)
-        except RequestError as error:
-            return error
+    def _read_push(self, login: str, order: str) -> list[tuple[str, str]]:
+        """Return the kind and time of the account's first or last push. Raises RequestError."""
+        response = self._repository.get("/activity", needs="Contents: read", actor=login, direction=order, per_page=1)
         return [
             (entry["activity_type"], moment(entry["timestamp"]))
             for entry in (response.value if isinstance(response.value, list) else [])
