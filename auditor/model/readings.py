@@ -211,6 +211,17 @@ class DeploymentApprover(Record, frozen=True, kw_only=True):
     """Whether the approver wrote one of the deployed commits. `null` if unknown."""
     started: bool = False
     """Whether the approver also started the run."""
+    gate: str = ""
+    """Name of the approval gate in `gates`. Empty for GitHub Actions."""
+
+
+class Base(Record, frozen=True, kw_only=True):
+    """How much of a branch a deployed commit contains."""
+
+    commit: str
+    """The newest commit of the branch's first-parent history that it contains. Empty if none was found."""
+    since: str = ""
+    """If the search ended early: the time before which it can contain further changes."""
 
 
 class DeploymentRecord(Record, frozen=True, kw_only=True):
@@ -222,18 +233,22 @@ class DeploymentRecord(Record, frozen=True, kw_only=True):
     environment: str
     commit: str
     """The deployed commit. It contains the changes up to this one."""
+    bases: dict[str, Base] = {}
+    """Production branch -> how much of it the commit contains, if that is known."""
     when: str
     outcome: Literal["succeeded", "failed", "running"]
     digest: str = ""
     required: int = 0
     """Number of required approvals. 0 if there is no gate."""
+    gates: dict[str, int] = {}
+    """Name of each approval gate of gocdnext -> its required approvals."""
     approvers: list[DeploymentApprover] | None
     one_of: bool = False
     """Whether only one of `approvers` approved this deployment, and it is unknown who."""
     bypass: str = ""
     """How it passed its gate without an approval, as a predicate: "started although ben had rejected it"."""
     unread: Unread | None = None
-    """Why `approvers` is `null`, or why it is unknown whether the gate was bypassed."""
+    """Why `approvers` is `null`, or why it is unknown whether the gate was bypassed or an approver is an author."""
     page: str = ""
 
 
@@ -250,6 +265,10 @@ class Coverage(Record, frozen=True, kw_only=True):
     """From when the data is complete. Empty if it could not be read at all."""
     unread: Unread | None = None
     """Why earlier data, or all data, is missing."""
+    omitted: dict[str, Unread] = {}
+    """Time of each deployment after `start` that could not be read -> the reason."""
+    has_earlier: bool = False
+    """Whether the source lists a deployment to production before `start`."""
 
 
 class Reading(Record, frozen=True, kw_only=True):

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from auditor.model.assessment import Sample
 from auditor.model.configuration import WaiverSpec
 from auditor.model.readings import (
+    Base,
     BypassRecord,
     Contributor,
     Coverage,
@@ -36,6 +37,11 @@ from tests.register.samples import (
 
 PUSH = {"number": 0, "entered": "push", "approvals": approvals()}
 OFF = history((1, rule()), (9, rule(active=False)), (12, rule()))
+OLGA = DeploymentApprover(by="olga", gate="a")
+
+
+def gocdnext(*approvers, **fields):
+    return deployment(product="gocdnext", approvers=list(approvers), **fields)
 
 
 def assert_result(register, test, status, text):
@@ -203,6 +209,12 @@ def test_a_recorded_bypass_is_mentioned():
             "unknown",
             "people",
         ),
+        ([deployment(approvers=[DeploymentApprover(by="olga", author=None)])], "unknown", "may have written"),
+        ([gocdnext(OLGA, DeploymentApprover(by="cy", author=True))], "fail", "cy, who wrote a deployed commit"),
+        ([gocdnext(OLGA, DeploymentApprover(by="ann"))], "fail", "ann, who contributed"),
+        ([gocdnext(OLGA, DeploymentApprover(by="cy", author=None))], "unknown", "cy, who may have written"),
+        ([gocdnext(OLGA, DeploymentApprover(by="cy", gate="b"), gates={"a": 2, "b": 1})], "fail", "not 2, at gate `a`"),
+        ([gocdnext(OLGA, DeploymentApprover(by="cy", gate="b"), gates={"a": 1, "b": 1})], "pass", "olga and cy"),
         ([], "unknown", "No source lists"),
     ],
 )
@@ -279,6 +291,35 @@ def test_each_deviation_is_waived_for_its_own_control(control, record, deployed)
     subject = {"subject": deployed.id} if deployed else {}
     assert build(read, waivers=[waiver(control=f"duties.{control}", **subject)]).rows[0].status == "waived"
     assert build(read, waivers=[waiver(**subject)]).rows[0].status == "fail"
+
+
+def test_each_deviation_of_a_deployment_needs_its_own_waiver():
+    deployed = gocdnext(DeploymentApprover(by="ann"), required=2)
+    controls = ("duties.deployments_approved", "duties.author_exclusion_in_force")
+    both = [waiver(control=control, subject=deployed.id) for control in controls]
+    read = reading(change(), deployments=[deployed])
+    assert [build(read, waivers=some).rows[0].status for some in (both[:1], both[1:], both)] == [
+        "fail",
+        "fail",
+        "waived",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("base", "fields", "span", "status"),
+    [
+        (Base(commit=commit(10)), {}, {}, "pass"),
+        (Base(commit=commit(98)), {}, {}, "pending"),
+        (Base(commit=commit(98)), {}, {"end": at(11, "00:00")}, "unknown"),  # it may have been merged later
+        (Base(commit=commit(98)), {"entered": "force push"}, {}, "unknown"),  # it may be a part of the push
+        (Base(commit=commit(98)), {}, {"missing_from": {commit(10): ["commits"]}}, "unknown"),
+        (Base(commit="", since=at(9)), {}, {}, "pending"),
+        (Base(commit="", since=at(11)), {}, {}, "unknown"),
+    ],
+)
+def test_a_deployment_of_another_commit_contains_the_changes_up_to_its_base(base, fields, span, status):
+    read = reading(change(**fields), span=span, deployments=[deployment(of=99, bases={"main": base})])
+    assert_result(build(read), "deployed_with_approval", status, "")
 
 
 def test_a_commit_that_only_names_a_bot_is_no_standard_change():

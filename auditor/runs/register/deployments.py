@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import NamedTuple
 
 from auditor.model.readings import ChangeRecord, DeploymentApprover, DeploymentRecord
@@ -15,6 +16,7 @@ from auditor.runs.register.words import explain, join_names, unknown
 
 _WORST_FIRST: tuple[TestStatus, ...] = ("fail", "unknown", "waived", "pass")
 _APPROVED = "duties.deployments_approved"
+_AUTHOR_EXCLUDED = "duties.author_exclusion_in_force"
 _CONTRIBUTED, _WROTE = "contributed to the change", "wrote a deployed commit"
 _NO_DEPLOYMENTS = (
     "No source lists a deployment of this repository to production. Check `scope.production.environments`, or add the "
@@ -31,12 +33,16 @@ class Deployed(NamedTuple):
     """Why it is unknown whether the change was deployed."""
 
 
+_Objections = list[tuple[DeploymentApprover, str]]
+"""Each approver, and why their approval does not count; "" if no reason is known."""
+
+
 class DeploymentTest:
     """Tests the deployments of a repository."""
 
     def __init__(self, listing: Listing, people: People, waivers: Waivers, *, has_deployments: bool) -> None:
         self._listing, self._people, self._waivers = listing, people, waivers
-        self._has_deployments = has_deployments
+        self._has_deployments = has_deployments or listing.has_earlier
 
     def evaluate(self, change: ChangeRecord, routes: list[Route[Deployment]]) -> Deployed:
         """Return whether each deployment that took a change to production was approved."""
@@ -75,54 +81,50 @@ class DeploymentTest:
 
     def _judge(self, deployment: Deployment, change: ChangeRecord) -> TestResult:
         record = deployment.record
-        status, predicate, controls = self._find_status(record, change)
-        detail = f"{_name(record)} {predicate}"
-        if status == "unknown":
-            return unknown(detail)
         origin = deployment.approvals_seen.origin(record.when, deployment.source)
-        result = TestResult(status=status, detail=detail, origin=origin)
-        return self._waivers.apply(result, controls, record.id, record.when)
-
-    def _find_status(self, record: DeploymentRecord, change: ChangeRecord) -> tuple[TestStatus, str, list[str]]:
-        """Return the status of a deployment, the rest of a sentence about it, and the controls that can waive it."""
-        if record.bypass:
-            return "fail", f"{record.bypass.removesuffix('.')}.", ["duties.no_gate_bypass"]
-        if record.approvers is None:
-            return "unknown", f"has unknown approvers. {explain(record.unread)}", []
-        if not record.approvers:
-            gate = "" if record.required else " The environment required none."
-            return "fail", f"had no approval.{gate}", [_APPROVED]
-        needed = max(record.required, 1)
-        objections = [(approver, self._objection(approver, record, change)) for approver in record.approvers]
-        valid = [approver for approver, objection in objections if objection == ""]
-        possible = {self._people.person(approver.by) for approver, objection in objections if not objection}
-        excluded = list(dict.fromkeys(f"{approver.by}, who {why}" for approver, why in objections if why))
-        others = f" It was also approved by {', and by '.join(excluded)}." if excluded else ""
-        if min(len(possible), 1 if record.one_of else needed) < needed:
-            has_author = record.product == "gocdnext" and any(why in {_CONTRIBUTED, _WROTE} for _, why in objections)
-            controls = ["duties.author_exclusion_in_force" if has_author else _APPROVED]
-            if not possible:
-                return "fail", f"was approved only by {', and by '.join(excluded)}.", controls
-            count = plural(1 if record.one_of else len(possible), "independent approval")
-            return "fail", f"had {count}, not {needed}.{others}", controls
-        if record.one_of and excluded:
-            return "unknown", f"may have been approved by {', or by '.join(excluded)}.", []
-        unclear = join_names(approver.by for approver, objection in objections if objection is None)
-        if len({self._people.person(approver.by) for approver in valid}) < needed or (record.one_of and unclear):
-            hint = " Add their accounts to `scope.people`." if record.product == "gocdnext" else ""
-            return "unknown", f"was approved by {unclear}, who may have contributed to the change.{hint}", []
-        names = ("one of " if record.one_of and len(valid) > 1 else "") + join_names(approver.by for approver in valid)
-        if record.unread is not None:
-            return "unknown", f"was approved by {names}, but a bypass is not ruled out. {explain(record.unread)}", []
-        started = join_names(approver.by for approver in valid if approver.started)
-        return (
-            "pass",
-            f"was approved by {names}.{others}" + (f" The run was started by {started}." if started else ""),
-            [],
+        objections = [(approver, self._objection(approver, record, change)) for approver in record.approvers or ()]
+        deviations = [
+            self._waivers.apply(
+                TestResult(status="fail", detail=f"{_name(record)} {predicate}", origin=origin),
+                [control],
+                record.id,
+                record.when,
+            )
+            for control, predicate in self._list_deviations(record, objections)
+        ]
+        if deviations:
+            return min(deviations, key=lambda result: _WORST_FIRST.index(result.status))
+        if doubt := _describe_doubt(record, objections):
+            return unknown(f"{_name(record)} {doubt}")
+        return TestResult(
+            status="pass", detail=f"{_name(record)} {_describe_approval(record, objections)}", origin=origin
         )
 
-    def _objection(self, approver: DeploymentApprover, record: DeploymentRecord, change: ChangeRecord) -> str | None:
-        """Return why an approval does not count for a change. "" if it counts, and None if that is unknown."""
+    def _list_deviations(self, record: DeploymentRecord, objections: _Objections) -> Iterator[tuple[str, str]]:
+        """Yield each control that a deployment fails, with the rest of a sentence about the deployment."""
+        if record.bypass:
+            yield "duties.no_gate_bypass", f"{record.bypass.removesuffix('.')}."
+        elif record.approvers == []:
+            yield _APPROVED, "had no approval." + ("" if record.required else " The environment required none.")
+        if not objections:
+            return
+        if record.product == "gocdnext":  # authors count for a gate, but fail a control of their own
+            authors = [(approver, why) for approver, why in objections if why in {_CONTRIBUTED, _WROTE}]
+            if authors:
+                yield _AUTHOR_EXCLUDED, f"was approved by {_name_excluded(authors)}."
+            objections = [(approver, "" if (approver, why) in authors else why) for approver, why in objections]
+        for gate, required in (record.gates or {"": record.required}).items():
+            of_gate = [(approver, why) for approver, why in objections if not gate or approver.gate == gate]
+            people = len({self._people.person(approver.by) for approver, why in of_gate if not why})
+            count, place = min(people, 1) if record.one_of else people, f", at gate `{gate}`" if gate else ""
+            if of_gate and not count:
+                yield _APPROVED, f"was approved only by {_name_excluded(of_gate)}{place}."
+            elif count < required:
+                approvals = plural(count, "independent approval")
+                yield _APPROVED, f"had {approvals}, not {required}{place}.{_mention_excluded(of_gate)}"
+
+    def _objection(self, approver: DeploymentApprover, record: DeploymentRecord, change: ChangeRecord) -> str:
+        """Return why an approval does not count for a change, or "" if no reason is known."""
         if approver.machine or self._people.is_machine(approver.by):
             return "is a bot"
         contributors = change.approvals.contributors if change.approvals is not None else []
@@ -131,11 +133,46 @@ class DeploymentTest:
             return _CONTRIBUTED
         if approver.started and record.product != "gocdnext":
             return "started the run"
-        if approver.author:
-            return _WROTE
-        has_login = record.product != "gocdnext" or self._people.has_login(approver.by)
-        is_comparable = has_login and bool(contributors) and all(person.has_account for person in contributors)
-        return "" if approver.author is False or is_comparable else None
+        return _WROTE if approver.author else ""
+
+
+def _describe_doubt(record: DeploymentRecord, objections: _Objections) -> str:
+    """Return why a deployment without a deviation does not pass, as the rest of a sentence. "" if it passes."""
+    if record.approvers is None:
+        return f"has unknown approvers. {explain(record.unread)}"
+    if record.one_of and (excluded := _name_excluded(objections, "or")):
+        return f"may have been approved by {excluded}."
+    if unclear := join_names(approver.by for approver in record.approvers if approver.author is None):
+        reason = "Not all authors of the deployed commits are known."
+        if record.product == "gocdnext":
+            reason = "Add the accounts of approvers and authors to `scope.people`."
+        return f"was approved by {unclear}, who may have written a deployed commit. {explain(record.unread, reason)}"
+    if record.unread is not None:
+        names = _name_valid(record, objections)
+        return f"was approved by {names}, but a bypass is not ruled out. {explain(record.unread)}"
+    return ""
+
+
+def _describe_approval(record: DeploymentRecord, objections: _Objections) -> str:
+    started = join_names(approver.by for approver, why in objections if approver.started and not why)
+    text = f"was approved by {_name_valid(record, objections)}.{_mention_excluded(objections)}"
+    return f"{text} The run was started by {started}." if started else text
+
+
+def _name_valid(record: DeploymentRecord, objections: _Objections) -> str:
+    names = [approver.by for approver, why in objections if not why]
+    return ("one of " if record.one_of and len(names) > 1 else "") + join_names(names)
+
+
+def _name_excluded(objections: _Objections, conjunction: str = "and") -> str:
+    return f", {conjunction} by ".join(
+        dict.fromkeys(f"{approver.by}, who {why}" for approver, why in objections if why)
+    )
+
+
+def _mention_excluded(objections: _Objections) -> str:
+    excluded = _name_excluded(objections)
+    return f" It was also approved by {excluded}." if excluded else ""
 
 
 def _name(record: DeploymentRecord) -> str:

@@ -226,7 +226,11 @@ class Repository:
             self._contradict(difference, known.seen, seen, first.when, first.commit)
         outcome = first.outcome if known.has_ended else later.outcome
         known.record = replace(
-            first, outcome=outcome, commit=first.commit or later.commit, digest=first.digest or later.digest
+            first,
+            outcome=outcome,
+            commit=first.commit or later.commit,
+            bases=(later.bases if first.commit in {"", later.commit} else {}) | first.bases,
+            digest=first.digest or later.digest,
         )
         if later.approvers is not None and (first.outcome == "running" or _knows_more(first, later)):
             known.record = _with_approvals(known.record, later)
@@ -248,6 +252,7 @@ def _with_approvals(first: DeploymentRecord, later: DeploymentRecord) -> Deploym
     return replace(
         first,
         required=max(first.required, later.required),
+        gates=later.gates | first.gates,
         approvers=approvers,
         one_of=later.one_of,
         bypass=first.bypass or later.bypass,

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import contextlib
+import hashlib
 import json
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import Any
 
 from auditor.collectors.github import moment
@@ -11,9 +13,13 @@ from auditor.collectors.github.changes import history
 from auditor.collectors.github.changes.connection import PAGE_INFO, read_pages
 from auditor.collectors.github.changes.history import History, Tip
 from auditor.collectors.github.deployments.commits import FIELDS, CommitGraph
+from auditor.collectors.github.register.requests import query_repository
 from auditor.collectors.github.repository import GithubRepository
+from auditor.model.readings import Base
 from auditor.readers.http.errors import RequestError
 
+COMMITS_PER_QUERY = 50
+"""Number of deployed commits outside the production branches that one query reads, each with its nearest ancestors."""
 _HISTORY = (
     f"... on Commit {{ history(first: $first, after: $after) {{ {PAGE_INFO} nodes {{ "
     f"messageHeadline messageBody {FIELDS} }} }} }}"
@@ -27,12 +33,71 @@ class Commits(CommitGraph):
         super().__init__(repository)
         self._since = since
         self._branches: dict[str, BranchCommits] = {}
+        self._dates: dict[str, str] = {}
 
     def of_branch(self, branch: str) -> BranchCommits:
         """Return the commits of a branch. Raises RequestError."""
         if branch not in self._branches:
             self._branches[branch] = BranchCommits(self._repository, branch, self)
         return self._branches[branch]
+
+    def add(self, values: list[dict[str, Any]]) -> None:
+        super().add(values)
+        self._dates |= {value["oid"]: moment(value["committedDate"]) for value in values}
+
+    def find_bases(self, commits: Collection[str], since: str) -> dict[str, dict[str, Base]]:
+        """Return for each commit how much of each production branch it contains, as far as that can be read. Ancestors
+        of commits from before `since` are not requested."""
+        bases: dict[str, dict[str, Base]] = {commit: {} for commit in commits}
+        branches = {}
+        for name in self._repository.production_branches if commits else ():
+            with contextlib.suppress(RequestError):
+                branch = self.of_branch(name)
+                while not all(map(branch.is_first_parent, commits)) and branch.read_page(since):
+                    pass
+                branches[name] = branch
+        self._read_all([commit for commit in commits if commit not in self._commits])
+        for name, branch in branches.items():
+            known: dict[str, Base] = {}
+            for commit in commits:
+                with contextlib.suppress(RequestError):
+                    bases[commit][name] = self._find_base(commit, branch, since, known)
+        return bases
+
+    def _find_base(self, commit: str, branch: BranchCommits, since: str, known: dict[str, Base]) -> Base:
+        """Return the base of a commit, and add those of its ancestors to `known`. Raises RequestError."""
+        pending = [commit]
+        while pending:
+            current = pending[-1]
+            if current not in known and branch.is_first_parent(current):
+                known[current] = Base(commit=current)
+            if current in known:
+                pending.pop()
+                continue
+            parents = self._commit(current).parents
+            is_old = self._dates[current] < since
+            followed = [parent for parent in parents if not is_old or parent in self._commits]
+            if missing := [parent for parent in followed if parent not in known]:
+                pending += missing
+                continue
+            found = [known[parent] for parent in followed]
+            newest = min((base.commit for base in found if base.commit), key=branch.distance, default="")
+            is_partial = len(followed) < len(parents) or any(base.since for base in found)
+            known[current] = Base(commit=newest, since=since if is_partial else "")
+        return known[commit]
+
+    def _read_all(self, commits: list[str]) -> None:
+        """Read many commits with few requests. After an error, each is requested when it is needed."""
+        fields = f"... on Commit {{ history(first: 5) {{ nodes {{ {FIELDS} }} }} }}"
+        for start in range(0, len(commits), COMMITS_PER_QUERY):
+            text = " ".join(
+                f"c{number}: object(oid: {json.dumps(commit)}) {{ {fields} }}"
+                for number, commit in enumerate(commits[start : start + COMMITS_PER_QUERY])
+            )
+            name = f"ancestors:{hashlib.sha256(text.encode()).hexdigest()[:16]}"
+            with contextlib.suppress(RequestError):
+                values = query_repository(self._repository, name, text, needs=history.NEEDS).values()
+                self.add([node for value in values if value for node in value["history"]["nodes"]])
 
     def _read_history(self, commit: str) -> None:
         commits = self.of_branch(self._repository.default_branch)
@@ -72,8 +137,12 @@ class BranchCommits:
                 name, after = f"register-history:{head['oid']}", page["pageInfo"]["endCursor"]
                 self._pages = read_pages(repository, name, text, "object", "history", needs=history.NEEDS, after=after)
 
-    def __contains__(self, commit: str) -> bool:
+    def __contains__(self, commit: object) -> bool:
         return commit in self.history.parents or commit in self._line
+
+    def is_first_parent(self, commit: str) -> bool:
+        """Return whether a commit is in the part of the first-parent history that was read."""
+        return commit in self._line
 
     def distance(self, commit: str) -> int:
         """Return how many first parents a commit is away from the head. 0 if it is not one of them."""

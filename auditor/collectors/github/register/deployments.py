@@ -5,26 +5,28 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from auditor.collectors.github import environments
+from auditor.collectors.github import environments, moment
 from auditor.collectors.github.deployments import Draft, add_commits, add_run, previous_commit, records
-from auditor.collectors.github.deployments.commits import CommitGraph
 from auditor.collectors.github.deployments.gates import Gate
 from auditor.collectors.github.deployments.grouping import Group, group_records
 from auditor.collectors.github.deployments.runs import Runs
 from auditor.collectors.github.people import People
+from auditor.collectors.github.register.commits import Commits
 from auditor.collectors.github.register.requests import explain
 from auditor.collectors.github.register.retention import Retention
 from auditor.collectors.github.register.texts import find_digest
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.evidence import Period
 from auditor.model.facts.hosting import Environment
-from auditor.model.readings import Coverage, DeploymentApprover, DeploymentRecord, Reading, Unread, Wanted
+from auditor.model.readings import Base, Coverage, DeploymentApprover, DeploymentRecord, Reading, Unread, Wanted
 from auditor.readers.http.errors import RequestError
 
 SOURCE = "GitHub's deployments"
 APPROVALS_SOURCE = "GitHub's workflow runs"
 MAX_PRECEDENTS = 3
 """Number of settled deployments that are read to prove that an environment had reviewers before an unapproved one."""
+BASE_DAYS = 90
+"""For at least this many days, the history is searched for the changes that a deployed commit contains."""
 _BYPASSES = {
     "outside": "was recorded without a workflow run, so it had no approval",
     "rejected": "started although a reviewer had rejected it",
@@ -32,7 +34,7 @@ _BYPASSES = {
 }
 
 
-def read(repository: GithubRepository, wanted: Wanted, retention: Retention, graph: CommitGraph) -> Reading:
+def read(repository: GithubRepository, wanted: Wanted, retention: Retention, graph: Commits) -> Reading:
     """Return the deployments since `wanted.start`, oldest first, except settled ones."""
     reader = _Reader(repository, wanted, retention, graph)
     deployments: list[DeploymentRecord] = []
@@ -47,7 +49,9 @@ def read(repository: GithubRepository, wanted: Wanted, retention: Retention, gra
             start, unread = "", explain(repository, "The deployments", environments.undeclared_error(unclear[0]))
     except RequestError as error:
         start, unread = "", explain(repository, "The deployments", error)
-    coverage = [Coverage(topic="deployments", source=SOURCE, start=start, unread=unread)]
+    coverage = [
+        Coverage(topic="deployments", source=SOURCE, start=start, unread=unread, has_earlier=reader.has_earlier)
+    ]
     if start and start < retention.certain_start:
         start, unread = retention.certain_start, retention.explain_start("approvals of deployments")
     coverage.append(Coverage(topic="deployment approvals", source=APPROVALS_SOURCE, start=start, unread=unread))
@@ -62,11 +66,13 @@ def read(repository: GithubRepository, wanted: Wanted, retention: Retention, gra
 class _Reader:
     """Reads the deployments of one repository with the logic of ordinary audits."""
 
-    def __init__(self, repository: GithubRepository, wanted: Wanted, retention: Retention, graph: CommitGraph) -> None:
+    def __init__(self, repository: GithubRepository, wanted: Wanted, retention: Retention, graph: Commits) -> None:
         self._repository, self._wanted, self._retention = repository, wanted, retention
         self._period = Period(start=wanted.start, end=retention.now)
         self._runs = Runs(repository, self._period)
         self._graph = graph
+        self.has_earlier = False
+        """Whether one of the environments has a deployment before the time to read."""
 
     def read_environment(self, environment: Environment) -> Iterator[DeploymentRecord]:
         """Yield the deployments to an environment that are not settled. Raises RequestError."""
@@ -79,6 +85,9 @@ class _Reader:
         )
         groups = group_records([self._runs.verify_link(record) for record in listed.entries])
         drafts = {number: Draft(group) for number, group in enumerate(groups) if self._is_wanted(group)}
+        self.has_earlier |= any("" < group.started < self._wanted.start for group in groups)
+        since = min(self._wanted.start, moment(self._retention.now, days_before=BASE_DAYS))
+        bases = self._graph.find_bases(dict.fromkeys(draft.group.first.commit for draft in drafts.values()), since)
         gate = Gate(environment, People(self._repository))
         for number, draft in reversed(drafts.items()):  # the history of the latest commit contains the earlier ones
             if self._is_kept(draft.group):
@@ -86,7 +95,7 @@ class _Reader:
         for number, draft in drafts.items():
             if self._is_kept(draft.group):
                 self._add_run(draft, gate, groups[:number])
-            yield self._build_record(environment, draft)
+            yield self._build_record(environment, draft, bases[draft.group.first.commit])
 
     def _add_run(self, draft: Draft, gate: Gate, earlier: list[Group]) -> None:
         """Add the approvals. If there are none, it depends on earlier deployments whether the gate was bypassed."""
@@ -112,7 +121,7 @@ class _Reader:
         name = gate.environment.name.lower()
         gate.remember(group, [review for review in reviews if review.environment.lower() == name])
 
-    def _build_record(self, environment: Environment, draft: Draft) -> DeploymentRecord:
+    def _build_record(self, environment: Environment, draft: Draft, bases: dict[str, Base]) -> DeploymentRecord:
         group, approvals = draft.group, draft.values.get("approvals")
         approvers = None
         if approvals is not None:
@@ -130,6 +139,7 @@ class _Reader:
             product="GitHub Actions",
             environment=environment.name,
             commit=group.first.commit,
+            bases=bases,
             when=group.started,
             outcome=group.outcome,
             digest=find_digest("\n".join(record.payload for record in group.records)),

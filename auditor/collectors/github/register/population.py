@@ -9,7 +9,7 @@ from typing import Literal
 
 from auditor.collectors.github import moment
 from auditor.collectors.github.changes import entries
-from auditor.collectors.github.changes.activity import MERGES, NO_COMMIT, UNKNOWN_ACTOR, BranchUpdate
+from auditor.collectors.github.changes.activity import MERGES, NO_COMMIT, UNKNOWN_ACTOR, Activity, BranchUpdate
 from auditor.collectors.github.changes.entries import Entry, Sources
 from auditor.collectors.github.changes.history import Branches
 from auditor.collectors.github.changes.pulls import Pull
@@ -81,7 +81,7 @@ class Population:
         self.pulls.read_until(since)
         commits = self.commits[branch]
         sources = self._gather_sources(branch, since)
-        all_updates = list(entries.list_updates(sources, branch))
+        all_updates = [*_list_first_push(sources.activity, branch), *entries.list_updates(sources, branch)]
         # A missing update has the location of the next one, and gets its own to be distinguishable.
         updates = [
             update if update.kind else replace(update, at=self._repository.settings.at())
@@ -164,6 +164,15 @@ class Population:
             change.missing["pull requests"] = (
                 f"The activity log of GitHub shows a merge, but no merged pull request has commit {commit[:12]}."
             )
+
+
+def _list_first_push(activity: Activity, branch: str) -> list[BranchUpdate]:
+    """Return the update that added the first commits of a repository, if it created this branch."""
+    return [
+        replace(update, kind="push")
+        for update in activity.updates_of(branch)[:1]
+        if update.kind == "branch_creation" and update.after in activity.first and update == activity.updates[-1]
+    ]
 
 
 def _continues(change: Change, entry: Entry, kind: str) -> bool:

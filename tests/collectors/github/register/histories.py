@@ -268,6 +268,8 @@ def deployment_by_tag(s: Story) -> None:
 
 @story
 def several_environments(s: Story) -> None:
+    """The first deployment to an environment can contain any commit, so the author of the first one must be known."""
+    s.repository.commits[s.repository.branches["main"]].author = "ada"
     s.settings = "scope: {production: {environments: [production, production-us]}}\n"
     s.repository.environments.append(Environment("production-us", 72, ["sre"], administrators_bypass=False))
     for day, approver, results in ((2, "dina", "++++++"), (4, "bo", "+++++x")):
@@ -300,6 +302,8 @@ def young_repository(s: Story) -> None:
     s.repository = history.repository(s.made.world, year.REPOSITORY, {"a": b""}, date=created, created_at=created)
     s.repository.teams, s.repository.environments, s.repository.rulesets = old.teams, old.environments, old.rulesets
     old.rulesets[0].created_at = at(1, "08:00")
+    s.repository.commits[s.repository.branches["main"]].author = s.repository.activity[0]["actor"] = "ada"
+    s.expect("xxn??+")
     s.change(2)
     s.deploy()
 
@@ -339,6 +343,24 @@ def rollback_to_a_commit_before_the_period(s: Story) -> None:
     s.deploy(at(3, "08:00"))
     s.change(4, "+++++-")
     s.deploy(commit=old)
+
+
+@story
+def last_deployment_before_the_period(s: Story) -> None:
+    s.change(2, "+++++-")
+
+
+@story
+def unapproved_promotion(s: Story) -> None:
+    """The deviation belongs to the promoted change, but not to the one that was merged after the promotion."""
+    s.add_release_branch()
+    pull = Pull(
+        2, "Release PAY-3", "bo", "release", "main", [s.change(2, "+++++x").merge_commit], *[at(4, "09:00")] * 2
+    )
+    s.repository.pulls[2] = pull
+    s.merge(s.approve(pull, 4), 4, "+++++x", "merge")
+    s.change(5, "+++++-")
+    s.deploy(approver="bo", commit=s.repository.branches["release"])
 
 
 @story

@@ -3,17 +3,12 @@
 import pytest
 
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
-from tests.collectors.github.register.histories import STORIES, Story
-from tests.github import year
+from tests.collectors.github.register.histories import STORIES, Story, at
+from tests.github import history, year
 from tests.register.test_year import CONFIG, serve  # noqa: F401 (a fixture)
 
-OFF_BRANCH = {"promotion_to_a_release_branch", "deployment_by_tag", "rollback_to_a_commit_before_the_period"}
-UNKNOWN = pytest.mark.xfail(
-    strict=True, reason="The ancestors of a deployed commit that is not in the register are unknown."
-)
 
-
-@pytest.mark.parametrize("name", [pytest.param(name, marks=UNKNOWN if name in OFF_BRANCH else ()) for name in STORIES])
+@pytest.mark.parametrize("name", STORIES)
 def test_each_change_has_the_expected_row(serve, tmp_path, name):  # noqa: F811
     story = Story()
     STORIES[name](story)
@@ -41,3 +36,16 @@ def test_replaced_commits_need_no_request_for_each_pull_request(read):
     parts = read(story.made.world)
     assert [change.approvals.contributors[-1].name for change in parts.changes] == ["cleo", "eli", "cleo"]
     assert not [request.path for request in parts.requests if "/compare/" in request.path]
+
+
+def test_deployed_commits_on_no_branch_need_no_request_each(read):
+    story, tips = Story(), []
+    for day in range(2, 20):
+        tips.append(story.change(day).merge_commit)
+        tagged = history.commit(
+            story.repository, {"v": b""}, "Set the version", at(day, "14:00"), "ada", parents=(tips[-1],)
+        )
+        story.deploy(at(day, "15:00"), commit=tagged.sha)
+    parts = read(story.made.world)
+    assert [deployment.bases["main"].commit for deployment in parts.of("deployments")] == tips
+    assert sum("graphql" in request.path for request in parts.requests) < len(tips)

@@ -151,7 +151,8 @@ def test_before_the_activity_log_begins_it_is_unread_and_no_mismatch(short, read
 def test_the_months_before_a_repository_existed_are_complete(short, read):
     spans = read(short.world, "2025-08-01T00:00:00Z").of("spans")
     assert len(spans) == 16
-    assert not any(span.changes or span.unread for span in spans)
+    assert not any(span.unread or span.mismatches for span in spans)
+    assert [change.entered for span in spans for change in span.changes] == ["push"]
 
 
 def fill_log(made, time, count=250):
@@ -179,9 +180,10 @@ def test_a_push_before_the_month_proves_the_access_of_a_reviewer_who_left(short,
         history.propose(made, "finn", "feat: x", {"x": b""}, time)
     fill_log(made, "2026-08-20T09:00:00Z")
     add(short, "2026-09-10", approver="finn")
+    history.propose(made, "finn", "feat: y", {"y": b""}, "2026-09-20T09:00:00Z")
     del made.collaborators["finn"]
     (review,) = read(short.world, "2026-09-01T00:00:00Z").changes[0].approvals.reviews
-    assert (review.authorized, review.proof) == (True, "pushed on 2026-08-10")
+    assert (review.authorized, review.proof[-24:]) == (True, "and pushed on 2026-09-20")
 
 
 def test_each_production_branch_has_its_spans(short, read):

@@ -78,3 +78,27 @@ def test_a_server_error_interrupts_the_reading(team, read, path):
     [interruption] = read()
     assert isinstance(interruption, Interruption)
     assert "500" in interruption.unread.reason
+
+
+@pytest.mark.parametrize("broken", ["release", "deployment"])
+def test_an_error_for_one_run_omits_only_its_deployment(team, read, broken):
+    """Without the run of its release, the deployed commit is unknown."""
+    team.deploy()
+    runs = {"release": team.release(), "deployment": team.deploy()}
+    team.release()
+    team.deploy()
+    [complete] = read()
+    first, second, third = complete.deployments
+    team.server.faults.fail(f"/runs/{runs[broken].id}")
+    [reading] = read()
+    assert [(one.id, one.commit) for one in reading.deployments] == [(first.id, first.commit), (third.id, third.commit)]
+    assert list(reading.coverage[0].omitted) == [second.when]
+    assert "500" in reading.coverage[0].omitted[second.when].reason
+
+
+def test_a_deployment_before_the_period_shows_that_the_server_deploys_the_repository(team, read):
+    assert not read(days=1)[0].coverage[0].has_earlier
+    team.server.clock.move_to(team.now)
+    team.deploy()
+    team.now += timedelta(days=3)
+    assert read(days=1)[0].coverage[0].has_earlier
