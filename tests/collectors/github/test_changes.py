@@ -218,6 +218,7 @@ def test_whose_accounts_wrote_a_change(world, collect):
 def test_an_earlier_push_does_not_prove_the_access_of_a_former_member(world, collect, day):
     """The access can have ended between the push and the review."""
     made = world.repositories[PAY]
+    made.rulesets = []
     history.people(world, "lou")
     first = made.activity[0]
     between = [{**first, "ref": f"refs/heads/{number}", "timestamp": "2026-09-20T09:00:00Z"} for number in range(100)]
