@@ -79,8 +79,8 @@ catalog              11-13  reviewed           bo writes with dina, dina approve
 catalog              11-16  reviewed           bo writes, cleo adds, bo adds, cleo approves, bo squashes: feat: sort by price
 catalog              11-17  -                  bo writes with dina, dina approves, eli approves, bo squashes: feat: sort by name
 inventory            11-04  -                  lou writes, bo approves, lou squashes: feat: count at night
-inventory            11-05  ?reviewed          bo writes, lou approves, bo squashes: feat: count twice
-inventory            11-06  ?reviewed          bo writes, mel approves, bo squashes: feat: count by weight
+inventory            11-05  -                  bo writes, lou approves, bo squashes: feat: count twice
+inventory            11-06  -                  bo writes, mel approves, bo squashes: feat: count by weight
 inventory            11-09  ?reviewed          bo writes, gus approves, bo squashes: feat: count pallets
 inventory            11-10  -                  gus writes, dina approves, dina squashes: feat: count boxes
 mobile               11-10  -                  sam writes, sam adds, bo approves, sam merges: feat: log in by face

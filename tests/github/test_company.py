@@ -115,13 +115,14 @@ def test_an_app_that_only_reads_loses_who_bypasses(collected):
     everything, less = (reported(collected[token]) for token in (compliant.ADMINISTRATOR, compliant.AUDITOR))
     lost = {(place, what) for place, what in everything if what == "bypass" and place != "web"}
     assert everything - less == Counter(lost)
-    assert {what for _, what in less - everything} == {"?bypass", "?tags"}
+    assert {what for _, what in less - everything} == {"?bypass", "?reviewed", "?tags"}
 
 
 SAID = """
 #2 chore(deps): update pg to 16.4, by renovate[bot], approved by cleo, merged by renovate[bot] on 2026-11-03
 #3 chore(deps): update redis, by renovate[bot], approved by approver[bot] (not a person), merged by renovate[bot] on 2026-11-04
 #1 feat: show what is sold out, by bo and dina, approved by dina (also an author), merged by bo on 2026-11-13
+#2 feat: count twice, by bo, approved by lou (no longer in the organization), merged by bo on 2026-11-05
 #1 fix: stop sending twice, by eli, not approved, merged by eli on 2026-11-11
 #1 feat: one login for all, by bo, approved by dina, merged by github-merge-queue[bot] on 2026-11-16
 fix: run at night, pushed by ada on 2026-11-12

@@ -17,18 +17,11 @@ class People:
         self._names |= {
             account.lower(): name.lower() for name, accounts in settings.people.items() for account in accounts
         }
-        self._with_login = {
-            name.lower() for name, accounts in settings.people.items() if any("@" not in entry for entry in accounts)
-        }
         self._machines = [account.lower() for account in settings.machine_accounts]
 
     def person(self, account: str) -> str:
         """Return a name that is the same for all accounts of a person."""
         return self._names.get(account.lower(), account.lower())
-
-    def has_login(self, account: str) -> bool:
-        """Return whether `scope.people` contains the person's login on GitHub."""
-        return self.person(account) in self._with_login
 
     def is_machine(self, account: str) -> bool:
         """Return whether a program uses the account."""

@@ -128,6 +128,15 @@ def test_a_ruleset_proves_the_access_of_a_reviewer_who_never_pushes(made, audit,
     assert reviews[0].proof == ("gave an approval that ruleset main required on 2026-06-10" if is_proven else "")
 
 
+def test_a_ruleset_proves_the_last_review_of_a_former_member(made, audit):
+    """GitHub counted the approval, although the reviewer never pushed again."""
+    made.rulesets = [compliant.ruleset()]
+    made.rulesets[0].bypass_actors = []
+    merge(made, "06-10", "lou")
+    del made.collaborators["lou"]
+    assert audit()[1][0].proof == "gave an approval that ruleset main required on 2026-06-10"
+
+
 def test_a_ruleset_that_changed_after_the_merge_proves_nothing(made, audit):
     """The ruleset of the fake server was last changed on January 5."""
     made.rulesets = [compliant.ruleset()]

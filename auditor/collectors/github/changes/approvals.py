@@ -94,7 +94,7 @@ def _gather_proofs(repository: GithubRepository, pulls: list[Pull], pushes: Mapp
         ]
         for review in unproven:
             access.read_pushes(pull, review)
-        if any(review["authorCanPushToRepository"] and not access.find_proof(pull, review) for review in unproven):
+        if any(not access.find_proof(pull, review) for review in unproven):
             access.apply_rulesets(pull, approvals)
     return access
 

@@ -129,6 +129,8 @@ def read_pull(repository: GithubRepository, at: At, value: dict[str, Any]) -> Pu
     parts: dict[str, list[dict[str, Any]]] = {}
     try:
         for name in _PARTS:
+            if value[name] is None:
+                raise RequestError(f"GitHub returned the pull request without its list `{name}`.")
             text = (
                 f"pullRequest(number: {int(value['number'])}) {{ {_list_query(name, 'first: $first, after: $after')} }}"
             )
@@ -138,6 +140,8 @@ def read_pull(repository: GithubRepository, at: At, value: dict[str, Any]) -> Pu
             parts[name] = [node for page in list_pages for node in page["nodes"]]
     except RequestError as error:
         return Pull(at, value, error=error)
+    if not all(review and review["submittedAt"] for review in parts["reviews"]):
+        return Pull(at, value, error=RequestError("GitHub returned a review of the pull request without its time."))
     if len(parts["commits"]) >= MAX_COMMITS:
         return Pull(
             at,

@@ -112,7 +112,10 @@ def read(repository: GithubRepository, environment: str, period: Period, *, with
 
 
 def _parse_record(at: At, value: dict[str, Any], oldest_complete: str) -> DeploymentRecord:
-    """Summarize the statuses of a record. `oldest_complete`: the time before which GitHub deletes statuses."""
+    """Summarize the statuses of a record. `oldest_complete`: the time before which GitHub deletes statuses. Raises
+    RequestError."""
+    if value["databaseId"] is None:
+        raise RequestError(f"GitHub returned the deployment of {moment(value['createdAt'])[:10]} without its ID.")
     connection = value["statuses"] or {"totalCount": 0, "nodes": []}
     statuses = sorted(connection["nodes"], key=lambda status: moment(status["createdAt"]))
     times: dict[str, str] = {}
