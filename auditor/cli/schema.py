@@ -4,15 +4,14 @@ from __future__ import annotations
 
 import click
 
+from auditor import schemas
 from auditor.cli import common
 
 
 @click.command("schema")
-@click.argument("name", type=click.Choice(["evidence", "report", "history", "register", "config"]))
+@click.argument("name", type=click.Choice(schemas.NAMES))
 @common.with_globals()
 def command(name: str) -> int:
-    """Print the JSON Schema of an evidence file, a report, the history, the register of changes or auditor.yaml (config)."""
-    from auditor import schemas
-
+    """Print the JSON Schema of a format, or of auditor.yaml (config)."""
     common.print_document([schemas.text(name).encode()])
     return 0

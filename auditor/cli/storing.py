@@ -118,6 +118,7 @@ class Runs(Struct, frozen=True):
                 report_sha256=json.sha256(alone),
                 policies=library.modules,
                 configuration=self.configuration,
+                causes=report.comparison.causes if report.comparison is not None else (),
                 answers=answers,
                 every=parse_duration(self.settings.every),
                 lost=self._count_lost_results(report),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Literal, get_args
 
+from auditor.model.cause import Cause
 from auditor.model.control import Aspect, Key, Status
 from auditor.model.evidence import Unsupported
 from auditor.model.place import At
@@ -121,6 +122,8 @@ class Comparison(Record, frozen=True, kw_only=True):
     """Older report."""
     differences: list[Difference] = []
     """Results that changed."""
+    causes: list[Cause] = []
+    """Why the results changed, and all changes of the rules. Each difference belongs to one cause."""
     unchanged: dict[str, int] = {}
     """Status -> number of unchanged results, except those that pass or are not applicable."""
     added: list[int] = []

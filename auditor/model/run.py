@@ -42,6 +42,21 @@ class Document(Record, frozen=True, kw_only=True):
     """Members that are different in each run: times, commit and hash."""
 
 
+class Provenance(Record, frozen=True, kw_only=True):
+    """Who or what wrote a run, according to the environment of the process."""
+
+    system: str = ""
+    """CI system or scheduler, such as `GitHub Actions`. Empty if a person ran the command."""
+    job: str = ""
+    """Name and number of the job. Empty if a person ran the command."""
+    url: str = ""
+    """URL of the job. Empty if there is none."""
+    person: str = ""
+    """Account that ran the command or started the job. Empty if unknown."""
+    uncommitted: bool = False
+    """Whether the evaluated files differed from the commit in the report."""
+
+
 class Run(Record, frozen=True, kw_only=True):
     """A run. Its record is never changed or removed."""
 
@@ -57,6 +72,8 @@ class Run(Record, frozen=True, kw_only=True):
     """Time of the audit (RFC 3339)."""
     written_at: str
     """Time when the run was stored, according to the clock of the machine."""
+    provenance: Provenance | None = None
+    """Who or what wrote the run. null if it was not recorded."""
     every: int = 0
     """Seconds after which the next run is due. 0 if there is no schedule."""
     tool: dict[str, str]
@@ -86,6 +103,9 @@ class Run(Record, frozen=True, kw_only=True):
     configuration: str = ""
     """SHA-256 of `auditor.yaml` and the keys and certificates that it refers to: a JSON object, path -> text. Empty if
     they are not kept."""
+    causes: str = ""
+    """SHA-256 of the causes of the differences from the previous run: a JSON list of `Cause`. Empty if there are
+    none, or if they were not recorded."""
     answers: str = ""
     """SHA-256 of the API responses: a JSON object, beginning of the request -> SHA-256 of the responses. Empty if no
     server was accessed."""

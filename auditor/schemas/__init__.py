@@ -9,6 +9,7 @@ from __future__ import annotations
 import ast
 import inspect
 import json
+import pkgutil
 import re
 import textwrap
 from collections.abc import Iterator
@@ -16,7 +17,15 @@ from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
-NAMES = ("evidence", "report", "history", "register", "config")
+RECORDS = {
+    "evidence": "auditor.model.evidence:Evidence",
+    "report": "auditor.model.report:Report",
+    "history": "auditor.model.history:History",
+    "register": "auditor.model.register:Register",
+    "config": "auditor.config:_Root",
+}
+"""Name of each schema -> its record, which is imported only when the schema is generated."""
+NAMES = tuple(RECORDS)
 
 
 def text(name: str) -> str:
@@ -28,13 +37,7 @@ def generate(name: str) -> str:
     """Return a new schema from the current records."""
     import msgspec
 
-    from auditor.config import _Root
-    from auditor.model import Evidence, Report
-    from auditor.model.history import History
-    from auditor.model.register import Register
-
-    kinds = {"evidence": Evidence, "report": Report, "history": History, "register": Register, "config": _Root}
-    kind: Any = kinds[name]
+    kind = pkgutil.resolve_name(RECORDS[name])
     generated = msgspec.json.schema(kind)
     for record in records(kind):
         _describe(generated["$defs"][record.__name__]["properties"], descriptions(record))

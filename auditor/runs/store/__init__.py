@@ -17,7 +17,7 @@ import json
 import re
 import secrets
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import partial
 from typing import Any, TypeVar
@@ -28,9 +28,10 @@ from msgspec import Struct
 from auditor import package_data
 from auditor.errors import StoreError
 from auditor.evidence.chunks import divide, hash_content, join_evidence, join_report
+from auditor.model.cause import Cause
 from auditor.model.evidence import SCHEMA_VERSION, Evidence
 from auditor.model.report import REPORT_VERSION, Report
-from auditor.model.run import STORE_VERSION, Document, Run, StoreFile, Tree
+from auditor.model.run import STORE_VERSION, Document, Provenance, Run, StoreFile, Tree
 from auditor.readers.http.response_store import ResponseStore, StoredResponse
 from auditor.readers.text.excluded_store import FILE as FILE
 from auditor.readers.text.times import now
@@ -61,6 +62,8 @@ class NewRun(Struct, frozen=True, kw_only=True):
     """Path -> text."""
     configuration: Mapping[str, str] = {}
     """Path -> text."""
+    causes: Sequence[Cause] = ()
+    provenance: Provenance | None = None
     answers: ResponseStore | None = None
     every: int = 0
     lost: int = 0
@@ -201,6 +204,7 @@ class Store:
         )
         policies = writing.add(_encode_texts(new.policies))
         configuration = writing.add(_encode_texts(new.configuration)) if new.configuration else ""
+        causes = writing.add(msgspec.json.encode(new.causes, order="sorted")) if new.causes else ""
         writing.flush()
         if writing.month in self.pruned_months():  # another writer pruned this month in the meantime
             return self.add(new)
@@ -211,6 +215,7 @@ class Store:
                 organization=report.organization,
                 as_of=report.as_of,
                 written_at=moment,
+                provenance=new.provenance,
                 every=new.every,
                 tool=report.tool,
                 build=new.build or package_data.build_hash(),
@@ -225,6 +230,7 @@ class Store:
                 report=documents[1],
                 policies=policies,
                 configuration=configuration,
+                causes=causes,
                 answers=responses,
                 left_out=left_out_count,
             )
@@ -280,6 +286,10 @@ class Store:
         if not run.configuration:
             return {}
         return msgspec.json.decode(self.content(run.month, run.configuration), type=dict[str, str])
+
+    def causes(self, run: Run) -> list[Cause]:
+        """Return why a run differs from the previous one. Empty if nothing was recorded. Raises StoreError."""
+        return msgspec.json.decode(self.content(run.month, run.causes), type=list[Cause]) if run.causes else []
 
     def answers(self, run: Run) -> Iterator[StoredResponse]:
         """Return the API responses of a run, without secrets and times. Raises StoreError."""

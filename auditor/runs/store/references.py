@@ -13,7 +13,7 @@ from auditor.runs.store.contents import content_path
 
 def text_names(run: Run) -> list[str]:
     """Return the contents that refer to no others."""
-    return [run.policies, *filter(None, [run.configuration])]
+    return [run.policies, *filter(None, [run.configuration, run.causes])]
 
 
 def tree_names(run: Run) -> list[str]:

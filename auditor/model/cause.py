@@ -1,0 +1,72 @@
+"""Why results or rules differ between two audits. One cause explains any number of results."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from auditor.model.control import Key
+from auditor.model.record import Record
+
+CauseKind = Literal[
+    "parameter",
+    "policy",
+    "selection",
+    "waiver",
+    "scope",
+    "build",
+    "move",
+    "source",
+    "file",
+    "setting",
+    "event",
+    "time",
+    "unknown",
+]
+"""`selection`: which controls are evaluated or affect the exit code, including `fail_on`, `allow_unknown` and the
+baseline. `scope`: what counts as production, and which sources are read. `build`: another build of `auditor`. `move`: a
+source is no longer where `auditor.yaml` expects it. `source`: a source can no longer be read, or can be read again.
+`file`: a changed file. `setting`: a changed setting of a server or cluster. `event`: a merge, push, bypass or
+deployment. `time`: a waiver expired, or a run is missing."""
+RULE_KINDS: frozenset[CauseKind] = frozenset({"parameter", "policy", "selection", "waiver", "scope"})
+"""Causes that change the rules of the audit, and not the audited systems."""
+
+
+class Commit(Record, frozen=True, kw_only=True):
+    """A commit, according to Git. Git does not verify its author and its time."""
+
+    id: str
+    """Commit hash."""
+    author: str = ""
+    """Name of the author. Empty if unknown."""
+    time: str = ""
+    """Time of the commit (RFC 3339). Empty if unknown."""
+    title: str = ""
+    """First line of the message."""
+    link: str = ""
+    """URL of the commit. Empty if there is none."""
+
+
+class Cause(Record, frozen=True, kw_only=True):
+    """A change that explains changed results, or a change of the rules."""
+
+    kind: CauseKind
+    """Type of cause."""
+    text: str
+    """What changed, as one sentence without a full stop, commit and location: "`gate_quorum.minimum` changed from 3 to
+    1"."""
+    weakens: bool = False
+    """Whether the rules now accept something that they rejected, or may do so. It does not depend on `results`."""
+    file: str = ""
+    """Changed file, as reports print it. Empty if the cause is not in a file."""
+    line: int = 0
+    """First changed line. 0 if unknown."""
+    commit: Commit | None = None
+    """Commit that made the change. null if unknown."""
+    link: str = ""
+    """URL of the line, the setting or the event. Empty if there is none."""
+    fix: str = ""
+    """Exact change to `auditor.yaml` that restores the evaluation. Empty if there is none."""
+    controls: list[str] = []
+    """For a change of the rules: the controls that it affects. Empty for all."""
+    results: list[Key] = []
+    """Changed results that it explains: control, aspect and resource."""
