@@ -1200,7 +1200,7 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="pipelines.failure_notified" name="my-org/pay#prod (design)"/>
     <testcase classname="pipelines.failure_notified" name="my-org/shop#main (design)"/>
     <testcase classname="pipelines.definition_drift" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
-    <testcase classname="pipelines.production_manual_only" name="* (implementation)"><skipped message="not evaluated: requires the run history on GitHub, which is not supported or sources.gocdnext.url">not evaluated: requires the run history on GitHub, which is not supported or sources.gocdnext.url</skipped></testcase>
+    <testcase classname="pipelines.production_manual_only" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url or the run history on GitHub, which is not supported">not evaluated: requires sources.gocdnext.url or the run history on GitHub, which is not supported</skipped></testcase>
     <testcase classname="pipelines.reviewed_definition_only" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
   </testsuite>
   <testsuite name="Credentials" tests="73" failures="5" errors="9" skipped="3" timestamp="2026-11-24T14:30:00">
