@@ -1,4 +1,4 @@
-"""Send a short summary of regressions to the webhook in AUDITOR_NOTIFY_URL.
+"""Send notifications to the webhook in AUDITOR_NOTIFY_URL.
 
 Anyone with the URL of a webhook can post to it. The URL is therefore a secret, and no message contains a part of it.
 """
@@ -9,6 +9,7 @@ import os
 
 from auditor.changes.notify import forms, posting
 from auditor.changes.notify.summary import summarize
+from auditor.model.notification import Notification
 from auditor.model.record import Record
 from auditor.model.report import Report
 from auditor.readers.http import address
@@ -27,8 +28,18 @@ class NotificationOutcome(Record, frozen=True, kw_only=True):
     hint: str = ""
 
 
+def is_configured() -> bool:
+    """Return whether a webhook is set."""
+    return bool(os.environ.get(URL, "").strip())
+
+
 def notify(report: Report) -> NotificationOutcome | None:
-    """Send the regressions of a report. Return None if there are none, or if no URL is configured.
+    """Send the changes of a report since the previous run. See `send`."""
+    return send(summarize(report))
+
+
+def send(notification: Notification | None) -> NotificationOutcome | None:
+    """Send a notification. Without one, only check the settings. Return None if there is nothing to report.
 
     This takes at most `posting.TIMEOUT` seconds. Errors are returned and do not affect the exit code.
     """
@@ -42,14 +53,14 @@ def notify(report: Report) -> NotificationOutcome | None:
         return NotificationOutcome(
             done=False, text=f"No notification was sent: {FORM} must be one of {', '.join(forms.FORMS)}."
         )
-    content = summarize(report)
-    if content is None:
+    if notification is None:
         return None
     try:
-        posting.post(url, forms.FORMS[message_format](content))
+        posting.post(url, forms.FORMS[message_format](notification))
     except RequestError as error:
         return NotificationOutcome(done=False, text=f"No notification was sent: {error}", hint=error.hint)
-    return NotificationOutcome(done=True, text=f"Sent a notification: {content.headline}.")
+    delayed = "delayed " if notification.delayed else ""
+    return NotificationOutcome(done=True, text=f"Sent a {delayed}notification: {notification.headline}.")
 
 
-__all__ = ["NotificationOutcome", "notify"]
+__all__ = ["NotificationOutcome", "is_configured", "notify", "send"]

@@ -5,6 +5,7 @@ Names come from other systems. In no format can they mention people, add links o
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable
 from typing import Any
@@ -12,14 +13,21 @@ from urllib.parse import urlsplit
 
 import msgspec
 
-from auditor.changes.notify.summary import ResultLine, Summary
+from auditor.changes.notify import wording
+from auditor.changes.notify.wording import Span
+from auditor.model.notification import Notification
 
 _HOSTS = {
     "slack": re.compile(r"hooks\.slack(-gov)?\.com"),
     "teams": re.compile(r".+\.(webhook\.office\.com|logic\.azure\.com|environment\.api\.powerplatform\.com)"),
 }
-_PLAIN = re.compile(r"(?!.*(://|www\.))[\w ,.;:()'/-]*", re.IGNORECASE)
+_PLAIN = re.compile(r"(?!.*(://|www\.))[\w ,.;:()'/•?=%+-]*", re.IGNORECASE)
 """Text that no service interprets."""
+_RUN_LINK = "Open the CI run"
+_MAX_BLOCK = 3000
+"""Characters of a block in Slack."""
+_MAX_CARD = 26_000
+"""Bytes of the lines in a card. Teams accepts messages up to 28 KB."""
 _ESCAPED = str.maketrans({"&": "&amp;", "<": "&lt;", ">": "&gt;", "`": "'", "@": "@\u200b"})
 
 
@@ -29,22 +37,37 @@ def form_of_host(url: str) -> str:
     return next((form for form, hosts in _HOSTS.items() if hosts.fullmatch(host)), "json")
 
 
-def slack_message(summary: Summary) -> dict[str, Any]:
+def slack_message(notification: Notification) -> dict[str, Any]:
     """Return a message for Slack, Mattermost and Rocket.Chat.
 
     The format follows "Sending messages using incoming webhooks" and "Formatting text for app surfaces" by Slack. Slack
     shows `blocks`, the others `text`.
     """
-    parts = [f"*{_escape(summary.organization)}*: {summary.headline}", *map(_slack_result, summary.results)]
-    parts += [f"and {summary.rest:,} more"] if summary.rest else []
-    parts += [f"<{_escape_link(summary.run)}|Open the CI run with the report>"] if summary.run else []
+    parts = [_slack_line(line) for line in wording.lines(notification)]
+    parts += [f"<{_escape_link(notification.run)}|{_RUN_LINK}>"] if notification.run else []
     blocks = [{"type": "section", "text": {"type": "mrkdwn", "text": part, "verbatim": True}} for part in parts]
     return {"text": "\n".join(parts), "blocks": blocks}
 
 
-def _slack_result(result: ResultLine) -> str:
-    link = f" (<{_escape_link(result.link)}|{result.link_text}>)" if result.link else ""
-    return f"• {result.severity}, {result.change}: {_escape(result.risk)}\n{_code_span(result.subject)}{link}"
+def _slack_line(spans: list[Span]) -> str:
+    """Return a line. If it is too long for a block, its last parts are omitted."""
+    line = ""
+    for text in map(_slack_span, spans):
+        if len(line) + len(text) >= _MAX_BLOCK:
+            return f"{line}…"
+        line += f" {text}" if line.endswith("`") and text.startswith("`") else text
+    return line
+
+
+def _slack_span(span: Span) -> str:
+    if span.link and _PLAIN.fullmatch(span.text):
+        return f"<{_escape_link(span.link)}|{span.text}>"
+    if span.link:
+        return f"{_code_span(span.text)} <{_escape_link(span.link)}|details>"
+    if span.style == "code":
+        return _code_span(span.text)
+    text = " ".join(map(_escape, span.text.split(" ")))
+    return f"*{text}*" if span.style == "bold" else text
 
 
 def _escape_link(address: str) -> str:
@@ -61,30 +84,15 @@ def _code_span(text: str) -> str:
     return f"`{text.translate(_ESCAPED)}`"
 
 
-def teams_card(summary: Summary) -> dict[str, Any]:
+def teams_card(notification: Notification) -> dict[str, Any]:
     """Return an Adaptive Card for Teams, as Workflows and the former connectors accept it.
 
     The format follows "Create and send messages" by Microsoft. A TextRun does not interpret Markdown.
     """
-    body = [_text_runs({"text": summary.organization, "weight": "Bolder"}, {"text": f": {summary.headline}"})]
-    for result in summary.results:
-        link = {"selectAction": {"type": "Action.OpenUrl", "url": result.link}} if result.link else {}
-        link_text: list[dict[str, Any]] = (
-            [{"text": " "}, {"text": f"({result.link_text})", **link}] if result.link else []
-        )
-        body.append(
-            _text_runs(
-                {"text": f"{result.severity}, {result.change}: {result.risk} "},
-                {"text": result.subject, "fontType": "Monospace"},
-                *link_text,
-            )
-        )
-    body += [_text_runs({"text": f"and {summary.rest:,} more"})] if summary.rest else []
-    actions = (
-        [{"type": "Action.OpenUrl", "title": "Open the CI run with the report", "url": summary.run}]
-        if summary.run
-        else []
-    )
+    body = [{"type": "RichTextBlock", "inlines": list(map(_text_run, line))} for line in wording.lines(notification)]
+    while len(json.dumps(body)) > _MAX_CARD:
+        body.pop()
+    actions = [{"type": "Action.OpenUrl", "title": _RUN_LINK, "url": notification.run}] if notification.run else []
     card = {
         "$schema": "http://adaptivecards.io/schemas/adaptive-card.json",
         "type": "AdaptiveCard",
@@ -96,18 +104,14 @@ def teams_card(summary: Summary) -> dict[str, Any]:
     return {"type": "message", "attachments": [attachment]}
 
 
-def _text_runs(*runs: dict[str, Any]) -> dict[str, Any]:
-    return {"type": "RichTextBlock", "inlines": [{"type": "TextRun", **run} for run in runs]}
+def _text_run(span: Span) -> dict[str, Any]:
+    style = {"text": {}, "bold": {"weight": "Bolder"}, "code": {"fontType": "Monospace"}}[span.style]
+    link = {"selectAction": {"type": "Action.OpenUrl", "url": span.link}} if span.link else {}
+    return {"type": "TextRun", "text": span.text, **style, **link}
 
 
-def json_summary(summary: Summary) -> dict[str, Any]:
-    """Return the summary as JSON. `version` changes if a field is removed or changes its meaning."""
-    fields: dict[str, Any] = msgspec.to_builtins(summary)
-    return {"version": 1, "text": f"{summary.organization}: {summary.headline}", **fields}
-
-
-FORMS: dict[str, Callable[[Summary], dict[str, Any]]] = {
+FORMS: dict[str, Callable[[Notification], dict[str, Any]]] = {
     "slack": slack_message,
     "teams": teams_card,
-    "json": json_summary,
+    "json": msgspec.to_builtins,
 }

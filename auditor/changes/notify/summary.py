@@ -1,145 +1,104 @@
-"""The contents of a notification: the number of regressions, the worst of them, and a link to the report. It contains
-no messages of findings and no source lines."""
+"""Create a notification from the changes of a report and the events of the audit itself."""
 
 from __future__ import annotations
 
-import re
 from collections import Counter
+from collections.abc import Sequence
 
-from auditor.model.comparison import FAILING, Difference
-from auditor.model.control import SEVERITIES
-from auditor.model.record import Record
-from auditor.model.report import Report, Result
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor.changes.notify.causes import Changes, Earlier
+from auditor.changes.notify.cleaning import MAX_SENTENCE, clean_text, valid_link
+from auditor.model.comparison import FAILING
+from auditor.model.notification import EFFECTS, CauseLine, Effect, Notification
+from auditor.model.report import Report
 from auditor.readers import ci_environment
-from auditor.readers.text import redact
-from auditor.reports import changes, shared
-from auditor.reports.words import one_line, plural
+from auditor.reports.words import plural
 
-MAX_RESULTS = 10
-"""Maximum number of results in a notification."""
-MAX_LENGTH = 200
-"""Characters of a title or a name."""
-_PULL = re.compile(r"/pull/(\d{1,9})$")
+MAX_LINES = 10
+"""Maximum number of causes, and of results, in a notification."""
+_NOTHING_EARLIER = Earlier()
 
 
-class ResultLine(Record, frozen=True, kw_only=True):
-    """A regression."""
+class AuditEvent(Struct, frozen=True):
+    """Something that happened to the audit itself, such as a missing run."""
 
-    change: str
-    """Type of change, such as `newly failing`."""
-    severity: str
-    control: str
-    title: str
-    """Requirement of the control."""
-    risk: str
-    """Effect of the finding."""
-    subject: str
-    link: str = ""
-    """URL of the resource or source line. Empty if there is none."""
-
-    @property
-    def link_text(self) -> str:
-        """Return the text of the link."""
-        pull = _PULL.search(self.link)
-        return f"pull request {pull[1]}" if pull else "details"
+    effect: Effect
+    headline: str
+    """A few words for the first line of the notification."""
+    text: str
+    fix: str = ""
 
 
-class Summary(Record, frozen=True, kw_only=True):
-    """The regressions of a run."""
-
-    organization: str
-    as_of: str
-    failing: int
-    """Number of new findings."""
-    worse: int
-    """Number of worse findings."""
-    fixed: int
-    """Number of fixed findings."""
-    results: list[ResultLine]
-    """Worst regressions, at most `MAX_RESULTS`."""
-    run: str = ""
-    """URL of the CI run with the report. Empty if there is none."""
-
-    @property
-    def headline(self) -> str:
-        """Return the numbers in one line, such as `2 new findings, 1 worse finding, 3 fixed findings`."""
-        counts = {"new": self.failing, "worse": self.worse, "fixed": self.fixed}
-        return ", ".join(plural(count, f"{kind} finding") for kind, count in counts.items() if count)
-
-    @property
-    def rest(self) -> int:
-        """Return how many regressions `results` does not contain."""
-        return self.failing + self.worse - len(self.results)
-
-
-def summarize(report: Report) -> Summary | None:
-    """Return the summary of a report, or None if it has no regression that affects the exit code."""
-    comparison = report.comparison
-    if comparison is None:
+def summarize(
+    report: Report, events: Sequence[AuditEvent] = (), earlier: Earlier = _NOTHING_EARLIER
+) -> Notification | None:
+    """Return the notification for a run, or None if nothing needs attention."""
+    changes = Changes(report, earlier)
+    lines = list(changes.lines())
+    if not lines and not events:
         return None
-    results = changes.results_by_key(report)
-    enforced = [
-        difference
-        for difference in comparison.differences
-        if difference.control in report.controls and _is_enforced(report, difference)
+    weakened = sum(line.effect == "rules weakened" for line in lines)
+    restored = sum(line.effect == "resolved" and not line.impact for line in lines)
+    headlines = [
+        plural(weakened, "change weakens the rules", "changes weaken the rules") if weakened else "",
+        changes.describe_totals(),
+        plural(restored, "rule is stricter again", "rules are stricter again") if restored else "",
     ]
-    regressions = [difference for difference in enforced if difference.change in FAILING]
-    if not regressions:
-        return None
-    counts = Counter(difference.change for difference in enforced)
-    regressions.sort(
-        key=lambda difference: (
-            -SEVERITIES.index(report.controls[difference.control].severity),
-            difference.control,
-            difference.subject,
-        )
-    )
-    return Summary(
-        organization=_clean_text(report.organization),
-        as_of=_clean_text(report.as_of),
+    counts = Counter(difference.change for difference in changes.differences)
+    findings = [difference for difference in changes.differences if difference.change in FAILING]
+    return replace(
+        announce(report.organization, report.as_of, events, lines, headlines),
         failing=counts["newly failing"],
         worse=counts["worse"],
         fixed=counts["fixed"],
-        results=[
-            _result_line(report, difference, results.get(difference.key)) for difference in regressions[:MAX_RESULTS]
-        ],
-        run=_valid_link(ci_environment.find_run_url()),
+        results=[changes.result_line(difference) for difference in findings[:MAX_LINES]],
     )
 
 
-def _is_enforced(report: Report, difference: Difference) -> bool:
-    """Return whether the control affects the exit code."""
-    return report.controls[difference.control].enforced
-
-
-def _result_line(report: Report, difference: Difference, result: Result | None) -> ResultLine:
-    control = report.controls[difference.control]
-    new_findings = changes.with_new_findings(result, difference) if result is not None else None
-    links = (
-        [shared.page_url(report, finding.at) for finding in new_findings.findings] if new_findings is not None else []
+def announce(
+    organization: str,
+    as_of: str,
+    events: Sequence[AuditEvent],
+    lines: Sequence[CauseLine] = (),
+    headlines: Sequence[str] = (),
+) -> Notification:
+    """Return the notification for events of the audit. `lines` and `headlines` describe changed results and rules."""
+    causes = [*(CauseLine(effect=event.effect, text=event.text, fix=event.fix) for event in events), *lines]
+    problems = [event.headline for event in events if event.effect != "resolved"]
+    resolved = [event.headline for event in events if event.effect == "resolved"]
+    name = clean_text(organization)
+    return Notification(
+        text=f"{name}: " + ", ".join(dict.fromkeys(filter(None, [*problems, *headlines, *resolved]))),
+        organization=name,
+        as_of=clean_text(as_of),
+        run=valid_link(ci_environment.find_run_url()),
+        causes=[_clean_line(line) for line in _most_urgent(causes)],
+        omitted=max(len(causes) - MAX_LINES, 0),
     )
-    link = _valid_link(next(filter(None, [result.page if result is not None else "", *links]), ""))
-    return ResultLine(
-        change=difference.change,
-        severity=control.severity,
-        control=_clean_text(difference.control),
-        title=_clean_text(control.title),
-        risk=_clean_text(shared.headline(report, result) if result is not None else control.risk or control.title),
-        subject=_clean_text(difference.subject),
-        link=link,
+
+
+def _most_urgent(lines: Sequence[CauseLine]) -> list[CauseLine]:
+    """Return at most `MAX_LINES` lines, sorted by effect. The effects take turns, so that none hides another."""
+    by_effect = [[line for line in lines if line.effect == effect] for effect in EFFECTS]
+    chosen = [group[turn] for turn in range(MAX_LINES) for group in by_effect if turn < len(group)][:MAX_LINES]
+    return sorted(chosen, key=lambda line: EFFECTS.index(line.effect))
+
+
+def _clean_line(line: CauseLine) -> CauseLine:
+    commit = line.commit and replace(
+        line.commit,
+        id=clean_text(line.commit.id),
+        author=clean_text(line.commit.author),
+        title=clean_text(line.commit.title),
+        link=valid_link(line.commit.link),
     )
-
-
-def _clean_text(text: str) -> str:
-    return shared.shorten(one_line(redact.remove_secrets(text)), MAX_LENGTH)
-
-
-def _valid_link(page: str) -> str:
-    """Return a URL to link to, or "" if it is invalid or contains a secret."""
-    if (
-        not page.startswith(("https://", "http://"))
-        or redact.remove_secrets(page) != page
-        or len(page) > 5 * MAX_LENGTH
-    ):
-        return ""
-    return shared.escape_url(page)
+    return replace(
+        line,
+        text=clean_text(line.text, MAX_SENTENCE).removesuffix("."),
+        file=clean_text(line.file),
+        commit=commit,
+        link=valid_link(line.link),
+        fix=clean_text(line.fix, MAX_SENTENCE),
+    )

@@ -1,0 +1,89 @@
+"""The lines of a notification for people, as text, code and links. `forms` escapes them for each service."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import Literal
+
+from msgspec import Struct
+
+from auditor.model.notification import CauseLine, Effect, Notification, ResultLine
+
+LABELS: dict[Effect, str] = {
+    "audit failed": "Audit failed",
+    "run overdue": "Run overdue",
+    "new store": "First run",
+    "run missing": "Run missing",
+    "rules weakened": "Rules weakened",
+    "findings": "Regression",
+    "evidence lost": "Evidence lost",
+    "resolved": "Resolved",
+}
+_PULL = re.compile(r"/pull/(\d{1,9})$")
+
+
+class Span(Struct, frozen=True):
+    """A part of a line."""
+
+    text: str
+    style: Literal["text", "bold", "code"] = "text"
+    link: str = ""
+
+
+def lines(notification: Notification) -> Iterator[list[Span]]:
+    """Yield the headline and one line for each cause."""
+    delay = f" (delayed message of {notification.as_of[:10]})" if notification.delayed else ""
+    yield [Span(notification.organization, "bold"), Span(f": {notification.headline}{delay}")]
+    for cause in notification.causes:
+        yield [Span("• "), Span(LABELS[cause.effect], "bold"), Span(":"), *_cause(cause)]
+    if notification.omitted:
+        yield [Span(f"and {notification.omitted:,} more")]
+
+
+def _cause(cause: CauseLine) -> Iterator[Span]:
+    if cause.text:
+        yield from _with_code(f" {cause.text}")
+        yield from _origin(cause)
+        yield Span(".")
+    if cause.impact:
+        yield Span(f" {cause.impact}.")
+    if cause.worst is not None:
+        yield from _finding(cause.worst)
+    if cause.fix:
+        yield from _with_code(f" {cause.fix}")
+
+
+def _origin(cause: CauseLine) -> Iterator[Span]:
+    """Yield the file, the commit and its author, in parentheses."""
+    parts: list[list[Span]] = []
+    if cause.file:
+        parts.append([Span(f"{cause.file}:{cause.line}" if cause.line else cause.file, "code", cause.link)])
+    elif cause.link:
+        parts.append([_link(cause.link)])
+    if cause.commit is not None:
+        author = [Span(f" by {cause.commit.author}")] if cause.commit.author else []
+        parts.append([Span("commit "), Span(cause.commit.id[:7], "code", cause.commit.link), *author])
+    for number, part in enumerate(parts):
+        yield from [Span(", " if number else " ("), *part]
+    if parts:
+        yield Span(")")
+
+
+def _finding(result: ResultLine) -> Iterator[Span]:
+    worse = ", worse than before" if result.change == "worse" else ""
+    yield Span(f" {result.severity.capitalize()}{worse}: {result.risk}, in ")
+    yield Span(result.subject, "code")
+    yield from [Span(" ("), _link(result.link), Span(").")] if result.link else [Span(".")]
+
+
+def _link(address: str) -> Span:
+    pull = _PULL.search(address)
+    return Span(f"pull request {pull[1]}" if pull else "details", link=address)
+
+
+def _with_code(text: str) -> Iterator[Span]:
+    """Yield a text whose names are in backticks."""
+    for number, part in enumerate(text.split("`")):
+        if part:
+            yield Span(part, "code" if number % 2 else "text")

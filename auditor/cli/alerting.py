@@ -1,0 +1,139 @@
+"""The notifications of `auditor audit`: what changed since the previous run, or why the audit could not run."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+from pathlib import Path
+from typing import TYPE_CHECKING, Self
+
+from auditor import config
+from auditor.cli import common
+from auditor.cli.execution import Terminated
+from auditor.errors import AuditorError, StoreError
+from auditor.model.record import ORGANIZATION
+from auditor.readers.text.times import now
+from auditor.runs.store import Store
+from auditor.runs.store.objects import SCHEME
+
+if TYPE_CHECKING:
+    from auditor.cli.delivering import Delivery
+    from auditor.cli.first_run import FirstRun
+    from auditor.cli.storing import Runs
+    from auditor.model.evidence import Evidence
+    from auditor.model.report import Report
+    from auditor.model.run import Run
+
+
+class Alerts:
+    """A context for an audit. It sends a notification if the audit ends with an error."""
+
+    def __init__(self, folder: Path | None, place: str | None, *, enabled: bool) -> None:
+        """`folder` is PATH and `place` is `--store`. Without `enabled`, errors are not sent."""
+        self._folder, self._place, self._enabled = folder, place, enabled
+        self.runs: Runs | None = None
+        """Run store, as soon as it is open."""
+        self._delivery: Delivery | None = None
+        self._saved: Run | None = None
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
+        if self._enabled and isinstance(error, Exception | Terminated) and not isinstance(error, BrokenPipeError):
+            self._send_failure(error)
+        elif isinstance(error, Exception):
+            self.send()
+
+    def prepare(self, report: Report, evidence: Evidence, saved: Run | None, first: FirstRun | None) -> None:
+        """Create the notification for this run and keep it in the store, so that no later error can lose it."""
+        from auditor.cli.delivering import Delivery
+
+        assert self.runs is not None
+        self._saved, self._delivery = saved, Delivery(self.runs.store)
+        if not self._delivery.is_wanted:
+            return
+        from auditor.changes.notify.summary import AuditEvent, summarize
+        from auditor.cli import run_events
+
+        events = [AuditEvent("new store", "first run in a new run store", first.text, first.hint)] if first else []
+        if saved is not None:
+            events += run_events.find_events(self.runs, report, evidence, self._delivery.since(saved.number - 1))
+        notification = summarize(report, events, run_events.read_earlier_runs(self.runs, report))
+        if notification is not None:  # if the run was not saved, the next one finds the same differences
+            self._delivery.enqueue(notification, saved.number if saved is not None else None)
+
+    def send(self) -> None:
+        """Send the notification of this run, and those that earlier runs could not deliver."""
+        if self._delivery is not None:
+            self._delivery.flush()
+
+    def _send_failure(self, error: BaseException) -> None:
+        """Send the error before the store is accessed: the store may be the cause, and a scheduler waits only briefly."""
+        from auditor.changes import notify
+        from auditor.changes.notify.summary import AuditEvent, announce
+        from auditor.cli import delivering
+
+        if not notify.is_configured():
+            return
+        organization, place = self._read_settings()
+        headline = "the audit could not run"
+        if self._saved is not None:
+            headline = f"the audit ended with an error after it saved run {self._saved.number}"
+        event = AuditEvent("audit failed", headline, *describe_error(error))
+        notification = announce(organization, _time_of_audit(), [event])
+        sent = delivering.send(notification)
+        if self._delivery is not None:
+            self._delivery.send_new()
+        if self.runs is None and (not place or isinstance(error, StoreError) or common.setting("offline")):
+            return
+        with contextlib.suppress(StoreError):
+            store = self.runs.store if self.runs is not None else Store(place)
+            if store.organization == organization:
+                delivering.Delivery(store).save(notification, len(store.record_paths()), sent=sent)
+
+    def _read_settings(self) -> tuple[str, str]:
+        """Return the organization and the location of the store, even if auditor.yaml has an error elsewhere."""
+        if self.runs is not None:
+            return self.runs.store.organization, self.runs.settings.place
+        with contextlib.suppress(AuditorError, OSError):
+            path = config.find(self._folder or common.current_folder(), common.setting("config"))
+            if path is not None:
+                text = path.read_text(encoding="utf-8", errors="replace")
+                place = os.path.expanduser(_read_setting(text, "store", "place"))  # noqa: PTH111 - can be a URL
+                place = str(path.parent / place) if place and not SCHEME.match(place) else place
+                return _read_setting(text, "organization") or ORGANIZATION, self._place or place
+        return ORGANIZATION, self._place or ""
+
+
+def _read_setting(text: str, *keys: str) -> str:
+    """Return a value of auditor.yaml, or "". Only the lines of its top-level key must be valid YAML."""
+    from auditor.readers.text.yaml import parse
+
+    block = re.search(rf"^{keys[0]}:.*(\n([ \t#].*)?$)*", text, re.MULTILINE)
+    try:
+        node = parse(block[0])[0] if block else None
+    except Exception:  # the error of the audit is reported, whatever is wrong with these lines
+        return ""
+    for key in keys:
+        node = node.get(key) if node is not None else None
+    return (node.text or "") if node is not None else ""
+
+
+def _time_of_audit() -> str:
+    try:
+        return common.as_of()
+    except AuditorError:
+        return now()
+
+
+def describe_error(error: BaseException) -> tuple[str, str]:
+    """Return an error and its next step. The text of an unexpected error is omitted, because it can contain anything."""
+    if isinstance(error, AuditorError):
+        return str(error), error.hint
+    if isinstance(error, Terminated):
+        return f"The audit was stopped by {error}", "Check the time limit of the scheduled job."
+    if isinstance(error, OSError) and error.errno:
+        return f"System error: {os.strerror(error.errno)}", "Read the log of the job."
+    return f"Internal error ({type(error).__name__})", "Run the command again with `-vv` and report the output."

@@ -1,0 +1,108 @@
+"""Report where the first run of a store is saved. A mistyped path or a missing volume also causes a first run."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+from collections.abc import Iterator
+from difflib import SequenceMatcher
+from pathlib import Path
+
+from msgspec import Struct
+
+from auditor.cli import common, runs
+from auditor.config import Configuration
+from auditor.errors import StoreError
+from auditor.runs.store import FILE, Store, record_path
+from auditor.runs.store.objects import BUCKETS, open_objects
+
+
+class FirstRun(Struct, frozen=True):
+    """The first run in a store."""
+
+    location: str
+    """Absolute path or bucket."""
+    other: str
+    """Store that may have been meant. Empty if none was found."""
+    is_scheduled: bool
+
+    @property
+    def text(self) -> str:
+        """Return where the run is saved, without a full stop."""
+        return f"This is the first run in the run store `{self.location}`, so it is not compared with an earlier run"
+
+    @property
+    def hint(self) -> str:
+        """Return what to check."""
+        if self.other:
+            return f"Did you mean the run store `{self.other}`? Check `--store` and `store.place` in auditor.yaml."
+        volume = "" if self.location.startswith(BUCKETS) else ", and that the volume is mounted"
+        return f"If you expected earlier runs, check `--store` and `store.place` in auditor.yaml{volume}."
+
+    def print(self) -> None:
+        """Print the location. With a schedule or another store, -q does not hide it."""
+        if self.other or self.is_scheduled:
+            common.print_error(f"{self.text}.", self.hint)
+        else:
+            common.print_note(f"{self.text}. {self.hint}")
+
+
+def describe_first_run(store: Store, configuration: Configuration) -> FirstRun:
+    """Return the location of a store without runs, and the store that may have been meant."""
+    location = absolute_location(store.objects.name)
+    configured = runs.configured_store(configuration, None)
+    other = ""
+    if configured is not None:
+        with contextlib.suppress(StoreError):
+            other = _other_configured_store(configured.place, location)
+    other = other or find_similar_store(location, configuration.root, store.organization)
+    return FirstRun(location, other, bool(configured and configured.every))
+
+
+def absolute_location(place: str) -> str:
+    """Return the absolute path of a folder. The name of a bucket does not change."""
+    return place if place.startswith(BUCKETS) else os.path.realpath(place)
+
+
+def _other_configured_store(place: str, location: str) -> str:
+    """Return the store in auditor.yaml, if `--store` replaces it. A bucket is not accessed."""
+    if place.startswith(BUCKETS):
+        return place if place.rstrip("/") != location.rstrip("/") else ""
+    has_runs = open_objects(place).read(record_path(1)) is not None
+    return absolute_location(place) if has_runs and absolute_location(place) != location else ""
+
+
+def find_similar_store(location: str, root: Path, organization: str = "") -> str:
+    """Return the folder with runs whose path is most similar to a location, or "". `root` is the folder of
+    auditor.yaml. If an organization is given, the stores of others are ignored."""
+    stores = []
+    for folder in dict.fromkeys(_nearby_folders(location, root)):
+        with contextlib.suppress(OSError, StoreError):
+            if str(folder) != location and (folder / FILE).is_file() and (folder / record_path(1)).is_file():
+                stores += [str(folder)] if organization in {"", Store(str(folder)).organization} else []
+    return max(stores, key=lambda store: SequenceMatcher(None, store, location).ratio(), default="")
+
+
+def _nearby_folders(location: str, root: Path) -> Iterator[Path]:
+    """Yield the folders beside auditor.yaml, and the paths that differ from the location in one name."""
+    yield from _entries(root.resolve())
+    if location.startswith(BUCKETS):
+        return
+    path = Path(location)
+    yield path.parent
+    yield from _entries(path.parent)
+    for parent in path.parents[:-1]:
+        similar = [
+            entry for entry in _entries(parent.parent) if SequenceMatcher(None, entry.name, parent.name).ratio() > 0.7
+        ]
+        if _entries(parent) == [parent / path.relative_to(parent).parts[0]]:  # it may have been created for the store
+            yield from (entry / path.relative_to(parent) for entry in similar)
+        else:
+            return
+
+
+def _entries(folder: Path) -> list[Path]:
+    try:
+        return sorted(folder.iterdir())
+    except OSError:
+        return []

@@ -1,0 +1,101 @@
+"""A message to the webhook in AUDITOR_NOTIFY_URL. It contains no messages of findings and no source lines."""
+
+from __future__ import annotations
+
+from typing import Literal, get_args
+
+from auditor.model.cause import CauseKind, Commit
+from auditor.model.record import Record
+
+Effect = Literal[
+    "audit failed",
+    "run overdue",
+    "new store",
+    "run missing",
+    "rules weakened",
+    "findings",
+    "evidence lost",
+    "resolved",
+]
+EFFECTS: tuple[Effect, ...] = get_args(Effect)
+"""The most urgent first."""
+
+
+class ResultLine(Record, frozen=True, kw_only=True):
+    """A new or worse finding."""
+
+    change: str
+    """Type of change, such as `newly failing`."""
+    severity: str
+    """Severity of the control."""
+    control: str
+    """ID of the control."""
+    title: str
+    """Requirement of the control."""
+    risk: str
+    """Effect of the finding."""
+    subject: str
+    """ID of the resource."""
+    link: str = ""
+    """URL of the resource or source line. Empty if there is none."""
+
+
+class CauseLine(Record, frozen=True, kw_only=True):
+    """A reason for the message."""
+
+    effect: Effect
+    """Most urgent effect of the cause. `run overdue`: no run was saved in time; `run missing`: runs were skipped before
+    this one; `findings`: findings are new or worse; `evidence lost`: results are unknown or no longer evaluated."""
+    kind: CauseKind | None = None
+    """Type of cause, as in the report. null if the line is about the audit itself, or if the cause is unknown."""
+    text: str
+    """What happened, without a full stop. Names and values are in backticks. Empty if the cause of a finding is
+    unknown."""
+    impact: str = ""
+    """Changed results as text, such as `2 new findings`. Empty if there are none."""
+    worst: ResultLine | None = None
+    """Most severe new or worse finding. null if there is none."""
+    file: str = ""
+    """Changed file. Empty if the cause is not in a file."""
+    line: int = 0
+    """First changed line. 0 if unknown."""
+    commit: Commit | None = None
+    """Commit that made the change. null if unknown."""
+    link: str = ""
+    """URL of the line, the setting or the event. Empty if there is none."""
+    fix: str = ""
+    """Next step, or the change to `auditor.yaml`. Empty if there is none."""
+
+
+class Notification(Record, frozen=True, kw_only=True):
+    """A message in the format `json`."""
+
+    version: int = 1
+    """Version of this format. It changes if a field is removed or changes its meaning."""
+    text: str
+    """Organization and headline, such as `my-org: 1 new finding`."""
+    organization: str
+    """Name of the organization."""
+    as_of: str
+    """Time of the audit or the check (RFC 3339)."""
+    failing: int = 0
+    """Number of new findings."""
+    worse: int = 0
+    """Number of worse findings."""
+    fixed: int = 0
+    """Number of fixed findings."""
+    results: list[ResultLine] = []
+    """New and worse findings: the 10 most severe ones."""
+    run: str = ""
+    """URL of the CI run. Empty if there is none."""
+    causes: list[CauseLine] = []
+    """Reasons for the message: the 10 most urgent ones, and at least one for each effect."""
+    omitted: int = 0
+    """Number of causes that `causes` does not contain."""
+    delayed: bool = False
+    """Whether the message is from an earlier run, which could not deliver it."""
+
+    @property
+    def headline(self) -> str:
+        """Return the text without the organization."""
+        return self.text.removeprefix(f"{self.organization}: ")
