@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, Literal
 
 from auditor.model.readings import Reading
 from auditor.model.record import Record
 
 STORE_VERSION = "1"
+
+Timing = Literal["on time", "late", "early", "not recorded"]
+"""When a run was written, compared with its date. `late` and `early`: more than 6 hours after or before it. `not
+recorded`: an export created the run, such as from an evidence file."""
 
 
 class StoreFile(Record, frozen=True, kw_only=True):
@@ -111,6 +115,41 @@ class Run(Record, frozen=True, kw_only=True):
     server was accessed."""
     left_out: int = 0
     """Number of responses that are not kept: archives and binary files."""
+
+
+class RunOrigin(Record, frozen=True, kw_only=True):
+    """When, by whom and from what a run was written. Except for `timestamp`, the writer supplied all values."""
+
+    number: int
+    """Number of the run."""
+    as_of: str
+    """Time of the audit (RFC 3339)."""
+    written_at: str
+    """Time when the run was stored, according to the clock of the machine. Empty if it was not recorded."""
+    written_by: str
+    """Job or person, such as `GitHub Actions, audit #12, started by ana`, or `not recorded`."""
+    url: str
+    """URL of the job. Empty if there is none."""
+    commit: str
+    """Commit of the repository that contains `auditor.yaml`. Empty if unknown."""
+    uncommitted: bool
+    """Whether evaluated files differed from this commit."""
+    version: str
+    """Version of `auditor`."""
+    build: str
+    """Hash of the code and the built-in policies of `auditor`. Empty if unknown."""
+    policies: str
+    """SHA-256 of the policies."""
+    timing: Timing
+    """Whether the run was written at its date, according to `written_at`."""
+    late: bool
+    """Whether `timing` is `late`."""
+    timestamp: str
+    """Time in the independent timestamp of the run (RFC 3339). Empty if there is none. Only `auditor verify
+    --timestamp-ca` verifies who issued it."""
+    warning: str
+    """Why the run may not show the state at its date, such as `written 31 days after its date`. Empty if its record and
+    its timestamp are on time. Show it wherever the run is listed."""
 
 
 class StoredReading(Record, frozen=True, kw_only=True):

@@ -1,0 +1,55 @@
+"""The RFC 3161 timestamps of run records, such as `timestamps/00000042.tsr`.
+
+Each record contains the hash of the previous one, so a timestamp also proves that all earlier runs existed at its time.
+This module reads what a timestamp states, and needs no optional package. `auditor/runs/bundle/timestamp.py` requests
+timestamps and verifies their signatures.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from datetime import UTC, datetime
+
+from auditor.readers.text.times import format_time
+
+TIMESTAMPS = "timestamps"
+_SHA256 = bytes.fromhex("608648016503040201")
+"""The object identifier of SHA-256 in DER."""
+_TST_INFO = (0, 1, 1, 0, 2, 1, 0, 0)
+"""Position of TSTInfo in a file: TimeStampResp, timeStampToken, content, SignedData, encapContentInfo, eContent, its
+octet string, and the sequence in it."""
+
+
+def timestamp_path(number: int) -> str:
+    """Return the path of the timestamp of a run."""
+    return f"{TIMESTAMPS}/{number:08}.tsr"
+
+
+def read_time(stamp: bytes, record: bytes) -> str:
+    """Return the time in the timestamp of a record, without verifying its signature. Raises ValueError, whose message
+    continues the path of the timestamp."""
+    try:
+        info = _find_element(stamp, *_TST_INFO)
+        algorithm, digest = _find_element(info, 2, 0, 0), _find_element(info, 2, 1)
+        time = datetime.strptime(_find_element(info, 4)[:14].decode(), "%Y%m%d%H%M%S").replace(tzinfo=UTC)
+    except (IndexError, ValueError):
+        raise ValueError("is not a valid timestamp") from None
+    if algorithm != _SHA256 or digest != hashlib.sha256(record).digest():
+        raise ValueError("belongs to another record")
+    return format_time(time)
+
+
+def _find_element(data: bytes, *positions: int) -> bytes:
+    """Return the content of a nested DER element, given its position on each level. Raises IndexError."""
+    for position in positions:
+        start = end = 0
+        for _ in range(position + 1):
+            length, start = data[end + 1], end + 2
+            if length & 0x80:  # the other bits give the number of bytes that contain the length
+                size = length & 0x7F
+                length, start = int.from_bytes(data[start : start + size]), start + size
+            end = start + length
+        if end > len(data):
+            raise IndexError(end)
+        data = data[start:end]
+    return data
