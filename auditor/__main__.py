@@ -5,13 +5,13 @@ from __future__ import annotations
 import gc
 import sys
 
-from auditor import __version__
+from auditor.version import full_version
 
 
 def main() -> None:
     """Run the command. `--version` imports no other module, so that it is fast."""
     if sys.argv[1:] == ["--version"]:
-        sys.stdout.write(f"auditor {__version__}\n")
+        sys.stdout.write(f"auditor {full_version()}\n")
         return
     gc.set_threshold(50_000, 20)  # nearly all objects are kept until the end, so frequent searches only cost time
     try:

@@ -15,7 +15,7 @@ from unittest import mock
 import msgspec
 from rich.console import Console
 
-from auditor import collect, config, package_data, schemas
+from auditor import __version__, collect, config, package_data, schemas
 from auditor.cli.running import DEMO_AS_OF
 from auditor.collect import runner
 from auditor.model import Report
@@ -38,8 +38,10 @@ FORMATS = {
 
 
 def demo() -> Report:
-    """The report of the demo, as `auditor audit --demo` makes it."""
-    return evaluation.evaluate(auditing.demo(), auditing.library())
+    """The report of the demo, as `auditor audit --demo` makes it. Its version has no commit, so that the committed
+    samples do not change with each commit."""
+    report = evaluation.evaluate(auditing.demo(), auditing.library())
+    return msgspec.structs.replace(report, tool={**report.tool, "version": __version__})
 
 
 def answers() -> dict[Path, str]:

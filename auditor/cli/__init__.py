@@ -6,7 +6,7 @@ import importlib
 
 import click
 
-from auditor import __version__
+from auditor.version import full_version
 
 COMMANDS = {
     "audit": "Evaluate a folder and report the findings.",
@@ -73,7 +73,7 @@ class _Lazy(click.Group):
 
 
 @click.group(cls=_Lazy, help=HELP, context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100})
-@click.version_option(__version__, "--version", message="auditor %(version)s")
+@click.version_option(full_version(), "--version", message="auditor %(version)s")
 def cli() -> None:
     """Parse the command line."""
 

@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING
 
 import click
 
-from auditor import __version__
 from auditor.cli import common, terminal
 from auditor.collect import settings
 from auditor.errors import AuditorError
 from auditor.readers.text import globs
 from auditor.reports.words import escape_controls, plural
+from auditor.version import full_version
 
 if TYPE_CHECKING:
     from auditor.collect.runner import Task
@@ -49,7 +49,7 @@ def _checks() -> Iterator[tuple[str, str]]:
     `!` that evidence is being lost."""
     from auditor import collectors
 
-    yield "✓", f"auditor {__version__}, Python {platform.python_version()}, {sys.platform}"
+    yield "✓", f"auditor {full_version()}, Python {platform.python_version()}, {sys.platform}"
     yield from _engines()
     yield from (
         ("✓" if program.there else "·", program.text)

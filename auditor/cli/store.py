@@ -6,12 +6,13 @@ from pathlib import Path
 from typing import Any
 
 import click
+import msgspec
 
-from auditor import __version__
+from auditor import package_data
 from auditor.cli import common, runs
 from auditor.errors import UsageError
 from auditor.model.comparison import CHANGES
-from auditor.model.run import Run
+from auditor.model.run import Run, RunOrigin
 from auditor.readers.text.durations import grace_period, parse_duration
 from auditor.readers.text.times import now, seconds_between
 from auditor.runs.store import Store
@@ -45,17 +46,22 @@ def command() -> None:
 @as_json
 def listing(store: str | None, form: str) -> int:
     """List the runs, with the latest at the end."""
-    from auditor.reports.words import format_time, plural
+    from auditor.reports.words import format_time, one_line, plural
+    from auditor.runs.provenance import describe_all
 
     opened = runs.open_store(store)
     stored, pruned = opened.runs(), set(opened.pruned_months())
+    origins = describe_all(opened, stored)
     if form == "json":
-        common.print_json([_run_as_json(run, pruned) for run in stored])
+        common.print_json([_run_as_json(run, origin, pruned) for run, origin in zip(stored, origins, strict=True)])
         return 0
-    rows: list[tuple[str, ...]] = [("run", "time", "result", "changes", "size")]
-    for run in stored:
+    rows: list[tuple[str, ...]] = [("run", "time", "result", "changes", "size", "written by")]
+    for run, origin in zip(stored, origins, strict=True):
         size = "pruned" if run.month in pruned else _size(run.size)
-        rows.append((str(run.number), format_time(run.as_of), RESULTS[run.exit_code], _describe_changes(run), size))
+        note = origin.warning or ("timestamped" if origin.timestamp else "")
+        writer = one_line(origin.written_by + (f" ({note})" if note else ""))
+        time, result = format_time(run.as_of), RESULTS[run.exit_code]
+        rows.append((str(run.number), time, result, _describe_changes(run), size, writer))
     if stored:
         _print_table(rows)
     common.print_note(f"{plural(len(stored), 'run')} of {opened.organization} in {opened.objects.name}.")
@@ -75,7 +81,7 @@ def _describe_register(store: Store) -> str:
     return f"a register of changes with {plural(len(records), 'reading')}, last saved at {records[-1].written_at}"
 
 
-def _run_as_json(run: Run, pruned: set[str]) -> dict[str, Any]:
+def _run_as_json(run: Run, origin: RunOrigin, pruned: set[str]) -> dict[str, Any]:
     """Return a run for JSON output."""
     return {
         "number": run.number,
@@ -88,6 +94,7 @@ def _run_as_json(run: Run, pruned: set[str]) -> dict[str, Any]:
         "size": run.size,
         "pruned": run.month in pruned,
         "version": run.tool.get("version", ""),
+        "origin": msgspec.to_builtins(origin),
     }
 
 
@@ -131,7 +138,8 @@ def verify(store: str | None, form: str) -> int:
 
     opened = runs.open_store(store)
     with common.Progress() as progress:
-        verification = verifying.verify(opened, __version__, json.pieces, lambda step: progress(f"Reading {step}"))
+        build = package_data.build_hash()
+        verification = verifying.verify(opened, build, json.pieces, lambda step: progress(f"Reading {step}"))
         progress("Reading the register of changes")
         verification = add_readings(verification, opened)
     if form == "json":
@@ -156,6 +164,8 @@ def verify(store: str | None, form: str) -> int:
         click.echo("The latest run is damaged.")
     if any(trouble.readings for trouble in verification.troubles):
         click.echo("The register of changes is damaged.")
+    if verification.timestamps:
+        click.echo(f"Runs with a timestamp: {verification.timestamps:,} of {verification.runs:,}")
     if verification.last:
         click.echo(f"Hash of the latest run record: {verification.last}")
     if verification.last_reading:

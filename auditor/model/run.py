@@ -58,7 +58,7 @@ class Provenance(Record, frozen=True, kw_only=True):
     person: str = ""
     """Account that ran the command or started the job. Empty if unknown."""
     uncommitted: bool = False
-    """Whether the evaluated files differed from the commit in the report."""
+    """Whether a file that the audit read differed from the commit in the report. False if unknown."""
 
 
 class Run(Record, frozen=True, kw_only=True):
@@ -128,6 +128,8 @@ class RunOrigin(Record, frozen=True, kw_only=True):
     """Time when the run was stored, according to the clock of the machine. Empty if it was not recorded."""
     written_by: str
     """Job or person, such as `GitHub Actions, audit #12, started by ana`, or `not recorded`."""
+    writer: str
+    """The same without the job, which is different in each run: `GitHub Actions, started by ana`."""
     url: str
     """URL of the job. Empty if there is none."""
     commit: str

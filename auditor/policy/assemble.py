@@ -9,7 +9,6 @@ from typing import Any
 
 import msgspec
 
-from auditor import __version__
 from auditor import evidence as documents
 from auditor.analysis.production.declared import matches_any
 from auditor.evidence.compressed import encode
@@ -44,6 +43,7 @@ from auditor.policy import (
 from auditor.policy.fold import Failure, SubjectResult
 from auditor.policy.parameters import insert
 from auditor.policy.run_controls import ControlResults, Evaluation
+from auditor.version import full_version
 
 
 def _in_stored_order(report: Report) -> Report:
@@ -83,7 +83,7 @@ def report(
     gaps = [*evidence.gaps, *evaluation.gaps]
     return _in_stored_order(
         Report(
-            tool={"name": "auditor", "version": __version__},
+            tool={"name": "auditor", "version": full_version()},
             engine=engine,
             as_of=evidence.as_of,
             period=evidence.period,

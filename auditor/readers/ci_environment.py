@@ -1,16 +1,21 @@
-"""Read the environment of a CI run: base branch, URL of the run, and the event of GitHub Actions."""
+"""Read the environment of a CI run: base branch, job, URL of the run, and the event of GitHub Actions."""
 
 from __future__ import annotations
 
+import getpass
 import os
 from pathlib import Path
 from typing import TypeVar
+from urllib.parse import urlsplit
 
 import msgspec
+
+from auditor.model.run import Provenance
 
 _BASE_VARIABLES = ("GITHUB_BASE_REF", "CI_PULL_REQUEST_BASE")
 """The variables of GitHub Actions and gocdnext for the base branch."""
 _GITHUB_RUN_VARIABLES = ("GITHUB_SERVER_URL", "GITHUB_REPOSITORY", "GITHUB_RUN_ID")
+_MAX_VALUE = 200
 _MAX_EVENT = 32 * 1024 * 1024
 _Kind = TypeVar("_Kind", bound=msgspec.Struct)
 
@@ -42,6 +47,65 @@ def find_run_url() -> str:
         server, repository, run = (values[name] for name in _GITHUB_RUN_VARIABLES)
         return f"{server}/{repository}/actions/runs/{run}"
     return values["CI_JOB_URL"] or values["BUILD_URL"]
+
+
+def find_provenance() -> Provenance:
+    """Return the job or the person that runs this process.
+
+    CI systems are checked before Kubernetes, because their jobs often run in Pods.
+    """
+    if _variable("GITHUB_ACTIONS") == "true":
+        system, job = "GitHub Actions", _name_job("GITHUB_WORKFLOW", "GITHUB_RUN_NUMBER")
+        # the actor of a scheduled run is the last person who changed the schedule
+        is_scheduled = _variable("GITHUB_EVENT_NAME") == "schedule" and _variable("GITHUB_RUN_ATTEMPT") in {"", "1"}
+        person = "" if is_scheduled else _variable("GITHUB_TRIGGERING_ACTOR") or _variable("GITHUB_ACTOR")
+    elif _variable("GOCDNEXT") == "true":
+        system, job, person = "gocdnext", _name_job("CI_JOB_NAME", "CI_RUN_COUNTER"), ""
+    elif _variable("GITLAB_CI") == "true":
+        system, job = "GitLab CI", _name_job("CI_JOB_NAME", "CI_JOB_ID")
+        person = "" if _variable("CI_PIPELINE_SOURCE") == "schedule" else _variable("GITLAB_USER_LOGIN")
+    elif _variable("JENKINS_URL") and _variable("BUILD_NUMBER"):
+        system, job, person = "Jenkins", _name_job("JOB_NAME", "BUILD_NUMBER"), _variable("BUILD_USER_ID")
+    elif _variable("CI").lower() in {"true", "1"}:
+        system, job, person = "another CI system", "", ""
+    elif _variable("KUBERNETES_SERVICE_HOST") and not os.isatty(0):  # with a terminal, a person uses the Pod
+        pod = _variable("HOSTNAME")  # the name of a Job, followed by a random suffix
+        system, job, person = "Kubernetes", f"Pod {pod}" if pod else "", ""
+    else:
+        return Provenance(person=_find_account())
+    return Provenance(system=system, job=job, url=_remove_credentials(find_run_url()), person=person)
+
+
+def _variable(name: str) -> str:
+    """Return an environment variable as one short, printable line."""
+    return _printable(os.environ.get(name, ""))
+
+
+def _printable(text: str) -> str:
+    return "".join(filter(str.isprintable, text)).strip()[:_MAX_VALUE]
+
+
+def _name_job(name_variable: str, number_variable: str) -> str:
+    number = _variable(number_variable)
+    return f"{_variable(name_variable)} {'#' + number if number else ''}".strip()
+
+
+def _find_account() -> str:
+    """Return the account of this process. In a container, it can have only a number."""
+    try:
+        return _printable(getpass.getuser())
+    except (KeyError, ImportError, OSError):
+        return f"user ID {os.getuid()}" if hasattr(os, "getuid") else ""
+
+
+def _remove_credentials(url: str) -> str:
+    """Return an HTTP URL without user, password and query, or "" for any other text."""
+    try:
+        parts = urlsplit(url)
+    except ValueError:
+        return ""
+    is_valid = parts.scheme in {"http", "https"} and url.isprintable()
+    return f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}{parts.path}" if is_valid else ""
 
 
 def read_github_event(kind: type[_Kind]) -> _Kind:

@@ -11,7 +11,7 @@ import hashlib
 import hmac
 import re
 import secrets
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from typing import Any
 
@@ -19,10 +19,12 @@ import msgspec
 from msgspec.structs import replace
 
 from auditor.evidence.compressed import PackedRecords, encode
+from auditor.model.cause import Cause
 from auditor.model.configuration import Scope, WaiverSpec
 from auditor.model.evidence import KINDS, Evidence, Facts
 from auditor.model.gap import Gap
 from auditor.model.place import Source, source_id
+from auditor.model.run import Provenance
 from auditor.policy import waivers
 
 NAME_FIELDS = frozenset(
@@ -73,6 +75,17 @@ _ACCOUNT = re.compile(r"(?:(?<=whether )|(?<=and )|(?<=account )|(?<=account of 
 """An address with a host name instead of a domain, such as `dana@laptop`, in a sentence about accounts."""
 _APPROVERS = re.compile(r"has `approvers` .* in Git\.", re.DOTALL)
 """The difference between two lists of approvers. Those on the gocdnext server are in no field with names."""
+_BYPASS_USER = re.compile(r"(#(?:tags/)?user )([^\s`]+)")
+_CAUSE_TEXTS = {
+    "waiver": "A waiver changed",
+    "scope": "The scope or the sources of the audit changed",
+    "source": "The access to a source changed",
+    "file": "A file changed",
+    "setting": "A setting of a server or cluster changed",
+    "event": "A merge, push, bypass or deployment took place",
+    "unknown": "The cause is unknown",
+}
+"""Type of cause whose text can quote names or texts by people -> the text that replaces it."""
 _TITLE = re.compile(r'[A-Za-z]+(\([^()]+\))?!?: *[^ ]|Revert "')
 _SOURCE = re.compile(rb'"source":"(s[0-9a-f]{12})"')
 
@@ -84,6 +97,15 @@ def anonymize(evidence: Evidence, people: dict[str, str] | None = None) -> Evide
     names are added to it.
     """
     return _Anonymizer(evidence, people).anonymize()
+
+
+def anonymize_run(
+    evidence: Evidence, provenance: Provenance, causes: Sequence[Cause], people: dict[str, str]
+) -> tuple[Evidence, Provenance, list[Cause]]:
+    """Return the anonymized evidence, provenance and causes of a run. `people` is the same as for `anonymize`."""
+    anonymizer = _Anonymizer(evidence, people)
+    anonymized = anonymizer.anonymize()
+    return anonymized, anonymizer.anonymize_provenance(provenance), [*map(anonymizer.anonymize_cause, causes)]
 
 
 class _Anonymizer:
@@ -135,6 +157,34 @@ class _Anonymizer:
             scope=self._update_source_ids(self.scope),
             configuration=replace(resolved, waivers=[self._anonymize_waiver(waiver) for waiver in resolved.waivers]),
         )
+
+    def anonymize_provenance(self, provenance: Provenance) -> Provenance:
+        """Replace the person. The job and its URL are omitted, because they can contain the name of a branch or user."""
+        person = provenance.person and self._find_pseudonym(provenance.person)
+        return replace(provenance, person=person, job="", url="")
+
+    def anonymize_cause(self, cause: Cause) -> Cause:
+        """Replace the author of the commit, and omit texts that can name people who are no longer in the evidence."""
+        commit = cause.commit and replace(
+            cause.commit, author=cause.commit.author and self._find_pseudonym(cause.commit.author), title=""
+        )
+        return replace(
+            cause,
+            text=_CAUSE_TEXTS.get(cause.kind) or self._replace_user(self.replace_names(cause.text)),
+            commit=commit,
+            link=self.replace_names(cause.link) if cause.file else "",
+            fix="",
+            results=[(control, aspect, self._replace_user(subject)) for control, aspect, subject in cause.results],
+        )
+
+    def _find_pseudonym(self, name: str) -> str:
+        """Return the pseudonym of a person who is in the evidence. Other people get none, because a name such as
+        `root` would then be replaced in all messages."""
+        return self.pseudonyms.get(name.lower(), "a person")
+
+    def _replace_user(self, text: str) -> str:
+        """Replace the name in the ID of a bypass, whatever text contains it."""
+        return _BYPASS_USER.sub(lambda match: match[1] + self.replace_actor(match[2]), text)
 
     def pseudonym(self, name: str) -> str:
         """Return the pseudonym of a person."""

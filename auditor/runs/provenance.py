@@ -5,12 +5,15 @@ The result depends only on the record of the run and its timestamp, so a store a
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import suppress
+
+from msgspec.structs import replace
 
 from auditor.model.run import Provenance, Run, RunOrigin, Timing
 from auditor.readers.text.times import seconds_between
 from auditor.runs.store import Store, record_path
-from auditor.runs.store.timestamps import read_time, timestamp_path
+from auditor.runs.store.timestamps import TIMESTAMPS, read_time, timestamp_path
 
 MAX_DELAY = 6 * 3600
 """Seconds between the date of a run and its record or timestamp that still count as on time. The audit of a large
@@ -20,14 +23,25 @@ NOT_RECORDED = "not recorded"
 
 def describe(store: Store, run: Run) -> RunOrigin:
     """Return the origin of a run, which can be pruned. Raises StoreError if the store is not available."""
+    return _describe(run, _read_timestamps(store, [run.number]).get(run.number, ""))
+
+
+def describe_all(store: Store, runs: Sequence[Run]) -> list[RunOrigin]:
+    """Return the origin of each run. For a bucket, this is faster than `describe`. Raises StoreError."""
+    existing = set(store.objects.names(TIMESTAMPS))
+    times = _read_timestamps(store, [run.number for run in runs if timestamp_path(run.number) in existing])
+    return [_describe(run, times.get(run.number, "")) for run in runs]
+
+
+def _describe(run: Run, timestamp: str) -> RunOrigin:
     timing = find_timing(run)
     checkout = run.report.head.get("checkout")
-    timestamp = _read_timestamp(store, run)
     return RunOrigin(
         number=run.number,
         as_of=run.as_of,
         written_at="" if timing == "not recorded" else run.written_at,
         written_by=describe_writer(run.provenance),
+        writer=describe_writer(run.provenance and replace(run.provenance, job="")),
         url=run.provenance.url if run.provenance else "",
         commit=str(checkout.get("revision", "")) if isinstance(checkout, dict) else "",
         uncommitted=run.provenance is not None and run.provenance.uncommitted,
@@ -75,12 +89,15 @@ def describe_writer(provenance: Provenance | None) -> str:
     return ", ".join(filter(None, (provenance.system, provenance.job, person)))
 
 
-def _read_timestamp(store: Store, run: Run) -> str:
-    """Return the time in the timestamp of a run, or "" if there is none that belongs to its record."""
-    if (stamp := store.objects.read(timestamp_path(run.number))) is not None:
+def _read_timestamps(store: Store, numbers: Sequence[int]) -> dict[int, str]:
+    """Return the number of a run -> the time in its timestamp, if it has one that belongs to its record."""
+    read = zip(numbers, store.objects.read_all(map(timestamp_path, numbers)), strict=True)
+    stamps = {number: stamp for number, stamp in read if stamp is not None}
+    times = {}
+    for number, record in zip(stamps, store.objects.read_all(map(record_path, stamps)), strict=True):
         with suppress(ValueError):  # `auditor verify` and `auditor store verify` report it
-            return read_time(stamp, store.objects.read(record_path(run.number)) or b"")
-    return ""
+            times[number] = read_time(stamps[number], record or b"")
+    return times
 
 
 def _describe_timing(run: Run, timing: Timing, timestamp: str) -> str:

@@ -8,7 +8,7 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from auditor import __version__, evidence
+from auditor import evidence, package_data
 from auditor.errors import StoreError
 from auditor.reports import json as report_format
 from auditor.runs.store import Store, contents, next_month
@@ -163,6 +163,6 @@ def test_verify_accepts_unchanged_store(place, new):
     store = Store(place)
     store.add(new())
     store.add(new())
-    result = verify(store, __version__, report_format.pieces)
+    result = verify(store, package_data.build_hash(), report_format.pieces)
     assert result.is_intact, result.troubles
     assert (result.runs, result.sound_from, result.troubles) == (2, 1, [])

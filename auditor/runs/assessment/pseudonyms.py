@@ -1,7 +1,8 @@
 """Copy runs to a new store, with pseudonyms instead of names.
 
 The evidence is evaluated again, so that each result matches the evidence beside it. With access to the original store,
-the records can be compared by their hashes (`ORIGINALS`).
+the records can be compared by their hashes (`ORIGINALS`). The copies keep the time of writing, but not the timestamps,
+which apply only to the original records.
 """
 
 from __future__ import annotations
@@ -10,13 +11,16 @@ import hashlib
 from collections.abc import Callable, Iterable, Sequence
 from itertools import groupby
 
+from msgspec.structs import replace
+
 from auditor import evidence as documents
 from auditor.evidence.chunks import hash_pieces
-from auditor.model.run import Run
+from auditor.model.run import Provenance, Run
 from auditor.policy import evaluation
 from auditor.policy import library as policies
 from auditor.reports import json
-from auditor.runs.anonymize import anonymize
+from auditor.runs.anonymize import anonymize_run
+from auditor.runs.provenance import find_timing
 from auditor.runs.store import NewRun, Store, record_path
 
 ORIGINALS = "original-records.txt"
@@ -38,8 +42,10 @@ def replace_names(
         with evaluation.LoadedPolicies() as loaded:
             for run in group_runs:
                 progress(f"run {run.number}")
-                evidence = anonymize(store.evidence(run), people)
-                report = evaluation.evaluate(evidence, library, loaded=loaded)
+                evidence, provenance, causes = anonymize_run(
+                    store.evidence(run), run.provenance or Provenance(), store.causes(run), people
+                )
+                report = replace(evaluation.evaluate(evidence, library, loaded=loaded), tool=run.tool)
                 copy.add(
                     NewRun(
                         evidence=evidence,
@@ -51,7 +57,9 @@ def replace_names(
                         every=run.every,
                         lost=run.lost,
                         changes=run.changes,
-                        written_at=run.as_of,
+                        causes=causes,
+                        provenance=None if find_timing(run) == "not recorded" else provenance,
+                        written_at=run.written_at,
                     )
                 )
     return copy

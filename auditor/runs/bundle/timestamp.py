@@ -9,8 +9,11 @@ import hashlib
 from types import ModuleType
 
 from auditor.errors import BundleError
+from auditor.model.run import Run
 from auditor.readers.text.times import format_time
 from auditor.runs.bundle.archive import InvalidBundle
+from auditor.runs.store import VERIFY_HINT, Store, record_path
+from auditor.runs.store.timestamps import read_time, timestamp_path
 
 SHA256 = "2.16.840.1.101.3.4.2.1"
 _INSTALL_HINT = "Run `pip install rfc3161-client`."
@@ -24,8 +27,21 @@ def _library() -> ModuleType:
     return rfc3161_client
 
 
-def request_timestamp(data: bytes, address: str) -> bytes:
-    """Request a timestamp for this data from an authority. Raises BundleError."""
+def stamp_run(store: Store, run: Run, address: str) -> None:
+    """Request a timestamp for the record of a run, and store it. Raises BundleError and StoreError."""
+    record = store.objects.read(record_path(run.number)) or b""
+    stamp = request_timestamp(record, address, "store.timestamp_url")
+    try:
+        read_time(stamp, record)  # a file that `auditor verify` rejects must not reach the store
+    except ValueError as error:
+        raise BundleError(f"store.timestamp_url: the response {error}", "Use another URL.") from None
+    path = timestamp_path(run.number)
+    if not store.objects.create(path, stamp) and store.objects.read(path) != stamp:
+        raise store.error(f"{path} already exists", VERIFY_HINT)
+
+
+def request_timestamp(data: bytes, address: str, setting: str = "--timestamp-url") -> bytes:
+    """Request a timestamp for this data from an authority. Raises BundleError, which names `setting`."""
     from auditor.readers.http.errors import TransportError
     from auditor.readers.http.transport import post
 
@@ -41,23 +57,23 @@ def request_timestamp(data: bytes, address: str) -> bytes:
     try:
         response = post(address, request.as_bytes(), "application/timestamp-query")
     except TransportError as error:
-        raise BundleError(f"--timestamp-url: {error}") from None
+        raise BundleError(f"{setting}: {error}") from None
     if response.status != 200:
         raise BundleError(
-            f"--timestamp-url: the server returned status {response.status}",
+            f"{setting}: the server returned status {response.status}",
             "Check that this is the URL of a timestamp authority.",
         )
     try:
         decoded = library.decode_timestamp_response(response.body)
         if decoded.tst_info.nonce != request.nonce:
             raise BundleError(
-                "--timestamp-url: the response from the timestamp authority does not match the request",
+                f"{setting}: the response from the timestamp authority does not match the request",
                 "Try again, or use another URL.",
             )
         verify_timestamp(response.body, data, b"")
     except (ValueError, InvalidBundle) as error:
         raise BundleError(
-            f"--timestamp-url: the response is not a valid timestamp: {error}", "Use another URL."
+            f"{setting}: the response is not a valid timestamp: {error}", "Use another URL."
         ) from None
     return response.body
 

@@ -2,6 +2,7 @@
 
     auditor-store.json           the organization and the format of the store
     runs/00000042.json           the record of a run (auditor/model/run.py), with the hash of the previous record
+    timestamps/00000042.tsr      an independent timestamp of the record, if one was requested
     contents/2026-12/ab/cdef…    compressed contents of the runs of a month, by their SHA-256
     pruned/2025-11.json          marks a month whose contents were removed
     register/                    the readings for the register of changes (auditor/runs/register/storing.py)
@@ -20,6 +21,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import partial
+from pathlib import Path
 from typing import Any, TypeVar
 
 import msgspec
@@ -35,7 +37,7 @@ from auditor.model.run import STORE_VERSION, Document, Provenance, Run, StoreFil
 from auditor.readers.http.response_store import ResponseStore, StoredResponse
 from auditor.readers.text.excluded_store import FILE as FILE
 from auditor.readers.text.times import now
-from auditor.runs.store import answers, bucket_errors, contents, objects
+from auditor.runs.store import answers, bucket_errors, contents, objects, origin
 from auditor.runs.store.contents import CONTENTS as CONTENTS
 
 D = TypeVar("D", Evidence, Report)
@@ -64,6 +66,9 @@ class NewRun(Struct, frozen=True, kw_only=True):
     """Path -> text."""
     causes: Sequence[Cause] = ()
     provenance: Provenance | None = None
+    """None for the job or person that runs this process, unless `written_at` is set."""
+    root: Path | None = None
+    """Folder of the configuration, to compare the evaluated files with their commit. None if they are not on disk."""
     answers: ResponseStore | None = None
     every: int = 0
     lost: int = 0
@@ -71,8 +76,11 @@ class NewRun(Struct, frozen=True, kw_only=True):
     build: str = ""
     """Build that evaluated the evidence. Empty for this one."""
     written_at: str = ""
-    """Time of writing. It is set for a store that is created from a single document, so that the same document always
-    gives the same record. Empty for the current time."""
+    """Time of writing. Empty for the current time.
+
+    It is set for the copy of a run, and to `as_of` for a store that is created from a single document, so that the same
+    document always gives the same record. Without `provenance`, such a run counts as one whose time was not recorded.
+    """
 
 
 class Store:
@@ -194,6 +202,9 @@ class Store:
         self.claim(report.organization)
         last = self._last_with_hash()
         moment = new.written_at or now()
+        provenance = new.provenance
+        if provenance is None and not new.written_at:
+            provenance = origin.find_origin(new.evidence, new.root)
         writing = contents.ContentWriter(self.objects, self._contents_month(moment))
         documents = []
         for document, digest in ((new.evidence, new.evidence_sha256), (report, new.report_sha256)):
@@ -215,7 +226,7 @@ class Store:
                 organization=report.organization,
                 as_of=report.as_of,
                 written_at=moment,
-                provenance=new.provenance,
+                provenance=provenance,
                 every=new.every,
                 tool=report.tool,
                 build=new.build or package_data.build_hash(),

@@ -7,7 +7,7 @@ does not match the next one, and a changed content does not match its own name.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from typing import Literal
 
 import msgspec
@@ -20,13 +20,14 @@ from auditor.model.report import Report
 from auditor.model.run import Run
 from auditor.runs.store import CONTENTS, PRUNED, RUNS, Store, decode_record, pruned_path, record_path, references
 from auditor.runs.store.contents import content_path, unpack
+from auditor.runs.store.timestamps import TIMESTAMPS, read_time, timestamp_path
 
 
 class Problem(Struct, frozen=True):
     """A missing, changed or unused file.
 
-    `other hash` means that all files are unchanged, but the assembled document does not match its recorded hash. The
-    most likely reason is that another build of the program wrote the run.
+    `other hash` means that all files are unchanged, but the assembled document does not match its recorded hash,
+    although this build wrote the run.
     """
 
     what: Literal["missing", "changed", "other hash", "left over"]
@@ -54,6 +55,8 @@ class Verification(Struct, frozen=True):
     """Number of readings in the register of changes."""
     last_reading: str = ""
     """Hash of the record of the latest reading."""
+    timestamps: int = 0
+    """Number of runs with a timestamp."""
 
     @property
     def is_intact(self) -> bool:
@@ -63,17 +66,17 @@ class Verification(Struct, frozen=True):
 
 def verify(
     store: Store,
-    version: str,
+    build: str,
     render: Callable[[Report], Iterable[str]],
     progress: Callable[[str], None] = lambda _: None,
 ) -> Verification:
     """Verify all files of a run store. Raises StoreError if the location is not available.
 
-    `version` is the version of this program, and `render` writes a report as JSON. Hashes of documents from other
-    versions are not compared, because their members can be different.
+    `build` is the hash of this build, and `render` writes a report as JSON. Hashes of documents from other builds
+    are not compared, because their members can be different.
     """
     progress("the records")
-    existing = {path for folder in (RUNS, CONTENTS, PRUNED) for path in store.objects.names(folder)}
+    existing = {path for folder in (RUNS, CONTENTS, PRUNED, TIMESTAMPS) for path in store.objects.names(folder)}
     runs, last, problems = _read_records(store, existing)
     pruned, checker = set(store.pruned_months()), ContentChecker(store)
     for run in runs.values():
@@ -81,12 +84,14 @@ def verify(
             progress(f"run {run.number} of {len(runs)}")
             checker.check_run(run)
     problems += checker.problems()
-    expected = {*map(record_path, runs), *checker.needed, *map(pruned_path, pruned)}
+    stamped = [number for number in runs if timestamp_path(number) in existing]
+    problems += _check_timestamps(store, stamped)
+    expected = {*map(record_path, runs), *map(timestamp_path, stamped), *checker.needed, *map(pruned_path, pruned)}
     damaged = {number for problem in problems for number in problem.runs}
     compared = set()
     for run in runs.values():
         trees = (run.evidence.tree, run.report.tree)
-        if run.month in pruned or run.number in damaged or trees in compared or run.tool.get("version") != version:
+        if run.month in pruned or run.number in damaged or trees in compared or run.build != build:
             continue
         compared.add(trees)
         progress(f"evidence and report of run {run.number}")
@@ -102,6 +107,7 @@ def verify(
         sound_from=max(damaged, default=0) + 1 if max(damaged, default=0) < count else 0,
         last=last,
         troubles=problems,
+        timestamps=len(stamped),
     )
 
 
@@ -129,6 +135,16 @@ def _read_records(store: Store, existing: set[str]) -> tuple[dict[int, Run], str
         runs[number] = run
         previous_hash = hash_content(data)
     return runs, previous_hash, problems
+
+
+def _check_timestamps(store: Store, numbers: list[int]) -> Iterator[Problem]:
+    """Yield the timestamps of these runs that do not belong to their records. Signatures are not verified."""
+    stamps = list(store.objects.read_all(map(timestamp_path, numbers)))
+    for number, stamp, record in zip(numbers, stamps, store.objects.read_all(map(record_path, numbers)), strict=True):
+        try:
+            read_time(stamp or b"", record or b"")
+        except ValueError as error:
+            yield Problem("changed", timestamp_path(number), str(error), [number])
 
 
 def _run_number(path: str) -> int:
@@ -201,7 +217,7 @@ def _compare_hashes(store: Store, run: Run, render: Callable[[Report], Iterable[
         if recorded.sha256 not in {"", actual}
     ]
     return (
-        f"the {' and '.join(different)} of this run {'have' if len(different) > 1 else 'has'} another hash when written by this version"
+        f"the {' and '.join(different)} of this run {'have' if len(different) > 1 else 'has'} another hash than its record states"
         if different
         else ""
     )
