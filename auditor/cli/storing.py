@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Mapping
+from pathlib import Path
 from typing import Any
 
 import msgspec
@@ -11,6 +12,7 @@ from msgspec import Struct
 
 from auditor import evidence as documents
 from auditor.cli import common, runs
+from auditor.cli.stamping import add_timestamp
 from auditor.config import Configuration
 from auditor.errors import EvidenceError, StoreError, UsageError
 from auditor.evidence.chunks import hash_pieces
@@ -47,6 +49,8 @@ class Runs(Struct, frozen=True):
     """Previous run. None for the first run."""
     configuration: Mapping[str, str] = {}
     """Path -> text of auditor.yaml and the files that it refers to."""
+    root: Path | None = None
+    """Folder of auditor.yaml."""
 
     def with_previous_schedule(self, configuration: Configuration) -> Configuration:
         """Return the configuration with the previous run, if auditor.yaml contains a schedule."""
@@ -119,12 +123,14 @@ class Runs(Struct, frozen=True):
                 policies=library.modules,
                 configuration=self.configuration,
                 causes=report.comparison.causes if report.comparison is not None else (),
+                root=self.root,
                 answers=answers,
                 every=parse_duration(self.settings.every),
                 lost=self._count_lost_results(report),
                 changes=dict(sorted(Counter(difference.change for difference in differences).items())),
             )
         )
+        add_timestamp(self.store, run, self.settings.timestamp_url)
         try:
             gone = prune(self.store, parse_duration(self.settings.keep))
         except StoreError as error:
@@ -179,4 +185,4 @@ def open_for_run(configuration: Configuration, place: str | None, without: bool)
         raise StoreError(str(error), " ".join(hints)) from None
     if latest is not None and (wrong := runs.clock_problem(latest, now())):
         common.print_error(f"{store.objects.name}: {wrong}")
-    return Runs(store, settings, latest, configured.configuration_files(configuration))
+    return Runs(store, settings, latest, configured.configuration_files(configuration), configuration.root)

@@ -315,6 +315,12 @@ def _check_values(root: _Root, node: Node) -> None:
     for name in ("every", "keep") if root.store is not None else ():
         if not parse_duration(getattr(root.store, name)) and node.get("store", name) is not None:
             raise Mismatch(f"store.{name} must be a duration such as 24h or 400d", node.get("store", name) or node)
+    if root.store is not None and not re.fullmatch(r"(https?://[^\s/@]+(/\S*)?)?", root.store.timestamp_url):
+        raise Mismatch(
+            "store.timestamp_url must be an HTTP or HTTPS URL without credentials",
+            node.get("store", "timestamp_url") or node,
+            "Use the URL of a timestamp authority, such as https://timestamp.example.com/tsr.",
+        )
     for number, waiver in enumerate(root.waivers):
         location = node.get("waivers", number) or node
         if (waiver.subject and waiver.subjects) or not (waiver.subject or waiver.subjects or waiver.authors):

@@ -153,6 +153,8 @@ class StoreSettings(Record, frozen=True, kw_only=True):
     """How long evidence and reports are kept, such as `400d`."""
     renamed: dict[str, str] = {}
     """Former name -> current name of a repository, cluster or namespace."""
+    timestamp_url: str = ""
+    """URL of a timestamp authority (RFC 3161) that confirms when each run was stored. Empty for no timestamps."""
 
 
 class ChangeSettings(Record, frozen=True, kw_only=True):
