@@ -272,6 +272,8 @@ class Assessment(Record, frozen=True, kw_only=True):
     """Files of products that are not supported."""
     assumed: dict[str, str] = {}
     """Assumptions and omissions of the last run -> value, or what they affect."""
+    renamed: dict[str, str] = {}
+    """Former name -> current name of the resources and controls that the organization declares to be the same."""
     pseudonyms: bool = False
     """Whether the names of people are replaced."""
     register: list[tuple[str, str]] = []

@@ -47,6 +47,8 @@ class Options(Struct, frozen=True, kw_only=True):
     register: Register | None = None
     """The register of changes in the bundle. Its sample applies to all populations of changes."""
     register_omitted: bool = False
+    version: str = __version__
+    """Version of `auditor` that the page names as its author."""
 
 
 def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
@@ -84,7 +86,7 @@ def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options)
     all_days = sorted(run.as_of[:10] for run in store.runs())
     return Assessment(
         organization=store.organization,
-        tool=f"auditor {__version__}",
+        tool=f"auditor {options.version}",
         framework=options.framework,
         title=framework.title,
         edition=framework.edition,
@@ -98,6 +100,7 @@ def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options)
         covered=covered_periods(runs),
         unobserved=PeriodCalendar(entries, requested).days_without_run() if entries else [],
         irregular=days.run_problems(entries, parse_time(runs[-1].as_of)) if entries else [],
+        renamed={**options.names.renamed, **options.names.controls()},
         pseudonyms=options.pseudonyms,
         register=_describe_register(options.register) if options.register is not None else [],
         register_omitted=options.register_omitted,

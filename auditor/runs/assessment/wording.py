@@ -290,6 +290,9 @@ def _run_limits(assessment: Assessment) -> Iterator[str]:
         yield "Some parts were excluded or assumed. They are listed under Scope."
     if assessment.unsupported:
         yield f"The repositories contain files that the audit does not support: {assessment.unsupported}."
+    if assessment.renamed:
+        renames = "; ".join(one_line(f"{old} is now {new}") for old, new in sorted(assessment.renamed.items()))
+        yield f"The organization declares these renames. Results under both names count as one: {renames}."
     if assessment.pseudonyms:
         yield (
             "Names of people are replaced by pseudonyms, except for those in the configuration. Each person has the same "
