@@ -71,12 +71,14 @@ def command(
 
     EVIDENCE is a file that `auditor collect` wrote. It is evaluated and exported instead of the run store.
     """
+    from auditor import __version__, package_data
     from auditor.model.assessment import Sample
+    from auditor.model.bundle import ExportInputs
     from auditor.policy import frameworks
     from auditor.reports.words import plural
-    from auditor.runs import assessment
     from auditor.runs.assessment.wording import REGISTER_OMITTED
-    from auditor.runs.bundle import register, timestamp, writing
+    from auditor.runs.bundle import deriving, register, selection, timestamp, writing
+    from auditor.runs.history import NO_RENAMES
     from auditor.runs.register import has_register
 
     edition = frameworks.edition(framework)
@@ -84,8 +86,6 @@ def command(
     sign = _signer(**signing)  # type: ignore[arg-type]
     if sum(map(bool, (demo, evidence, store))) > 1:
         raise UsageError("--demo, EVIDENCE and --store cannot be combined.", "Specify only one of them.")
-    selection = {"framework": edition, **({"period": period} if period else {})}
-    selection |= {"sample": f"sample of {sample}, seed {seed}"} if sample else {}
     requested_sample = Sample(size=sample, seed=seed) if sample else None
     with common.Progress() as progress, tempfile.TemporaryFile() as file:
         with (
@@ -106,29 +106,34 @@ def command(
             if pseudonyms and complete:
                 from auditor.runs.assessment.pseudonyms import ORIGINALS, list_original_records, replace_names
 
-                selection["pseudonyms"] = "names of people replaced"
                 files[ORIGINALS] = list_original_records(original, complete)
                 exported = replace_names(original, complete, folder, lambda step: progress(f"Replacing names: {step}"))
                 selected = complete = exported.runs()
             progress("Writing the report for the assessor")
-            files |= assessment.files(
-                exported,
-                selected,
-                edition,
-                period or "",
-                names=runs.names(runs.settings(store)) if not (demo or evidence) else assessment.NO_RENAMES,
+            # a record can name a person
+            records = 0 if pseudonyms and not complete else selection.count_records(exported.runs(), selected)
+            included = selection.select(exported, complete, records)
+            names = runs.names(runs.settings(store)) if not (demo or evidence) else NO_RENAMES
+            inputs = ExportInputs(
+                version=__version__,
+                build=package_data.build_hash(),
+                framework=edition,
+                period=period or "",
                 sample=requested_sample,
-                pseudonyms="pseudonyms" in selection,
-                register=packed.register if packed else None,
+                renamed=dict(names.renamed),
+                renamed_controls=deriving.applicable_aliases(included, complete, names.controls()) if complete else {},
+                pseudonyms=pseudonyms and bool(complete),
+                pruned=[run.number for run in selected if run.month in pruned and not pseudonyms],
                 register_omitted=omitted,
             )
+            files |= deriving.pack(included, inputs, packed.register if packed else None)
             writing.write(
                 file,
                 exported,
                 complete,
-                selected[-1].number if selected else 0,
+                records,
                 files,
-                selection,
+                deriving.describe_request(inputs),
                 writing.SigningSteps(
                     sign=sign,
                     stamp=(lambda data: timestamp.request_timestamp(data, timestamp_url)) if timestamp_url else None,

@@ -3,13 +3,16 @@
 
 from __future__ import annotations
 
-from typing import Any, Literal
+from typing import Annotated, Any, Literal
+
+from msgspec import Meta
 
 from auditor.model.assessment import Sample
 from auditor.model.record import Record
 from auditor.model.register import RegisterSettings
 
 BUNDLE_VERSION = "1"
+VERIFICATION_VERSION = "1"
 
 State = Literal["proven", "not proven", "not checked", "wrong"]
 """`not proven`: the bundle or the verifier lacks the necessary information. `not checked`: this version does not
@@ -26,11 +29,37 @@ class Manifest(Record, frozen=True, kw_only=True):
     organization: str
     """Name of the organization."""
     asked: dict[str, str] = {}
-    """Options of the export: `framework` and `period`."""
+    """Options of the export: `framework`, and if they were given, `period`, `sample` and `pseudonyms`."""
     runs: list[int] = []
-    """Runs whose evidence, report and policies are included. For earlier runs, the bundle contains only the records."""
+    """Runs whose evidence, report and policies are included. For other runs, the bundle contains only the records."""
     files: dict[str, str]
     """Path -> SHA-256. This file, SHA256SUMS, the signature and the timestamp are not listed."""
+
+
+class ExportInputs(Record, frozen=True, kw_only=True):
+    """`inputs.json`: everything that the pages, tables and workbooks depend on, except for the runs and the register.
+    The signer controls these values, so the pages show each one that affects a result."""
+
+    version: Annotated[str, Meta(pattern=r"^[0-9][0-9A-Za-z.+-]{0,63}$")]
+    """Version of `auditor` that wrote the bundle."""
+    build: str
+    """Its build."""
+    framework: str
+    """ID of the edition."""
+    period: str = ""
+    """Requested period, FROM..TO. Either date can be missing. Empty for all runs."""
+    sample: Sample | None = None
+    """Requested sample."""
+    renamed: dict[str, str] = {}
+    """Former name -> current name of repositories, clusters and namespaces."""
+    renamed_controls: dict[str, str] = {}
+    """Former ID -> current ID of controls in the runs."""
+    pseudonyms: bool = False
+    """Whether the runs are copies with pseudonyms instead of names."""
+    pruned: list[int] = []
+    """Runs in the period whose contents the store has removed."""
+    register_omitted: bool = False
+    """Whether the store has a register that the bundle does not contain, because it contains names."""
 
 
 class RegisterInputs(Record, frozen=True, kw_only=True):
@@ -50,7 +79,8 @@ class Check(Record, frozen=True, kw_only=True):
     """The result of one check."""
 
     what: str
-    """Subject of the check: `file`, `contents`, `signature`, `time`, `runs`, `judgement`, `answers` or `register`."""
+    """Subject of the check: `file`, `contents`, `signature`, `time`, `runs`, `period`, `provenance`, `judgement`,
+    `answers`, `register` or `pages`. Later versions can add checks."""
     state: State
     """Result."""
     said: str
@@ -64,6 +94,8 @@ class Check(Record, frozen=True, kw_only=True):
 class Verification(Record, frozen=True, kw_only=True):
     """The output of `auditor verify`."""
 
+    schema_version: str = VERIFICATION_VERSION
+    """Version of this format."""
     file: str
     """Path of the bundle."""
     sha256: str
@@ -72,5 +104,7 @@ class Verification(Record, frozen=True, kw_only=True):
     """Contents of the manifest, without the list of files."""
     checks: list[Check]
     """Results of all checks."""
+    conclusion: str = ""
+    """What is proven and what is not, as in the last line of the text output."""
     exit_code: int
-    """0: verified; 1: a check failed; 2: this version does not support a part of the bundle."""
+    """0: no check failed, but some can be `not proven`; 1: a check failed; 2: this version does not support a part of the bundle."""

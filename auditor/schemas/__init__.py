@@ -22,6 +22,8 @@ RECORDS = {
     "report": "auditor.model.report:Report",
     "history": "auditor.model.history:History",
     "register": "auditor.model.register:Register",
+    "manifest": "auditor.model.bundle:Manifest",
+    "verification": "auditor.model.bundle:Verification",
     "config": "auditor.config:_Root",
 }
 """Name of each schema -> its record, which is imported only when the schema is generated."""

@@ -12,13 +12,14 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+from auditor import __version__
 from auditor.model.assessment import Sample
 from auditor.model.register import Register
 from auditor.model.run import Run
 from auditor.runs.history import NO_RENAMES, Names
 from auditor.runs.store import Store
 
-__all__ = ["NO_RENAMES", "files"]
+__all__ = ["files"]
 
 
 def files(
@@ -32,6 +33,7 @@ def files(
     pseudonyms: bool = False,
     register: Register | None = None,
     register_omitted: bool = False,
+    version: str = __version__,
 ) -> Mapping[str, bytes]:
     """Return the files: path in the bundle -> content. The same runs always give the same files. Raises StoreError.
 
@@ -42,6 +44,9 @@ def files(
     - `pseudonyms`: whether the store contains pseudonyms instead of names
     - `register`: the register of changes in the bundle, whose sample applies to all populations of changes
     - `register_omitted`: whether the register was left out, because it contains names
+    - `version`: version of `auditor` that the page names
+
+    In a bundle, each option comes from `ExportInputs`, so that `auditor verify` can derive the files again.
     """
     from auditor.runs.assessment import page, tables
     from auditor.runs.assessment.assessing import Options, assess
@@ -54,6 +59,7 @@ def files(
         pseudonyms=pseudonyms,
         register=register,
         register_omitted=register_omitted,
+        version=version,
     )
     assessment = assess(store, runs, options)
     contents = {

@@ -2,7 +2,8 @@
 
     index.html, evidence.xlsx, csv/…   reports for assessors and other programs (auditor/runs/assessment)
     register/                          the register of changes, if the store has one (`register`)
-    store/                             run store with the records of all runs, and the contents of the requested runs
+    inputs.json                        what the reports depend on besides the runs (`deriving`)
+    store/                             run store with the records up to the end of the period (`selection`), and its contents
     manifest.json                      description of the bundle, with the SHA-256 of all files above
     SHA256SUMS                         the same hashes for `sha256sum -c`, and the hash of manifest.json
     signature.json                     optional signature of manifest.json: a DSSE envelope (`signing`)
@@ -15,6 +16,7 @@ unpacked to disk, `archive` limits its size, and `verifying` defines the order o
 from __future__ import annotations
 
 MANIFEST = "manifest.json"
+INPUTS = "inputs.json"
 SUMS = "SHA256SUMS"
 SIGNATURE = "signature.json"
 STAMP = "timestamp.tsr"

@@ -15,8 +15,9 @@ from collections.abc import Iterable, Iterator
 from pathlib import PurePosixPath
 from typing import BinaryIO
 
-from auditor.errors import BundleError, StoreError
+from auditor.errors import BundleError
 from auditor.runs.bundle import STORE
+from auditor.runs.bundle.selection import ReadOnlyObjects
 
 MAX_FILES = 500_000
 MAX_LIST = 1 << 27
@@ -38,10 +39,10 @@ _END, _END_64, _LOCATOR = struct.Struct("<4s4H2LH"), struct.Struct("<4sQ2H2L4Q")
 _LOCAL = struct.Struct("<4s5H3L2H")
 _ENTRY = struct.Struct("<28x3H12x")
 """Lengths in an entry of the file list: name, additional data and comment."""
-_NAME = re.compile(r"\w[\w.-]*(/\w[\w.-]*)*", re.ASCII)
+NAME = re.compile(r"\w[\w.-]*(/\w[\w.-]*)*", re.ASCII)
+"""Allowed paths in a bundle."""
 _ALLOWED_FLAGS = 0x806
 """Flags for names in UTF-8 and for the compression level."""
-_READ_ONLY = "an evidence bundle cannot be changed"
 _REPACKED_HINT = (
     "The file may have been unpacked and packed again. Ask for the original file that `auditor export` wrote."
 )
@@ -55,12 +56,12 @@ class InvalidBundle(Exception):
         self.message, self.details, self.hint = message, list(details), hint
 
 
-class BundleArchive:
+class BundleArchive(ReadOnlyObjects):
     """The files of a bundle, and its run store as `Objects`."""
 
     name = "of the bundle"
 
-    def __init__(self, file: BinaryIO) -> None:
+    def __init__(self, file: BinaryIO, names: re.Pattern[str] = NAME) -> None:
         """Check the structure of the ZIP file. Raises InvalidBundle, and BundleError if it is not a ZIP file."""
         self._file = file
         first, count = _read_file_list(file)
@@ -71,7 +72,7 @@ class BundleArchive:
         entries = self._zip.infolist()
         if len(entries) != count or self._zip.start_dir != first:
             raise InvalidBundle("The ZIP file has two file lists.")
-        _check_names(entries)
+        _check_names(entries, names)
         _check_sizes(entries)
         self._check_positions(entries, first)
         self._entries = {info.filename: info for info in entries}
@@ -129,18 +130,6 @@ class BundleArchive:
         prefix = f"{STORE}{folder}/"
         return (path.removeprefix(STORE) for path in self.files if path.startswith(prefix))
 
-    def create(self, path: str, data: bytes) -> bool:
-        """See Objects. Raises StoreError, because a bundle is read-only."""
-        raise StoreError(_READ_ONLY)
-
-    def create_all(self, objects: Iterable[tuple[str, bytes]]) -> None:
-        """See `create`."""
-        raise StoreError(_READ_ONLY)
-
-    def remove(self, paths: Iterable[str]) -> None:
-        """See `create`."""
-        raise StoreError(_READ_ONLY)
-
 
 def _read_file_list(file: BinaryIO) -> tuple[int, int]:
     """Return the position of the file list and the number of files. Raises InvalidBundle and BundleError."""
@@ -175,13 +164,13 @@ def _read_file_list(file: BinaryIO) -> tuple[int, int]:
     return first, count
 
 
-def _check_names(entries: list[zipfile.ZipInfo]) -> None:
+def _check_names(entries: list[zipfile.ZipInfo], allowed: re.Pattern[str]) -> None:
     seen: dict[str, str] = {}
     for info in entries:
         name = info.orig_filename
         if name.startswith("/") or "\\" in name or ":" in name or ".." in PurePosixPath(name).parts:
             raise InvalidBundle(f"The path `{name}` is outside of the bundle.")
-        if not _NAME.fullmatch(name) or info.filename != name:
+        if not allowed.fullmatch(name) or info.filename != name:
             raise InvalidBundle(f"The file name `{name}` is not allowed in a bundle.", hint=_REPACKED_HINT)
         if name.lower() in seen:
             raise InvalidBundle(f"`{seen[name.lower()]}` and `{name}` are the same file on some systems.")

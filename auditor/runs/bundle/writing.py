@@ -63,7 +63,7 @@ def write(
 
         for name, data in sorted(files.items()):
             add(name, data, packed=name.endswith(COMPRESSED))
-        _copy_objects(store, [FILE, *map(record_path, range(1, records + 1))] if records or readings else [], add)
+        _copy_objects(store, [FILE, *map(record_path, range(1, records + 1))], add)
         _copy_objects(store, readings, lambda name, data: add(name, data, packed=not name.endswith(".json")))
         written: set[str] = set()
         for run in runs:

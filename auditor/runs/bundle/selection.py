@@ -1,0 +1,63 @@
+"""Select the part of a run store that a bundle contains."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from auditor.errors import StoreError
+from auditor.model.run import Run
+from auditor.runs.store import FILE, Store, record_path
+from auditor.runs.store.objects import Objects
+from auditor.runs.store.references import referenced_paths
+from auditor.runs.store.timestamps import timestamp_path
+
+READ_ONLY = "an evidence bundle cannot be changed"
+
+
+def count_records(all_runs: Sequence[Run], selected: Sequence[Run]) -> int:
+    """Return the number of records to include: up to the first one after the period, which shows that the period is
+    not cut short. If there is no run in the period, only all records can show that."""
+    return min(selected[-1].number + 1, len(all_runs)) if selected else len(all_runs)
+
+
+def select(store: Store, runs: Iterable[Run], records: int) -> Store:
+    """Return a read-only store with the first `records` records, their timestamps, and the contents of `runs`. Raises
+    StoreError."""
+    paths = {FILE, *(path(number) for number in range(1, records + 1) for path in (record_path, timestamp_path))}
+    for run in runs:
+        paths |= referenced_paths(store, run)
+    return Store(_Selection(store.objects, paths))
+
+
+class ReadOnlyObjects:
+    """The methods of `Objects` that write, for a store in a bundle. Each raises StoreError."""
+
+    def create(self, path: str, data: bytes) -> bool:
+        """See Objects."""
+        raise StoreError(READ_ONLY)
+
+    def create_all(self, objects: Iterable[tuple[str, bytes]]) -> None:
+        """See Objects."""
+        raise StoreError(READ_ONLY)
+
+    def remove(self, paths: Iterable[str]) -> None:
+        """See Objects."""
+        raise StoreError(READ_ONLY)
+
+
+class _Selection(ReadOnlyObjects):
+    """Some objects of a store."""
+
+    def __init__(self, objects: Objects, paths: set[str]) -> None:
+        self.name, self._objects, self._paths = objects.name, objects, paths
+
+    def read(self, path: str) -> bytes | None:
+        return self._objects.read(path) if path in self._paths else None
+
+    def read_all(self, paths: Iterable[str]) -> Iterator[bytes | None]:
+        requested = list(paths)
+        contents = self._objects.read_all([path for path in requested if path in self._paths])
+        return (next(contents) if path in self._paths else None for path in requested)
+
+    def names(self, folder: str) -> Iterator[str]:
+        return (path for path in self._objects.names(folder) if path in self._paths)
