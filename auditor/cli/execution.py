@@ -16,6 +16,10 @@ from auditor.cli.common import print_error, silence
 from auditor.errors import AuditorError
 
 
+class Terminated(KeyboardInterrupt):
+    """The process received SIGTERM or SIGHUP. `str()` returns the name of the signal."""
+
+
 def run_guarded(cli: click.Command, arguments: Sequence[str]) -> int:
     """Run the command line and return its exit code. Errors while the output is flushed do not change the exit code."""
     code = _run(cli, arguments)
@@ -75,7 +79,7 @@ def _handle_signals(received: list[int]) -> None:
     def stop(number: int, _frame: object) -> None:
         if not received:
             received.append(number)
-            raise KeyboardInterrupt
+            raise Terminated(signal.Signals(number).name)
 
     if threading.current_thread() is threading.main_thread():
         for name in ("SIGTERM", "SIGHUP"):

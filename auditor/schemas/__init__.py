@@ -24,6 +24,7 @@ RECORDS = {
     "register": "auditor.model.register:Register",
     "manifest": "auditor.model.bundle:Manifest",
     "verification": "auditor.model.bundle:Verification",
+    "notification": "auditor.model.notification:Notification",
     "config": "auditor.config:_Root",
 }
 """Name of each schema -> its record, which is imported only when the schema is generated."""
