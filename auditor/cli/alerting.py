@@ -36,27 +36,31 @@ class Alerts:
         """Run store, as soon as it is open."""
         self._delivery: Delivery | None = None
         self._saved: Run | None = None
+        self._first: FirstRun | None = None
 
     def __enter__(self) -> Self:
         return self
 
     def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
-        if self._enabled and isinstance(error, Exception | Terminated) and not isinstance(error, BrokenPipeError):
+        if self._enabled and isinstance(error, Exception | Terminated):
             self._send_failure(error)
-        elif isinstance(error, Exception):
-            self.send()
 
-    def prepare(self, report: Report, evidence: Evidence, saved: Run | None, first: FirstRun | None) -> None:
+    def prepare(self, report: Report, evidence: Evidence, saved: Run | None, configuration: config.Configuration) -> None:
         """Create the notification for this run and keep it in the store, so that no later error can lose it."""
         from auditor.cli.delivering import Delivery
 
         assert self.runs is not None
         self._saved, self._delivery = saved, Delivery(self.runs.store)
+        if saved is not None and saved.number == 1:
+            from auditor.cli.first_run import describe_first_run
+
+            self._first = describe_first_run(self.runs.store, configuration)
         if not self._delivery.is_wanted:
             return
         from auditor.changes.notify.summary import AuditEvent, summarize
         from auditor.cli import run_events
 
+        first = self._first
         events = [AuditEvent("new store", "first run in a new run store", first.text, first.hint)] if first else []
         if saved is not None:
             events += run_events.find_events(self.runs, report, evidence, self._delivery.since(saved.number - 1))
@@ -64,8 +68,10 @@ class Alerts:
         if notification is not None:  # if the run was not saved, the next one finds the same differences
             self._delivery.enqueue(notification, saved.number if saved is not None else None)
 
-    def send(self) -> None:
-        """Send the notification of this run, and those that earlier runs could not deliver."""
+    def report(self) -> None:
+        """Print the location of a new store. Send the notification of this run, and undelivered earlier ones."""
+        if self._first is not None:
+            self._first.print()
         if self._delivery is not None:
             self._delivery.flush()
 
@@ -84,14 +90,14 @@ class Alerts:
         event = AuditEvent("audit failed", headline, *describe_error(error))
         notification = announce(organization, _time_of_audit(), [event])
         sent = delivering.send(notification)
-        if self._delivery is not None:
-            self._delivery.send_new()
         if self.runs is None and (not place or isinstance(error, StoreError) or common.setting("offline")):
             return
         with contextlib.suppress(StoreError):
             store = self.runs.store if self.runs is not None else Store(place)
             if store.organization == organization:
                 delivering.Delivery(store).save(notification, len(store.record_paths()), sent=sent)
+        if self._delivery is not None:
+            self._delivery.send_new()
 
     def _read_settings(self) -> tuple[str, str]:
         """Return the organization and the location of the store, even if auditor.yaml has an error elsewhere."""
@@ -109,12 +115,12 @@ class Alerts:
 
 def _read_setting(text: str, *keys: str) -> str:
     """Return a value of auditor.yaml, or "". Only the lines of its top-level key must be valid YAML."""
-    from auditor.readers.text.yaml import parse
+    from auditor.readers.text.yaml import TextError, parse
 
     block = re.search(rf"^{keys[0]}:.*(\n([ \t#].*)?$)*", text, re.MULTILINE)
     try:
         node = parse(block[0])[0] if block else None
-    except Exception:  # the error of the audit is reported, whatever is wrong with these lines
+    except TextError:
         return ""
     for key in keys:
         node = node.get(key) if node is not None else None

@@ -8,6 +8,7 @@ import click
 from msgspec.structs import replace
 
 from auditor.cli import common, importing, output, publishing, running, storing
+from auditor.cli.alerting import Alerts
 from auditor.errors import StoreError
 from auditor.model.run import Run
 
@@ -39,41 +40,44 @@ def command(
     PATH is the folder to evaluate (default: the current folder). Its configuration is the auditor.yaml in this folder
     or in the next parent folder of the same Git repository. You do not need a configuration to start.
     """
-    targets = output.parse_targets(formats)
-    publishing.check(publish)
-    imported = importing.read_imports(imports, common.current_folder() if path is None else path.absolute())
-    library, configuration, assumed = running.demo(path) if demo else running.prepare(path)
-    configuration = running.override(configuration, library, options)
-    runs = storing.open_for_run(configuration, store, no_store)
-    if runs is not None:
-        from auditor.cli.register_copying import copy_default_register
-
-        copy_default_register(configuration.root, runs.store, runs.store.organization)
-        configuration = runs.with_previous_schedule(configuration)
-    with common.Progress() as progress:
-        evidence = running.collect(configuration, library, assumed, progress, probe=probe)
-        report = running.evaluate(evidence, library, progress)
+    is_manual = demo or no_store or bool(options.get("control"))
+    with Alerts(path, store, enabled=not is_manual) as alerts:
+        targets = output.parse_targets(formats)
+        publishing.check(publish)
+        imported = importing.read_imports(imports, common.current_folder() if path is None else path.absolute())
+        library, configuration, assumed = running.demo(path) if demo else running.prepare(path)
+        configuration = running.override(configuration, library, options)
+        runs = alerts.runs = storing.open_for_run(configuration, store, no_store)
         if runs is not None:
-            report = runs.with_earlier_runs(report, evidence, library)
-            stored = runs.try_save(report, evidence, library)
-            if any(target.format in {"html", "json"} for target in targets):
-                report = runs.with_register(report, configuration)
-    report = replace(report, imported=imported)  # after the run was saved, which contains only the results of the audit
-    output.emit(report, targets, everything=everything)
-    if runs is not None:
-        runs.notify(report)
-        if isinstance(stored, Run):
-            common.print_note(f"Saved as run {stored.number} in {runs.store.objects.name}.")
-    code = running.exit_code(report, options)
-    publishing.publish(report, publish, code)
-    if runs is not None and isinstance(stored, Run):
-        from auditor.cli.updating import update_after_audit
+            from auditor.cli.register_copying import copy_default_register
 
-        update_after_audit(runs.store, configuration)
-    if runs is None and configuration.store is None and not (demo or no_store or store):
-        from auditor.cli.register_store import note_default_register
+            copy_default_register(configuration.root, runs.store, runs.store.organization)
+            configuration = runs.with_previous_schedule(configuration)
+        with common.Progress() as progress:
+            evidence = running.collect(configuration, library, assumed, progress, probe=probe)
+            report = running.evaluate(evidence, library, progress)
+            if runs is not None:
+                report = runs.with_earlier_runs(report, evidence, library)
+                stored = runs.try_save(report, evidence, library)
+                alerts.prepare(report, evidence, stored if isinstance(stored, Run) else None, configuration)
+                if any(target.format in {"html", "json"} for target in targets):
+                    report = runs.with_register(report, configuration)
+        report = replace(report, imported=imported)  # after the run was saved, which contains only the results of the audit
+        output.emit(report, targets, everything=everything)
+        if runs is not None:
+            alerts.report()
+            if isinstance(stored, Run):
+                common.print_note(f"Saved as run {stored.number} in {runs.store.objects.name}.")
+        code = running.exit_code(report, options)
+        publishing.publish(report, publish, code)
+        if runs is not None and isinstance(stored, Run):
+            from auditor.cli.updating import update_after_audit
 
-        note_default_register(configuration.root)
-    if runs is not None and isinstance(stored, StoreError):
-        raise stored
-    return code
+            update_after_audit(runs.store, configuration)
+        if runs is None and configuration.store is None and not (demo or no_store or store):
+            from auditor.cli.register_store import note_default_register
+
+            note_default_register(configuration.root)
+        if runs is not None and isinstance(stored, StoreError):
+            raise stored
+        return code

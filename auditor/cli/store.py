@@ -222,31 +222,42 @@ def _duration(option: str, written: str) -> int:
 def check(store: str | None, max_age: str | None) -> int:
     """Check that the latest run is recent and complete.
 
-    The exit code is 1 if it is not. Use this command in a monitoring system.
+    The exit code is 1 if it is not. Use this command in a monitoring system. If a run is overdue, a notification is
+    sent to AUDITOR_NOTIFY_URL.
     """
+    from auditor.cli import store_check
+
     limit = _duration("--max-age", max_age) if max_age else 0
-    opened = Store(runs.settings(store).place)
-    latest = opened.latest_run()
+    with store_check.reporting_errors():
+        opened = Store(runs.settings(store).place)
+        latest = opened.latest_run()
     if latest is None:
         register = _describe_register(opened)
         click.echo(f"{opened.objects.name}: there are no runs" + (f", only {register}" if register else ""))
+        store_check.report_overdue(opened, None, "there are no runs")
         return 1
-    wrong = _problem(latest, limit, now())
+    overdue = _describe_overdue(latest, limit, now())
+    wrong = runs.clock_problem(latest, now()) or _describe_incomplete(latest) or overdue
     click.echo(f"{opened.objects.name}: " + (wrong or f"run {latest.number} was saved at {latest.written_at}"))
+    if overdue:
+        store_check.report_overdue(opened, latest, overdue)
     return 1 if wrong else 0
 
 
-def _problem(latest: Run, limit: int, now: str) -> str:
-    """Return why the latest run does not meet the requirements. Returns an empty string if it does."""
+def _describe_incomplete(latest: Run) -> str:
+    """Return that the latest run ended with an error, or "" if it did not."""
+    if latest.exit_code != 2:
+        return ""
+    return f"run {latest.number}, saved at {latest.written_at}, could not evaluate all controls"
+
+
+def _describe_overdue(latest: Run, limit: int, now: str) -> str:
+    """Return the age of the latest run if the next one is overdue, otherwise ""."""
     limit = limit or (latest.every + grace_period(latest.every) if latest.every else MOST_AGE)
     age = seconds_between(latest.written_at, now)
-    if ahead := runs.clock_problem(latest, now):
-        return ahead
-    if latest.exit_code == 2:
-        return f"run {latest.number}, saved at {latest.written_at}, could not evaluate all controls"
-    if age > limit:
-        return f"the latest run is {_age(age)} old: run {latest.number}, saved at {latest.written_at}"
-    return ""
+    if age <= limit:
+        return ""
+    return f"the latest run is {_age(age)} old: run {latest.number}, saved at {latest.written_at}"
 
 
 def _age(seconds: int) -> str:

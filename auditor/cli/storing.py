@@ -69,12 +69,12 @@ class Runs(Struct, frozen=True):
 
         names = Names(self.settings.renamed, lambda: aliases(library.controls))
         try:
-            comparison = self._compare_with(self.last, report, evidence)
+            report = msgspec.structs.replace(report, comparison=self._compare_with(self.last, report, evidence))
             days = past(self.store, self.store.runs(), report, parse_duration(self.settings.every), names)
         except (EvidenceError, StoreError) as error:
             common.print_error(f"The report does not include earlier runs: {error}", *filter(None, [error.hint]))
             return report
-        return msgspec.structs.replace(report, comparison=comparison, history=days)
+        return msgspec.structs.replace(report, history=days)
 
     def with_register(self, report: Report, configuration: Configuration) -> Report:
         """Return the report with the months of the register of changes, if the store has one. If it cannot be read,
@@ -150,16 +150,6 @@ class Runs(Struct, frozen=True):
         if self.last is None or not any(difference.change in LOSSES for difference in differences):
             return 0
         return count_losses(differences, self.store.report(self.last, report), report, self.settings.renamed)
-
-    def notify(self, report: Report) -> None:
-        """Send a notification about regressions, and print the outcome."""
-        from auditor.changes.notify import notify
-
-        notification = None if common.setting("offline") else notify(report)
-        if notification is not None and notification.done:
-            common.print_note(notification.text)
-        elif notification is not None:
-            common.print_error(notification.text, *filter(None, [notification.hint]))
 
 
 def open_for_run(configuration: Configuration, place: str | None, without: bool) -> Runs | None:
