@@ -203,6 +203,7 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         allow_unknown=root.allow_unknown,
         policies=root.policies,
         sha256=digest,
+        renamed=root.store.renamed if root.store is not None and root.store.renamed else msgspec.UNSET,
     )
     policies = [] if alone else [folder / entry for entry in root.policies]
     _check_policy_folders(policies, node)

@@ -218,3 +218,5 @@ class Resolved(Record, frozen=True, kw_only=True):
     """Folders with additional controls."""
     sha256: str = ""
     """SHA-256 of `auditor.yaml`."""
+    renamed: dict[str, str] | msgspec.UnsetType = msgspec.UNSET
+    """`store.renamed`, which waivers and the baseline follow. Missing if it is empty."""

@@ -1,16 +1,22 @@
 """Find the resources whose IDs were different before, so that waivers and baselines with the former IDs remain valid.
 
-An ID can be from an earlier version of `auditor`, or from before a workflow got or lost an event.
+An ID can be from an earlier version of `auditor`, from before a workflow got or lost an event, or from before a rename
+in `store.renamed`.
 """
 
 from __future__ import annotations
+
+import re
+from collections.abc import Iterable
 
 from msgspec.structs import replace
 
 from auditor.model import pipeline_ids
 from auditor.model.configuration import Known, WaiverSpec
-from auditor.model.evidence import Evidence
+from auditor.model.evidence import KINDS, Evidence
 from auditor.model.facts.pipelines import Pipeline
+from auditor.model.record import is_within, prefixes
+from auditor.model.renames import resolve_renames
 from auditor.policy.waivers import matches_any
 
 
@@ -25,19 +31,38 @@ def current_ids(evidence: Evidence) -> dict[str, str]:
     return ids
 
 
+def _completed_renames(evidence: Evidence) -> dict[str, str]:
+    """Return the declared renames whose former name no longer exists. Otherwise, a rename would extend a waiver to a
+    second resource."""
+    renames = resolve_renames(evidence.configuration.renamed or {})
+    if not renames:
+        return {}
+    facts = (identity for side in (evidence, evidence.live) for kind in KINDS for identity in getattr(side, kind))
+    existing = {prefix for identity in (*evidence.containers, *facts) for prefix in prefixes(identity) if prefix in renames}
+    return {former: current for former, current in renames.items() if former not in existing}
+
+
 class FormerSubjects:
     """Translates the resources in waivers and baselines."""
 
     def __init__(self, evidence: Evidence) -> None:
         self._ids = current_ids(evidence)
+        self._renames = _completed_renames(evidence)
         self._pipelines = evidence.pipeline
         self._workflows = pipeline_ids.group_by_workflow(evidence.pipeline)
 
-    def update_waiver(self, waiver: WaiverSpec) -> WaiverSpec:
-        """Return a waiver that also covers the resources whose former ID it contains or matches."""
+    def update_waiver(self, waiver: WaiverSpec, subjects: Iterable[str] = ()) -> WaiverSpec:
+        """Return a waiver that also covers the resources whose former ID it contains or matches. `subjects` are the
+        resources of its control."""
         if waiver.subject:
             return replace(waiver, subject=self._current_id(waiver.subject))
         covered = [current for former, current in self._ids.items() if matches_any(waiver.subjects, former)]
+        covered += [
+            subject
+            for subject in (subjects if self._renames else ())
+            for former, current in self._renames.items()
+            if is_within(subject, current) and matches_any(waiver.subjects, former + subject[len(current) :])
+        ]
         covered += [
             pipeline + parts.rest
             for parts in filter(None, map(pipeline_ids.parse, waiver.subjects))
@@ -49,10 +74,25 @@ class FormerSubjects:
     def update_finding(self, entry: Known) -> Known:
         """Return an entry of the baseline with the current ID of its resource."""
         subject = self._current_id(entry.subject)
-        messages = [pipeline_ids.rename_in_message(message, entry.subject, subject) for message in entry.findings]
+        renamed = self._rename(entry.subject)
+        messages = [
+            pipeline_ids.rename_in_message(self._rename_in_message(message), renamed, subject)
+            for message in entry.findings
+        ]
         return replace(entry, subject=subject, findings=messages)
 
-    def _current_id(self, subject: str) -> str:
+    def _rename(self, subject: str) -> str:
+        former = next((prefix for prefix in prefixes(subject) if prefix in self._renames), None)
+        return subject if former is None else self._renames[former] + subject[len(former) :]
+
+    def _rename_in_message(self, message: str) -> str:
+        for former in sorted(self._renames, key=len, reverse=True):
+            name = re.compile(rf"(?<![\w./-]){re.escape(former)}(?![\w-]|\.\w)")
+            message = self._renames[former].join(name.split(message))
+        return message
+
+    def _current_id(self, written: str) -> str:
+        subject = self._rename(written)
         parts = pipeline_ids.parse(subject)
         if parts and (pipeline := self._find_successor(parts.workflow, parts.label)):
             return pipeline + parts.rest

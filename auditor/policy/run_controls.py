@@ -226,7 +226,7 @@ def _waiver_states(
         identity = current_ids.get(waiver.control, waiver.control)
         aspects = [subject_results for (control, _), (subject_results, _) in rows.items() if control == identity]
         control_results = [result for results in aspects for result in results] if aspects else None
-        translated = former.update_waiver(waiver)
+        translated = former.update_waiver(waiver, (result.subject for result in control_results or ()))
         state = waive.state(translated, control_results, as_of, days, accounts)
         states.append((waiver, state, waive.matching_subjects(translated, control_results or [], accounts)))
     return states
@@ -279,7 +279,7 @@ def _with_waivers_applied(
 ) -> list[tuple[SubjectResult, int | None]]:
     """Return the results, each with the index of the waiver that covers it."""
     sound = {
-        number: former.update_waiver(waiver)
+        number: former.update_waiver(waiver, (row.subject for row in rows))
         for number, (waiver, state, _) in enumerate(waivers)
         if state in waive.SOUND and waiver.control in {control.id, *control.aliases}
     }

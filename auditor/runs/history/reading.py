@@ -16,6 +16,7 @@ from auditor.changes.compare.facts import rename_id
 from auditor.errors import StoreError
 from auditor.evidence.chunks import hash_content, hash_gap
 from auditor.model.control import Aspect, Key, Severity, Status
+from auditor.model.renames import resolve_renames as resolve_renames
 from auditor.model.run import Run
 from auditor.runs.store import CONTENTS, Store
 
@@ -82,7 +83,7 @@ class _Tree(Struct, frozen=True):
     members: dict[str, str]
 
 
-MEMBERS = ("containers", "controls", "scope", "waivers")
+MEMBERS = ("containers", "controls", "known", "allow_unknown", "scope", "waivers")
 """Members of a report, besides its results, that a history needs."""
 
 
@@ -215,15 +216,3 @@ class Reader:
                 by_key[name if name not in by_key else (*name[:2], result.subject)] = result
             self._by_key[key] = by_key
         return self._by_key[key]
-
-
-def resolve_renames(names: Mapping[str, str]) -> dict[str, str]:
-    """Follow each former name to the current one. Names that refer to each other in a circle are ignored."""
-    resolved = {}
-    for old in names:
-        chain = [old]
-        while (new := names.get(chain[-1])) is not None and new not in chain:
-            chain.append(new)
-        if new is None:
-            resolved[old] = chain[-1]
-    return resolved
