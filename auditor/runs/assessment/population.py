@@ -188,11 +188,14 @@ class _Population:
         )
 
     def _waivers(self, key: Key, failed: list[Span]) -> list[Exemption]:
-        """Return each waiver once, also if the result was unknown for some of the runs."""
+        """Return each waiver once, also if the result was unknown for some of the runs. After a run that failed without
+        it, a waiver is listed again."""
         waivers: list[Exemption] = []
+        continues = False
         for span in failed:
             waiver = self.run_results.detail(key, span).waiver
             if waiver is None:
+                continues = False
                 continue
             exemption = Exemption(
                 reason=waiver.reason,
@@ -203,12 +206,13 @@ class _Population:
                 last=self.run_results.timeline.reference(span.last),
             )
             if (
-                waivers
+                continues
                 and msgspec.structs.replace(exemption, first=waivers[-1].first, last=waivers[-1].last) == waivers[-1]
             ):
                 waivers[-1] = msgspec.structs.replace(waivers[-1], last=exemption.last)
             else:
                 waivers.append(exemption)
+            continues = True
         return waivers
 
 
