@@ -45,7 +45,9 @@ class Alerts:
         if self._enabled and isinstance(error, Exception | Terminated):
             self._send_failure(error)
 
-    def prepare(self, report: Report, evidence: Evidence, saved: Run | None, configuration: config.Configuration) -> None:
+    def prepare(
+        self, report: Report, evidence: Evidence, saved: Run | None, configuration: config.Configuration
+    ) -> None:
         """Create the notification for this run and keep it in the store, so that no later error can lose it."""
         from auditor.cli.delivering import Delivery
 

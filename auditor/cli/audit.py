@@ -62,7 +62,9 @@ def command(
                 alerts.prepare(report, evidence, stored if isinstance(stored, Run) else None, configuration)
                 if any(target.format in {"html", "json"} for target in targets):
                     report = runs.with_register(report, configuration)
-        report = replace(report, imported=imported)  # after the run was saved, which contains only the results of the audit
+        report = replace(
+            report, imported=imported
+        )  # after the run was saved, which contains only the results of the audit
         output.emit(report, targets, everything=everything)
         if runs is not None:
             alerts.report()

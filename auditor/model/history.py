@@ -9,6 +9,7 @@ from typing import Literal, get_args
 
 from msgspec import UNSET, UnsetType
 
+from auditor.model.cause import Cause
 from auditor.model.control import Aspect, Severity, Status
 from auditor.model.record import Record
 
@@ -153,9 +154,9 @@ class Irregular(Record, frozen=True, kw_only=True):
 class Redefined(Record, frozen=True, kw_only=True):
     """A change of what is evaluated, or of the rules. Results before and after it cannot be compared directly."""
 
-    what: Literal["container", "scope", "parameter", "policy", "asked", "enforced"]
+    what: Literal["container", "scope", "parameter", "policy", "asked", "enforced", "waiver", "setting"]
     """Type of change. `container`: a repository or cluster was added, removed or renamed; `asked`: the aspects that are
-    evaluated."""
+    evaluated; `waiver`: the values are expiry dates; `setting`: `fail_on`, `allow_unknown` or the baseline."""
     name: str
     """Repository or cluster, path of the setting, or control, with the parameter after a colon. For a policy that
     several controls use, its file."""
@@ -165,6 +166,24 @@ class Redefined(Record, frozen=True, kw_only=True):
     """New value. Empty if there is none."""
     run: Seen
     """First run with the new value."""
+
+
+class RunCause(Record, frozen=True, kw_only=True):
+    """Why a run differs from the previous one."""
+
+    run: Seen
+    """First run with the change."""
+    cause: Cause
+    """The change, with its file and commit."""
+
+
+class Untimely(Record, frozen=True, kw_only=True):
+    """A run that may not show the state at its date."""
+
+    run: Seen
+    """Affected run."""
+    reason: str
+    """Reason, such as `written 31 days after its date`."""
 
 
 class RegisterMonth(Record, frozen=True, kw_only=True):
@@ -209,6 +228,10 @@ class History(Record, frozen=True, kw_only=True):
     """Problems with the runs, the oldest first."""
     redefined: list[Redefined] = []
     """Changes of what is evaluated, the oldest first."""
+    causes: list[RunCause] = []
+    """Causes that were stored with the runs, the oldest first."""
+    untimely: list[Untimely] = []
+    """Runs that were written or timestamped long before or after their dates, the oldest first."""
     controls: dict[str, ControlHistory]
     """Controls, by their current IDs."""
     register: list[RegisterMonth] | UnsetType = UNSET

@@ -38,7 +38,9 @@ def _completed_renames(evidence: Evidence) -> dict[str, str]:
     if not renames:
         return {}
     facts = (identity for side in (evidence, evidence.live) for kind in KINDS for identity in getattr(side, kind))
-    existing = {prefix for identity in (*evidence.containers, *facts) for prefix in prefixes(identity) if prefix in renames}
+    existing = {
+        prefix for identity in (*evidence.containers, *facts) for prefix in prefixes(identity) if prefix in renames
+    }
     return {former: current for former, current in renames.items() if former not in existing}
 
 

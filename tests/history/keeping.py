@@ -8,6 +8,7 @@ from typing import Any
 from auditor.model.control import Status
 from auditor.model.history import ControlHistory, History
 from auditor.model.report import Result
+from auditor.model.run import Provenance
 from auditor.runs.history import Names, create_history
 from auditor.runs.store import NewRun, Store
 from tests.reports import minimal
@@ -34,9 +35,11 @@ class HistoryStore:
     ) -> None:
         """Save a run. `when` is a day of November 2026, or a time."""
         moment = when if "T" in when else f"2026-11-{when}T02:00:00Z"
+        origin = {"causes": fields.pop("causes", ()), "written_at": fields.pop("written_at", moment)}
+        origin |= {"provenance": Provenance(person="ana")}
         report = minimal.make(list(results), as_of=moment, **fields)
         evidence: Any = report  # no history reads any
-        self.store.add(NewRun(evidence=evidence, report=report, policies=policies or {}, every=every))
+        self.store.add(NewRun(evidence=evidence, report=report, policies=policies or {}, every=every, **origin))
 
     def tell(self, now: str = "", **settings: Any) -> History:
         """Return the history. The default time is that of the last run."""

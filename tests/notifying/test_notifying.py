@@ -1,7 +1,6 @@
 """Notifications of regressions."""
 
 import json
-import os
 import time
 
 import pytest
@@ -10,7 +9,7 @@ from auditor.changes.compare import Sides, compare
 from auditor.changes.notify import forms, notify, posting
 from auditor.changes.notify.summary import summarize
 from tests.github.wire import Answer
-from tests.notifying.receivers import SECRET, Receiver, find_interpreted_text
+from tests.notifying.receivers import SECRET, find_interpreted_text
 from tests.reports import compared, minimal
 
 HOSTILE = (
@@ -22,29 +21,6 @@ RUN = {
     "GITHUB_REPOSITORY": "my-org/rules",
     "GITHUB_RUN_ID": "7",
 }
-
-
-@pytest.fixture(autouse=True)
-def _isolated_environment(monkeypatch):
-    for name in list(os.environ):
-        if name.startswith(("GITHUB_", "CI_", "BUILD_", "AUDITOR_NOTIFY")):
-            monkeypatch.delenv(name)
-
-
-@pytest.fixture
-def receiver(monkeypatch):
-    """Return a function that starts a webhook for a format and configures it."""
-    made = []
-
-    def make(form="json"):
-        made.append(Receiver(form))
-        monkeypatch.setenv("AUDITOR_NOTIFY_URL", made[-1].url + SECRET)
-        monkeypatch.setenv("AUDITOR_NOTIFY_FORM", form)
-        return made[-1]
-
-    yield make
-    for result in made:
-        result.close()
 
 
 def report_with_findings(*results):
@@ -84,7 +60,7 @@ def test_nothing_is_sent_without_regressions(receiver, changes):
         calm = [
             difference
             for difference in report.comparison.differences
-            if difference.change not in {"newly failing", "worse"}
+            if difference.change in {"fails otherwise", "out of period", "waived"}
         ]
         assert calm
         changes = {"comparison": minimal.changed(report.comparison, differences=calm)}
@@ -111,7 +87,8 @@ def test_results_are_sorted_by_severity():
     controls = report.controls | {low.control: minimal.changed(report.controls[low.control], severity="low")}
     found = summarize(minimal.changed(report, controls=controls))
     assert [result.subject for result in found.results] == ["b", "a"]
-    assert (found.results[0].link, found.results[0].link_text) == (page, "pull request 43")
+    assert found.results[0].link == page
+    assert f"<{page}|pull request 43>" in forms.slack_message(found)["text"]
 
 
 @pytest.mark.parametrize("form", ["slack", "teams", "json"])

@@ -25,15 +25,18 @@ from auditor.model.history import (
     State,
     Stretch,
     SubjectHistory,
+    Untimely,
     Waived,
 )
 from auditor.model.report import Report
 from auditor.model.run import Run
 from auditor.readers.text.times import parse_time
+from auditor.runs import provenance
 from auditor.runs.history import days
 from auditor.runs.history.control_status import control_states
 from auditor.runs.history.news import compare_latest_runs
 from auditor.runs.history.reading import Reader, RunEntry, controls_in, load_runs, resolve_renames
+from auditor.runs.history.rules import load_causes
 from auditor.runs.history.timeline import ResultChange, Timeline, create_timeline, run_reference
 from auditor.runs.store import Store
 
@@ -70,11 +73,14 @@ def create_history(
     first = max(calendar.first, since or calendar.first)
     first_day = first.isoformat()
     subjects = _resource_histories(timeline, reader, first_day)
+    shown = [entry for entry in entries if entry.day >= first_day]
+    redefined = sorted([*timeline.redefined, *timeline.settings], key=lambda change: change.run.as_of)
+    origins = provenance.describe_all(store, [entry.run for entry in shown])
     return History(
         organization=store.organization,
         first=first_day,
         last=calendar.last.isoformat(),
-        runs=sum(entry.day >= first_day for entry in entries),
+        runs=len(shown),
         latest=run_reference(entries[-1]),
         news=compare_latest_runs(timeline, reader),
         irregular=[
@@ -85,7 +91,13 @@ def create_history(
             ),
             *(Irregular(what="still to come", run=run_reference(entry)) for entry in future),
         ],
-        redefined=[change for change in timeline.redefined if change.run.as_of[:10] >= first_day],
+        redefined=[change for change in redefined if change.run.as_of[:10] >= first_day],
+        causes=list(load_causes(store, shown)),
+        untimely=[
+            Untimely(run=run_reference(entry), reason=origin.warning)
+            for entry, origin in zip(shown, origins, strict=True)
+            if origin.warning
+        ],
         controls={
             name: _control_history(name, timeline, entries, calendar, first, subjects.get(name, []))
             for name in sorted(timeline.controls)

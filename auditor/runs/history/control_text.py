@@ -6,12 +6,13 @@ from collections.abc import Iterator
 
 from rich.text import Text
 
+from auditor.model.cause import Cause
 from auditor.model.history import IN_FORCE, History, Stretch, SubjectHistory
 from auditor.reports.text.lines import EMPTY, Line
 from auditor.reports.words import ASPECT_NAMES, one_line, plural
 from auditor.runs.history import sparkline
 from auditor.runs.history.text import MAX_ENTRIES, dated_lines, omitted_line
-from auditor.runs.history.wording import describe_change, format_run
+from auditor.runs.history.wording import describe_cause, describe_change, format_run, is_explained
 
 _STATUS_TEXTS: dict[str | None, str] = {
     "pass": "passed", "fail": "failed", "waived": "was waived", "not_applicable": "was not applicable", None: "had no result",
@@ -32,11 +33,15 @@ def lines(history: History, name: str, width: int, *, verbose: bool = False) -> 
         Text(f"{history.first} to {history.last}, {total} (1 sign is {sparkline.format_span(span)})", "dim"), 2, 2
     )
     yield sparkline.legend(control.days, counted=True)
-    changes = [change for change in history.redefined if change.name.partition(":")[0] == name]
+    stored = [entry for entry in history.causes if _affects(entry.cause, name)]
+    changes = [(entry.run.as_of[:10], describe_cause(entry.cause)) for entry in stored]
+    changes += [
+        (change.run.as_of[:10], describe_change(change))
+        for change in history.redefined
+        if change.name.partition(":")[0] == name and not is_explained(change, stored)
+    ]
     limit = 10_000 if verbose else MAX_ENTRIES
-    yield from dated_lines(
-        "Changes of this control", [(change.run.as_of[:10], describe_change(change)) for change in changes], limit
-    )
+    yield from dated_lines("Changes of this control", changes, limit)
     groups: dict[object, list[SubjectHistory]] = {}
     for subject in control.subjects:
         groups.setdefault((subject.aspect, *map(_group_key, subject.stretches)), []).append(subject)
@@ -56,6 +61,10 @@ def lines(history: History, name: str, width: int, *, verbose: bool = False) -> 
     if len(latest_groups) > limit:
         yield EMPTY
         yield from omitted_line(sum(map(len, latest_groups[limit:])))
+
+
+def _affects(cause: Cause, control: str) -> bool:
+    return control in cause.controls or any(key[0] == control for key in cause.results)
 
 
 def _periods_with_findings(subject: SubjectHistory) -> list[Stretch]:

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from rich.text import Text
 
+from auditor.model.cause import RULE_KINDS
 from auditor.model.control import SEVERITIES
 from auditor.model.history import IN_FORCE, ControlHistory, History, News, Seen
 from auditor.reports import changes
@@ -16,7 +17,14 @@ from auditor.reports.text.lines import EMPTY, Line
 from auditor.reports.words import ORIGIN_SIGNS, one_line, plural
 from auditor.runs.history import sparkline
 from auditor.runs.history.days import SEVERITY_ORDER
-from auditor.runs.history.wording import describe_changes, describe_problem, format_run, problem_date
+from auditor.runs.history.wording import (
+    describe_cause,
+    describe_problem,
+    describe_rules,
+    describe_untimely,
+    format_run,
+    problem_date,
+)
 
 MAX_ENTRIES = 12
 """Maximum number of entries in a list."""
@@ -39,14 +47,13 @@ def lines(history: History, width: int, *, verbose: bool = False) -> Iterator[Li
         yield Line(Text("There are no runs yet. To save one, run `auditor audit`."), 0, 2)
         yield from _register_lines(history)
         return
-    yield from _latest_changes(history, history.latest, limit)
-    yield from dated_lines(
-        "Runs", [(problem_date(problem), describe_problem(problem)) for problem in history.irregular], limit
-    )
-    changes = describe_changes(history, limit if verbose else MAX_ROWS_PER_GROUP)
-    yield from dated_lines(
-        "Changes of scope and controls", [(change.run.as_of[:10], text) for change, text in changes], limit
-    )
+    rules = list(describe_rules(history, limit if verbose else MAX_ROWS_PER_GROUP))
+    yield from _latest_changes(history, history.latest, [text for run, text in rules if run == history.latest], limit)
+    problems = [(problem_date(problem), describe_problem(problem)) for problem in history.irregular]
+    problems += [(run.as_of[:10], text) for run, text in describe_untimely(history)]
+    yield from dated_lines("Runs", problems, limit)
+    earlier = [(run.as_of[:10], text) for run, text in rules if run != history.latest]
+    yield from dated_lines("Changes of scope and controls", earlier, limit)
     yield from _control_lines(history, width, verbose=verbose)
     yield from _register_lines(history)
 
@@ -65,13 +72,15 @@ def _register_lines(history: History) -> Iterator[Line]:
     yield Line(Text("To list the deviations, run `auditor changes`.", "dim"), 2, 2)
 
 
-def _latest_changes(history: History, run: Seen, limit: int) -> Iterator[Line]:
+def _latest_changes(history: History, run: Seen, rules: list[str], limit: int) -> Iterator[Line]:
+    """Yield the changes in the latest run. `rules` describes its changes of the rules and the scope."""
     latest = format_run(run)
     news = [change for change in history.news if change.control != SCHEDULE_CONTROL]
-    if not news:
+    if not news and not rules:
         yield Line(Text(f"The results of {latest} are the same as before."), 0, 2)
         return
     yield Line(Text(f"Changes in {latest}", "bold"), 0, 2)
+    yield from _labeled_lines("rules or scope", rules, limit)
     groups: dict[tuple[str, ...], list[News]] = {}
     for change in news:
         message = change.found[0] if change.found and change.change not in IMPROVEMENTS else ""
@@ -87,6 +96,14 @@ def _latest_changes(history: History, run: Seen, limit: int) -> Iterator[Line]:
         text = Text.assemble((f"{CHANGE_NAMES[change_type]:<18} ", style), (name, "bold"), f"  {subject}{others}")
         yield Line(text.append(f": {one_line(message)}" if message else ""), 2, 16)
     yield from omitted_line(len(groups) - limit)
+    stored = [entry.cause for entry in history.causes if entry.run == run and entry.cause.kind not in RULE_KINDS]
+    yield from _labeled_lines("cause", [describe_cause(cause) for cause in stored] if news else [], limit)
+
+
+def _labeled_lines(label: str, texts: list[str], limit: int) -> Iterator[Line]:
+    for text in texts[:limit]:
+        yield Line(Text.assemble((f"{label:<18} ", "yellow"), text), 2, 16)
+    yield from omitted_line(len(texts) - limit)
 
 
 def omitted_line(count: int) -> Iterator[Line]:

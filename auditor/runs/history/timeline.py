@@ -15,6 +15,7 @@ from auditor.model.control import Key, worst_status
 from auditor.model.history import Redefined, Seen, State
 from auditor.model.record import ORGANIZATION
 from auditor.runs.history.reading import Reader, RunEntry, StoredControl, StoredResult, Waiver
+from auditor.runs.history.rules import SettingChanges
 
 
 class ResultChange(Struct, frozen=True):
@@ -39,6 +40,8 @@ class Timeline(Struct):
     """Controls with their latest settings."""
     redefined: list[Redefined] = []
     """Changes of scope, controls and policies."""
+    settings: list[Redefined] = []
+    """Changes of waivers, the baseline and the settings for the exit code."""
 
     def reference(self, run: int) -> Seen:
         """Return the number and time of a run, by its index."""
@@ -79,15 +82,18 @@ class _TimelineBuilder:
         self.members: dict[str, bytes] = {}
         """Member of the report -> its latest content."""
         self.controls: dict[str, StoredControl] = {}
+        self.settings = SettingChanges(reader)
 
     def add_run(self, number: int, entry: RunEntry) -> None:
         """Add a run and its changes."""
         names = self.reader.current_names(entry)
-        if self._has_changed("waivers", entry):
+        has_other_waivers = self._has_changed("waivers", entry)
+        if has_other_waivers:
             self.waivers = msgspec.json.decode(self.members["waivers"], type=list[Waiver])
-            for key in self.waived:
-                self._change_waiver(number, key)
         self._add_results(number, entry, names)
+        for key in self.waived if has_other_waivers else ():  # only the results that this run still waives
+            self._change_waiver(number, key)
+        self.timeline.settings += self.settings.add_run(entry, run_reference(entry))
         previous = self.timeline.runs[number - 1] if number else None
         for find_changes in (self._container_changes, self._scope_changes, self._control_changes):
             self.timeline.redefined += find_changes(entry, names, first=previous is None)

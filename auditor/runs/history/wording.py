@@ -2,10 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from itertools import groupby
 
-from auditor.model.history import History, Irregular, Redefined, Seen
+from msgspec.structs import replace
+
+from auditor.model.cause import RULE_KINDS, Cause
+from auditor.model.history import History, Irregular, Redefined, RunCause, Seen
+from auditor.reports import causes
 from auditor.reports.words import one_line, plural
+
+_CAUSE_KINDS = {
+    "parameter": {"parameter"},
+    "policy": {"policy"},
+    "asked": {"selection"},
+    "enforced": {"selection"},
+    "setting": {"selection"},
+    "waiver": {"waiver"},
+    "scope": {"scope"},
+}
+"""Type of a change between two runs -> types of the causes that describe it."""
 
 
 def format_run(run: Seen) -> str:
@@ -33,6 +49,42 @@ def describe_problem(problem: Irregular) -> str:
     if problem.what == "could not judge":
         return f"{name} could not evaluate all controls (exit code 2)"
     return f"{name} is incomplete: {plural(problem.count, 'result')} of the previous run {'is' if problem.count == 1 else 'are'} missing"
+
+
+def describe_untimely(history: History) -> Iterator[tuple[Seen, str]]:
+    """Yield a sentence for consecutive runs that were not saved at their dates, with the last of them."""
+    for _, entries in groupby(enumerate(history.untimely), key=lambda entry: entry[1].run.run - entry[0]):
+        first, *others = (entry for _, entry in entries)
+        text = f"run {first.run.run}: {first.reason}"
+        last = others[-1].run if others else first.run
+        yield (
+            last,
+            f"runs {first.run.run} to {last.run} may not show the state at their dates ({text})" if others else text,
+        )
+
+
+def describe_cause(cause: Cause) -> str:
+    """Return a cause with its file, commit and author."""
+    return one_line(causes.describe(cause)) + (" (weakens the rules)" if cause.weakens else "")
+
+
+def is_explained(change: Redefined, stored: Iterable[RunCause]) -> bool:
+    """Return whether a stored cause of the same run describes this change, so that it needs no line of its own."""
+    control = change.name.partition(":")[0]
+    return any(
+        entry.run == change.run
+        and entry.cause.kind in _CAUSE_KINDS.get(change.what, ())
+        and (not entry.cause.controls or control in entry.cause.controls or change.what in {"scope", "setting"})
+        for entry in stored
+    )
+
+
+def describe_rules(history: History, few: int = 3) -> Iterator[tuple[Seen, str]]:
+    """Yield each change of the rules or the scope with its run, if possible with its commit and author."""
+    stored = [entry for entry in history.causes if entry.cause.kind in RULE_KINDS]
+    yield from ((entry.run, describe_cause(entry.cause)) for entry in stored)
+    others = [change for change in history.redefined if not is_explained(change, stored)]
+    yield from ((change.run, text) for change, text in describe_changes(replace(history, redefined=others), few))
 
 
 def describe_changes(history: History, few: int = 3) -> Iterator[tuple[Redefined, str]]:
@@ -98,6 +150,10 @@ def describe_change(change: Redefined) -> str:
         return f"{name}: the policy was {'changed' if before and after else 'added' if after else 'removed'}"
     if change.what == "asked":
         return f"{name}: {_describe_aspects(change)}"
+    if change.what == "waiver":
+        if before and after:
+            return f"The waiver for {name} now expires on {after}, not on {before}"
+        return f"A waiver for {name} was added, until {after}" if after else f"The waiver for {name} was removed"
     if change.what == "enforced":
         return f"{name}: {'now affects' if after == 'enforced' else 'no longer affects'} the exit code"
     return f"{name} changed from {before or 'empty'} to {after or 'empty'}"
