@@ -8,10 +8,12 @@ import click
 import msgspec
 from msgspec import Struct
 
+from auditor import config
 from auditor import evidence as documents
 from auditor.cli import common, evaluate, output, report, running, runs
 from auditor.cli.reading import read_document
 from auditor.errors import EvidenceError, UsageError
+from auditor.model.comparison import Comparison
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 
@@ -27,7 +29,7 @@ def command(old: Path, new: Path, store: str | None, formats: tuple[str, ...], e
     """Compare two reports.
 
     OLD and NEW are two JSON reports, two evidence files, or two runs in the run store: a number, `latest`, `previous`
-    or a date. For evidence files and runs, the output includes the changed data.
+    or a date. The output names the cause of each difference, and all changes of the rules.
 
     The exit code is 1 if NEW has a new or worse finding.
     """
@@ -49,10 +51,30 @@ def command(old: Path, new: Path, store: str | None, formats: tuple[str, ...], e
         )
     with common.Progress() as progress:
         reports = [side.report or _evaluate(side, progress) for side in (old_side, new_side)]
-    sides = Sides(reports[0], reports[1], old_side.name, changes.renamed if changes else {}, changes)
-    comparison = compare(sides)
+    policies = None
+    if old_side.stored and new_side.stored:
+        policies = (
+            old_side.stored.store.policies(old_side.stored.run),
+            new_side.stored.store.policies(new_side.stored.run),
+        )
+    path = config.find(common.current_folder(), common.setting("config"))
+    root = path.absolute().parent if path is not None else common.current_folder()
+    renamed = changes.renamed if changes else {}
+    comparison = compare(Sides(reports[0], reports[1], old_side.name, renamed, changes, policies=policies, root=root))
+    comparison = _with_stored_causes(comparison, old_side.stored, new_side.stored)
     output.emit(msgspec.structs.replace(reports[1], comparison=comparison), targets)
     return 0 if exit_zero or comparison.exit_code == 3 else comparison.exit_code
+
+
+def _with_stored_causes(comparison: Comparison, old: runs.StoredRun | None, new: runs.StoredRun | None) -> Comparison:
+    """Return the comparison of two consecutive runs with the causes that the newer run recorded, because it had access
+    to the audited checkouts. They are not used if they explain other results, as after a later rename."""
+    if old is None or new is None or old.run.number + 1 != new.run.number:
+        return comparison
+    causes = new.store.causes(new.run)
+    explained = {key for cause in causes for key in cause.results}
+    is_complete = bool(causes) and explained == {difference.key for difference in comparison.differences}
+    return msgspec.structs.replace(comparison, causes=causes) if is_complete else comparison
 
 
 class _Side(Struct, frozen=True):

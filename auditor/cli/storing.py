@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Mapping
+from pathlib import Path
 from typing import Any
 
 import msgspec
@@ -47,6 +48,8 @@ class Runs(Struct, frozen=True):
     """Previous run. None for the first run."""
     configuration: Mapping[str, str] = {}
     """Path -> text of auditor.yaml and the files that it refers to."""
+    root: Path | None = None
+    """Folder of auditor.yaml."""
 
     def with_previous_schedule(self, configuration: Configuration) -> Configuration:
         """Return the configuration with the previous run, if auditor.yaml contains a schedule."""
@@ -65,7 +68,7 @@ class Runs(Struct, frozen=True):
 
         names = Names(self.settings.renamed, lambda: aliases(library.controls))
         try:
-            comparison = self._compare_with(self.last, report, evidence)
+            comparison = self._compare_with(self.last, report, evidence, library)
             days = past(self.store, self.store.runs(), report, parse_duration(self.settings.every), names)
         except (EvidenceError, StoreError) as error:
             common.print_error(f"The report does not include earlier runs: {error}", *filter(None, [error.hint]))
@@ -86,14 +89,16 @@ class Runs(Struct, frozen=True):
             )
             return report
 
-    def _compare_with(self, previous: Run, report: Report, evidence: Evidence) -> Comparison:
+    def _compare_with(self, previous: Run, report: Report, evidence: Evidence, library: Library) -> Comparison:
         """Return the comparison with the previous run."""
         from auditor.changes.compare import Changes, Sides, compare
         from auditor.policy.former_subjects import current_ids
 
         old, old_evidence = self.store.report(previous, report), self.store.evidence(previous)
         renamed = {**self.settings.renamed, **current_ids(evidence)}
-        sides = Sides(old, report, f"run {previous.number}", renamed, Changes(old_evidence, evidence, renamed))
+        changes, policies = Changes(old_evidence, evidence, renamed), (self.store.policies(previous), library.modules)
+        name = f"run {previous.number}"
+        sides = Sides(old, report, name, renamed, changes, policies=policies, root=self.root, current=True)
         return msgspec.structs.replace(compare(sides), whole=True, decides=False)
 
     def try_save(self, report: Report, evidence: Evidence, library: Library) -> Run | StoreError:
@@ -179,4 +184,4 @@ def open_for_run(configuration: Configuration, place: str | None, without: bool)
         raise StoreError(str(error), " ".join(hints)) from None
     if latest is not None and (wrong := runs.clock_problem(latest, now())):
         common.print_error(f"{store.objects.name}: {wrong}")
-    return Runs(store, settings, latest, configured.configuration_files(configuration))
+    return Runs(store, settings, latest, configured.configuration_files(configuration), configuration.root)

@@ -5,6 +5,7 @@ HELPERS = frozenset(
     {
         "fallback_locations",
         "annotations",
+        "causes",
         "changes",
         "baseline",
         "first_steps",

@@ -305,6 +305,7 @@ def _compare_evaluations(
             renamed=renamed,
             changes=changes,
             explain_source=lambda source: moves.explain_dropped(source, subfolder, read_files),
+            find_path=lambda path: moves.find_path(path, subfolder),
         )
     )
     edits = lines.Edits(moves.files, sides.old.top, sides.new.top, sides.new.top / subfolder, after.report)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Mapping
 from pathlib import Path, PurePosixPath
@@ -48,6 +49,12 @@ class Moves:
                     for container in by_folder.get(folder, ()):
                         renamed[container + was.removeprefix(folder)] = container + now.removeprefix(folder)
         return renamed
+
+    def find_path(self, path: str, subfolder: Path) -> str:
+        """Return the new path of a file or folder, "" if it was not renamed. Both are relative to `subfolder`."""
+        former = posixpath.normpath((subfolder / path).as_posix())
+        new_path = self.files.get(former) or self.folders.get(former)
+        return posixpath.relpath(new_path, subfolder.as_posix()) if new_path else ""
 
     def explain_dropped(self, source: SourceLine, subfolder: Path, read: Container[tuple[str, str]]) -> str:
         """Return why a source of the older side is no longer evaluated although it still exists.

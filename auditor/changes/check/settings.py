@@ -6,8 +6,8 @@ import json
 from collections.abc import Container, Iterator, Mapping
 from pathlib import Path
 
+from auditor.changes.compare.causes.controls import changed_parameters, raises_fail_on
 from auditor.model.comparison import SettingChange
-from auditor.model.control import SEVERITIES
 from auditor.model.record import prefixes
 from auditor.model.report import Report, Result
 from auditor.policy.selection import matches_any
@@ -56,15 +56,14 @@ def _disabled_controls(old_report: Report, new_report: Report) -> Iterator[str]:
         elif new_control is not None and control.enforced and not new_control.enforced:
             yield f"{name}: no longer affects the exit code"
         elif new_control is not None:
-            for key, value in control.values.items():
-                if new_control.values.get(key) != value:
-                    yield f"{name}: `{key}` changes from {json.dumps(value)} to {json.dumps(new_control.values.get(key))}"
+            for key, before, after in changed_parameters(control, new_control):
+                yield f"{name}: `{key}` changes from {json.dumps(before)} to {json.dumps(after)}"
     baselines = [
         {(finding.control, finding.subject) for finding in side.known if finding.state == "known"}
         for side in (old_report, new_report)
     ]
     yield from (f"{control} {subject}: in the baseline" for control, subject in sorted(baselines[1] - baselines[0]))
-    if SEVERITIES.index(new_report.fail_on) > SEVERITIES.index(old_report.fail_on):
+    if raises_fail_on(old_report, new_report):
         yield f"`fail_on` changes from {old_report.fail_on} to {new_report.fail_on}"
     evaluated = {name for name, control in new_report.controls.items() if control.assessed}
     if accepted_unknown := sorted(

@@ -1,4 +1,4 @@
-"""Compare two reports: which results changed, and which facts caused the change.
+"""Compare two reports: which results changed, and why.
 
 Results are matched by control, aspect and resource. If a file was renamed, its results are matched by their new names.
 The same applies to the pipelines of a workflow whose events changed.
@@ -8,18 +8,25 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Mapping
+from contextlib import closing
 from functools import cached_property
+from pathlib import Path
 
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.changes.compare.causes import Audits, Case, FindPath, find_causes
+from auditor.changes.compare.causes.checkouts import Checkouts
+from auditor.changes.compare.causes.context import Policies
 from auditor.changes.compare.facts import Changes, rename_id
 from auditor.changes.compare.removed_results import ExplainSource, RemovedResults
 from auditor.changes.compare.still_unknown import REASON, may_have_changed
 from auditor.model.comparison import CHANGES, FAILING, REGRESSIONS, Change, Comparison, Difference, Side
 from auditor.model.control import SEVERITIES, Aspect, Key, Status, worst_status
 from auditor.model.pipeline_ids import rename_in_message
+from auditor.model.record import prefixes
 from auditor.model.report import Finding, Report, Result, needs_unconfigured_source
+from auditor.policy import waivers
 from auditor.policy.finding_changes import changed_findings, compare_failures
 from auditor.policy.selection import matches_any
 
@@ -41,6 +48,19 @@ class Sides(Struct, frozen=True, dict=True):
     """Facts that changed. None if only the reports are available."""
     explain_source: ExplainSource | None = None
     """Returns why a source is no longer evaluated although it still exists. None if the files are not available."""
+    policies: Policies | None = None
+    """Older and newer policies. None if they are not available."""
+    root: Path | None = None
+    """Folder of `auditor.yaml`, to find commits and moved sources. None if it is not available."""
+    current: bool = False
+    """Whether the newer report was just created from `root`."""
+    find_path: FindPath | None = None
+    """Returns the new path of a moved file or folder. None to search for it in `root`."""
+
+    @cached_property
+    def earlier_waivers(self) -> set[str]:
+        """Names of the waivers in the older report."""
+        return {waivers.name(waiver) for waiver in self.old.waivers}
 
     @cached_property
     def removed_results(self) -> RemovedResults:
@@ -103,7 +123,13 @@ def compare(sides: Sides) -> Comparison:
     added = [number for number, result in enumerate(new.results) if result.key not in listed]
     side = Side(name=sides.name, as_of=old.as_of, evidence_sha256=old.evidence_sha256)
     code = exit_code(differences, new)
-    return Comparison(old=side, differences=differences, unchanged=dict(unchanged), added=added, exit_code=code)
+    cases = [Case(difference, before.get(difference.key), after.get(difference.key)) for difference in differences]
+    with closing(Checkouts(sides.root, old, new, current=sides.current)) as checkouts:
+        audits = Audits(old, new, renamed, sides.changes, sides.policies, checkouts)
+        causes, differences = find_causes(audits, cases, sides.find_path)
+    return Comparison(
+        old=side, differences=differences, causes=causes, unchanged=dict(unchanged), added=added, exit_code=code
+    )
 
 
 def exit_code(differences: Iterable[Difference], report: Report) -> int:
@@ -177,6 +203,21 @@ def _with_pipeline_of(subject: str, result: Result) -> Result:
     return replace(result, findings=findings)
 
 
+def _with_new_name(was: Result, now: Result | None, renamed: Mapping[str, str]) -> Result:
+    """Return an earlier result with the messages of the newer one, if they differ only in a name that changed."""
+    former = next((prefix for prefix in prefixes(was.subject) if prefix in renamed), None) if renamed else None
+    if former is None or now is None:
+        return was
+    messages = {finding.message for finding in now.findings}
+    findings = [
+        replace(finding, message=message)
+        if (message := finding.message.replace(former, renamed[former])) in messages
+        else finding
+        for finding in was.findings
+    ]
+    return replace(was, findings=findings)
+
+
 def _quoted_findings(result: Result) -> tuple[tuple[str, ...], ...]:
     """Return the message and source line of each finding."""
     return tuple(sorted((finding.message, _quoted_line(finding)) for finding in result.findings))
@@ -221,7 +262,8 @@ def _dropped_result(key: Key, was: Result, sides: Sides) -> list[Difference]:
 
 def _compare_results(key: Key, was: Result | None, now: Result | None, sides: Sides) -> Difference | None:
     """Return the difference between two results. None if they are the same."""
-    new_findings, new_messages = changed_findings(was and _with_pipeline_of(key[2], was), now)
+    earlier = was and _with_new_name(_with_pipeline_of(key[2], was), now, sides.renamed)
+    new_findings, new_messages = changed_findings(earlier, now)
     change, reason = _classify(was, now, new_findings, new_messages, sides)
     if change is None and may_have_changed(now, sides.new, sides.changes):
         change, reason = "newly unknown", REASON
@@ -275,4 +317,7 @@ def _classify(
         return sides.removed_results.explain(was) if was is not None else (None, "")
     if before == "fail":
         return ("waived" if after == "waived" else "fixed"), ""
+    if now is not None and now.waiver is not None and before not in {"waived", *_UNDETERMINED}:
+        is_new = waivers.name(sides.new.waivers[now.waiver]) not in sides.earlier_waivers
+        return ("waived" if is_new else None), ""
     return ("now known" if before in _UNDETERMINED else None), ""

@@ -77,7 +77,7 @@ def _locate(locations: list[At], difference: Difference, file: Callable[[str], E
         if edits is None:
             continue
         edited_files.append((at, edits.lines))
-        block = set(_block_lines(edits.text, at.line))
+        block = set(block_lines(edits.text, at.line))
         line = next((line for line in edits.lines if line in block), 0)
         if line:
             return at if line == at.line else At(source=at.source, line=line)
@@ -88,7 +88,7 @@ def _locate(locations: list[At], difference: Difference, file: Callable[[str], E
     return at if nearest == at.line else At(source=at.source, line=nearest)
 
 
-def _block_lines(text: list[str], line: int) -> Iterator[int]:
+def block_lines(text: list[str], line: int) -> Iterator[int]:
     """Yield the number of a line and of the lines indented below it. Yield all numbers if the line is unknown."""
     if not 0 < line <= len(text):
         yield from range(1, len(text) + 1)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections import Counter
+from collections import ChainMap, Counter
 from collections.abc import Iterator, Mapping
 from functools import cached_property
 from itertools import islice
@@ -17,8 +17,8 @@ from auditor.changes.compare.renames import Leaves, find_successors, leaves
 from auditor.model import pipeline_ids
 from auditor.model.comparison import FactChange
 from auditor.model.evidence import KINDS, Evidence
-from auditor.model.place import SourceLine
-from auditor.model.record import Fact, is_within, prefixes
+from auditor.model.place import At, SourceLine
+from auditor.model.record import Fact, Origin, is_within, prefixes
 from auditor.model.report import AskedControl, Result
 
 MAX_FACTS = 6
@@ -52,6 +52,8 @@ class Changes:
         self.old, self.new = old, new
         self._matched_pipelines = match_pipelines(old.pipeline, new.pipeline, lambda name: rename_id(name, renamed))
         self.renamed = {**renamed, **self._matched_pipelines}
+        self.former: dict[FactChange, tuple[At | None, Origin]] = {}
+        """Entry of `all_changes` -> location of the fact in the older document, and its origin."""
         self._ids: dict[tuple[bool, str], list[str]] = {}
         self._far: dict[tuple[frozenset[tuple[str, ...]], str], list[FactChange]] = {}
 
@@ -79,8 +81,12 @@ class Changes:
             for identity in sorted({*before, *new}):
                 was = old[before[identity]] if identity in before else None
                 now = new.get(identity)
-                if was != now:
-                    yield from _changed_fields(kind, identity, was, now, self._matched_pipelines)
+                if was == now:
+                    continue
+                renamed = _with_short_names(self.renamed, before.get(identity, identity), identity)
+                for change in _changed_fields(kind, identity, was, now, renamed):
+                    self.former[change] = (was.at if was else None), (now or was).origin
+                    yield change
 
     def _live_facts(self, kind: str) -> tuple[Mapping[str, Fact], Mapping[str, Fact]]:
         return getattr(self.old.live, kind), getattr(self.new.live, kind)
@@ -91,14 +97,22 @@ class Changes:
         reads = frozenset(name.partition(".")[::2] for names in control.reads.values() for name in names)
         locations = {(finding.at.source, finding.at.line) for finding in result.findings}
         indices = {number for location in locations for number in self._by_location.get(location, ())}
-        indices.update(self._indices_within(result.subject))
+        indices.update(self._indices_within(self.current_id(result.subject)))
         nearest = (self.all_changes[number] for number in sorted(indices))
         changes = list(islice((change for change in nearest if _is_read(reads, change)), MAX_FACTS))
-        key = (reads, result.container)
+        container = self.current_id(result.container)
+        key = (reads, container)
         if not changes and key not in self._far:
-            others = (self.all_changes[number] for number in sorted(self._indices_within(result.container)))
+            others = (self.all_changes[number] for number in sorted(self._indices_within(container)))
             self._far[key] = list(islice((change for change in others if _is_read(reads, change)), MAX_FACTS))
         return changes or self._far[key]
+
+    def is_near(self, change: FactChange, result: Result) -> bool:
+        """Return whether a changed fact belongs to the resource of a result, or is at the line of a finding."""
+        return is_within(change.id, self.current_id(result.subject)) or (
+            change.at is not None
+            and any((found.at.source, found.at.line) == (change.at.source, change.at.line) for found in result.findings)
+        )
 
     @cached_property
     def _by_location(self) -> dict[tuple[str, int], list[int]]:
@@ -244,6 +258,11 @@ def rename_id(identity: str, names: Mapping[str, str]) -> str:
     return identity if known_prefix is None else names[known_prefix] + identity[len(known_prefix) :]
 
 
+def _with_short_names(renamed: Mapping[str, str], old_id: str, new_id: str) -> Mapping[str, str]:
+    """Return the new names. For a renamed fact, add the last part of its ID, which its fields can contain."""
+    return renamed if old_id == new_id else ChainMap({old_id.rpartition("/")[2]: new_id.rpartition("/")[2]}, renamed)  # type: ignore[arg-type]
+
+
 def _changed_fields(
     kind: str, identity: str, was: Fact | None, now: Fact | None, renamed: Mapping[str, str]
 ) -> Iterator[FactChange]:
@@ -269,7 +288,9 @@ def _changed_fields(
 
 
 def _rename_ids(value: Any, renamed: Mapping[str, str]) -> Any:
-    """Return an ID or a list of IDs with their new names. Other values are not changed."""
+    """Return plain data in which all IDs have their new names."""
+    if isinstance(value, dict):
+        return {key: _rename_ids(item, renamed) for key, item in value.items()}
     if isinstance(value, list):
         return [_rename_ids(item, renamed) for item in value]
     return rename_id(value, renamed) if isinstance(value, str) else value

@@ -1,0 +1,74 @@
+"""Find why two audits differ: every change of the rules, and one cause for each changed result."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from msgspec.structs import replace
+
+from auditor.changes.compare.causes.attribution import Attribution, Case, Explanation
+from auditor.changes.compare.causes.context import Audits
+from auditor.changes.compare.causes.controls import parameter_changes, selection_changes
+from auditor.changes.compare.causes.moves import FindPath, MovedSources
+from auditor.changes.compare.causes.policies import policy_changes
+from auditor.changes.compare.causes.scope import scope_changes
+from auditor.changes.compare.causes.waivers import waiver_changes
+from auditor.model.cause import Cause
+from auditor.model.comparison import Difference, FactChange
+from auditor.readers.text.redact import remove_secrets
+from auditor.reports.words import plural
+
+__all__ = ["Audits", "Case", "FindPath", "find_causes"]
+
+_RULES = (parameter_changes, policy_changes, selection_changes, waiver_changes, scope_changes)
+
+
+def find_causes(
+    audits: Audits, cases: Sequence[Case], find_path: FindPath | None
+) -> tuple[list[Cause], list[Difference]]:
+    """Return the causes, and the differences with only the facts that belong to their cause.
+
+    Changes that weaken the rules come first, then the causes in the order of their first difference.
+    """
+    rules = [rule for find in _RULES for rule in find(audits)]
+    attribution = Attribution(audits, rules, MovedSources(audits, find_path))
+    groups: dict[object, tuple[Cause, list[tuple[Case, Explanation]]]] = {}
+    differences = []
+    for case in cases:
+        explanation = attribution.explain(case)
+        groups.setdefault(_identity(explanation.cause), (explanation.cause, []))[1].append((case, explanation))
+        differences.append(replace(case.difference, facts=list(explanation.facts)))
+    for cause in [*attribution.moves.causes.values(), *(rule.cause for rule in rules)]:
+        groups.setdefault(_identity(cause), (cause, []))
+    causes = [_complete(cause, members, attribution) for cause, members in groups.values()]
+    return sorted(causes, key=lambda cause: not cause.weakens), differences
+
+
+def _identity(cause: Cause) -> object:
+    return cause.kind, cause.text, cause.file, cause.commit, tuple(cause.controls[:1])
+
+
+def _complete(cause: Cause, members: list[tuple[Case, Explanation]], attribution: Attribution) -> Cause:
+    """Return a cause with its results and its final text, without secrets."""
+    facts = list(dict.fromkeys(fact for _, explanation in members for fact in explanation.facts))
+    text = cause.text
+    if cause.kind == "file":
+        before, after = attribution.origins.changed_files[cause.file]
+        text = f"`{cause.file}` {'changed' if before and after else 'was added' if after else 'was removed'}"
+        text = _describe_facts(facts) if facts and before and after else text
+        cause = attribution.audits.checkouts.locate(cause, cause.file, members[0][1].line, cause.commit)
+    elif cause.kind in {"setting", "event"}:
+        results = (case.now for case, _ in members if case.now is not None and case.now.subject == cause.text)
+        about = next((result.about for result in results if result.about), "") if cause.kind == "event" else ""
+        text = _describe_facts(facts) + (f": {about.removesuffix('.')}" if about else "")
+    keys = [case.difference.key for case, _ in members]
+    return replace(cause, text=remove_secrets(text), fix=remove_secrets(cause.fix), results=keys)
+
+
+def _describe_facts(facts: list[FactChange]) -> str:
+    """Return the shortest change, and the number of others."""
+    fact = min(facts, key=lambda fact: len(fact.before) + len(fact.after))
+    others = f", with {plural(len(facts) - 1, 'other change')}" if facts[1:] else ""
+    if not fact.field:
+        return f"`{fact.kind}` `{fact.id}` {'is new' if fact.after else 'no longer exists'}{others}"
+    return f"`{fact.kind}.{fact.field}` of `{fact.id}` changed from {fact.before} to {fact.after}{others}"

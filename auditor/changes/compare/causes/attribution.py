@@ -1,0 +1,302 @@
+"""Assign each difference to one cause. If several causes are possible, the cause is `unknown`."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cached_property
+from itertools import islice
+
+from msgspec import Struct
+
+from auditor import collectors
+from auditor.changes.compare.causes.context import Audits, RuleChange
+from auditor.changes.compare.causes.moves import MovedSources
+from auditor.changes.compare.causes.origins import Origin, Origins
+from auditor.changes.compare.causes.waivers import describe_waiver
+from auditor.changes.compare.facts import rename_id
+from auditor.model.cause import Cause
+from auditor.model.comparison import Difference, FactChange
+from auditor.model.gap import Gap
+from auditor.model.place import At
+from auditor.model.record import prefixes
+from auditor.model.report import Report, Result, WaiverLine
+from auditor.policy import waivers
+from auditor.reports.shared import page_url
+from auditor.reports.words import plural
+
+MOST_CANDIDATES = 3
+"""Maximum number of possible causes that an unknown cause names."""
+UNKNOWN = Cause(kind="unknown", text="The cause is unknown")
+_WAIVERS = "organization/waiver/"
+
+
+class Case(Struct, frozen=True):
+    """A difference with both its results."""
+
+    difference: Difference
+    was: Result | None
+    now: Result | None
+
+
+class Explanation(Struct, frozen=True):
+    """The cause of one difference."""
+
+    cause: Cause
+    """For a file, a setting or an event, its text is only the name."""
+    facts: Sequence[FactChange] = ()
+    """Changed facts that connect the cause to the result."""
+    line: int = 0
+    """Line of the change in a file."""
+
+
+class Attribution(Struct, frozen=True, dict=True):
+    """Finds the cause of each difference."""
+
+    audits: Audits
+    rules: list[RuleChange]
+    moves: MovedSources
+
+    def explain(self, case: Case) -> Explanation:
+        """Return the cause of a difference."""
+        cause = self._selection(case) or self._waiver(case) or self._schedule(case) or self._move(case)
+        return Explanation(cause) if cause is not None else self._evidence(case)
+
+    @cached_property
+    def origins(self) -> Origins:
+        return Origins(self.audits)
+
+    @cached_property
+    def _by_waiver(self) -> dict[str, Cause]:
+        return {name: rule.cause for rule in self.rules for name in rule.waivers}
+
+    @cached_property
+    def _current_waivers(self) -> dict[str, WaiverLine]:
+        return {waivers.name(waiver): waiver for waiver in self.audits.new.waivers}
+
+    @cached_property
+    def _general_rules(self) -> list[RuleChange]:
+        return [rule for rule in self.rules if not rule.waivers]
+
+    def _selection(self, case: Case) -> Cause | None:
+        """Return the change that switched the control on or off."""
+        name, aspect, _ = case.difference.key
+        old, new = (report.controls.get(name) for report in (self.audits.old, self.audits.new))
+        was_evaluated, is_evaluated = (control is not None and aspect in control.assessed for control in (old, new))
+        causes = [rule.cause for rule in self._general_rules if name in rule.selects]
+        if was_evaluated == is_evaluated:
+            return causes[0] if causes and case.difference.subject == "*" else None
+        skipped = old if is_evaluated else new
+        reason = skipped.reason.get(aspect, "") if skipped is not None else ""
+        if causes:
+            return next(
+                (cause for cause in causes if cause.text.split("`")[1:2] == [reason.partition("(")[2][:-1]]), causes[0]
+            )
+        sources = [rule.cause for rule in self._general_rules if rule.source and f"sources.{rule.source}" in reason]
+        return sources[0] if len(sources) == 1 else None
+
+    def _waiver(self, case: Case) -> Cause | None:
+        """Return the change or the expiry of the waiver that covers the result, covered it, or is its resource."""
+        difference, was, now = case.difference, case.was, case.now
+        if difference.subject.startswith(_WAIVERS):
+            name = difference.subject.removeprefix(_WAIVERS)
+        elif now is not None and now.waiver is not None:
+            name = waivers.name(self.audits.new.waivers[now.waiver])
+        elif was is not None and was.waiver is not None and difference.after == "fail":
+            name = waivers.name(self.audits.old.waivers[was.waiver])
+        else:
+            return None
+        waiver = self._current_waivers.get(name)
+        if waiver is not None and waiver.state == "expired" and waiver.expires >= self.audits.old.as_of[:10]:
+            text = f"{describe_waiver(waiver)} expired on {waiver.expires}"
+            line = waiver.at.line if waiver.at else 0
+            return Cause(kind="time", text=text, file=self.audits.configuration_file, line=line)
+        if name in self._by_waiver or waiver is None:
+            return self._by_waiver.get(name)
+        renamed = next(filter(None, map(self._rename, [waiver.subject, *waiver.subjects, difference.formerly])), None)
+        return renamed or next(filter(None, map(self.moves.of_file, [waiver.subject, *waiver.subjects])), None)
+
+    def _rename(self, identity: str) -> Cause | None:
+        former = next((prefix for prefix in prefixes(identity) if prefix in self.audits.renamed), None)
+        return Cause(kind="move", text=f"`{former}` was renamed to `{self.audits.renamed[former]}`") if former else None
+
+    def _schedule(self, case: Case) -> Cause | None:
+        """Return why a control about the scheduled runs changed."""
+        if case.difference.subject != "organization/schedule":
+            return None
+        facts = self.audits.changes.new.schedule if self.audits.changes is not None else {}
+        schedule = facts.get(case.difference.subject)
+        if schedule is not None and schedule.missed:
+            missing = plural(schedule.missed, "scheduled run is", "scheduled runs are")
+            return Cause(kind="time", text=f"{missing} missing since run {schedule.number} of {schedule.ran_at[:10]}")
+        if case.now is not None and case.now.findings:
+            return Cause(kind="time", text=case.now.findings[0].message.removesuffix("."))
+        return Cause(kind="time", text="The previous run was on schedule") if case.difference.after == "pass" else None
+
+    def _move(self, case: Case) -> Cause | None:
+        """Return the move that made the result unknown, or removed it."""
+        if not self.moves.causes:
+            return None
+        causes = [self.moves.of_gap(gap) for gap in self._changed_gaps(case.now, self.audits.new)]
+        if case.was is not None and case.difference.after in {None, "not_applicable", "unknown"}:
+            sources = [self.audits.old.sources.get(finding.at.source) for finding in case.was.findings]
+            if self.audits.changes is not None:
+                sources.append(
+                    self.audits.changes.fact_source(self.audits.old.controls[case.was.control], case.was.subject)
+                )
+            causes += [self.moves.of_file(source.uri) for source in sources if source is not None]
+        return next(filter(None, causes), None)
+
+    @cached_property
+    def _common_gaps(self) -> set[tuple[str, str]]:
+        """Type and path of the gaps that both audits have for the same reason, under their older and newer path."""
+        current = {(gap.kind, gap.path, gap.reason) for gap in self.audits.new.gaps}
+        paths = {(gap.kind, gap.path) for gap in self.audits.new.gaps}
+        common = set()
+        for gap in self.audits.old.gaps:
+            path = rename_id(gap.path, self.audits.renamed)
+            if (gap.kind, gap.path, gap.reason) in current or (path != gap.path and (gap.kind, path) in paths):
+                common |= {(gap.kind, gap.path), (gap.kind, path)}
+        return common
+
+    def _changed_gaps(self, result: Result | None, report: Report) -> list[Gap]:
+        """Return the gaps of a result that only its own audit has."""
+        gaps = (report.gaps[reason.gap] for reason in (result.reasons if result else ()) if reason.gap is not None)
+        return [gap for gap in gaps if (gap.kind, gap.path) not in self._common_gaps]
+
+    def _unreadable(self, case: Case) -> Cause | None:
+        """Return the source that can no longer be read, or can be read again."""
+        if gaps := self._changed_gaps(case.now, self.audits.new):
+            gap = min(gaps, key=lambda gap: self._gap_order[gap.reason])
+            return self._gap_cause(gap, self.audits.new, gap.reason)
+        if gaps := self._changed_gaps(case.was, self.audits.old):
+            gap = min(gaps, key=lambda gap: self._gap_order[gap.reason])
+            return self._gap_cause(gap, self.audits.old, f"This gap no longer exists: {gap.reason}")
+        return None
+
+    @cached_property
+    def _gap_order(self) -> dict[str, tuple[int, str]]:
+        """Reason -> sort key. A reason that many gaps share is more likely the root of the others."""
+        counts = Counter(gap.reason for report in (self.audits.old, self.audits.new) for gap in report.gaps)
+        return {reason: (-count, reason) for reason, count in counts.items()}
+
+    def _gap_cause(self, gap: Gap, report: Report, text: str) -> Cause:
+        cause = Cause(kind="source", text=text.removesuffix("."))
+        origin = self.origins.of_source(report.sources.get(gap.source))
+        if origin is None:
+            return cause
+        line, commit = self.audits.checkouts.find_edit(
+            origin.name, *self.origins.changed_files[origin.name], [gap.line]
+        )
+        return self.audits.checkouts.locate(cause, origin.name, line or gap.line, commit)
+
+    def _evidence(self, case: Case) -> Explanation:
+        """Return the changed evidence or rule that explains a result, if there is only one."""
+        difference = case.difference
+        if difference.change == "out of period":
+            return Explanation(self._origin_cause(Origin("time", ""), case, ()).cause)
+        evaluating = [rule for rule in self._general_rules if difference.control in rule.evaluates]
+        collecting = [rule for rule in self._general_rules if rule.collects and self._may_affect(rule, case)]
+        direct = self._direct_origins(case)
+        rules = evaluating
+        if any(rule.source or rule.cause.kind == "scope" for rule in collecting) and not self._has_edited_source(
+            case, direct
+        ):
+            # what is read or counts as production changed, so facts appear and disappear without an edit
+            direct, rules = {}, evaluating or collecting
+        elif (cause := self._unreadable(case)) is not None and not (collecting and not cause.file and not direct):
+            return Explanation(cause)
+        if not direct and not rules:
+            if not collecting and not self._near_facts(case) and (cause := self._rename(difference.formerly)):
+                return Explanation(cause)
+            rules, direct = collecting, self._indirect_origins(case)
+        candidates = [Explanation(rule.cause) for rule in rules]
+        candidates += [self._origin_cause(origin, case, facts) for origin, facts in direct.items()]
+        if len(candidates) == 1:
+            return candidates[0]
+        names = [
+            f"`{entry.cause.text}` changed" if entry.cause.kind in {"file", "setting", "event"} else entry.cause.text
+            for entry in candidates[:MOST_CANDIDATES]
+        ]
+        if not names:
+            return Explanation(self._rename(difference.formerly) or UNKNOWN, self._near_facts(case))
+        others = "; or another change" if len(candidates) > MOST_CANDIDATES else ""
+        text = f"{UNKNOWN.text}. Possible causes: {'; '.join(names)}{others}"
+        return Explanation(Cause(kind="unknown", text=text), self._near_facts(case))
+
+    def _may_affect(self, rule: RuleChange, case: Case) -> bool:
+        """Return whether a change of the collected facts can reach the control."""
+        if not rule.source:
+            return True
+        reports = (self.audits.new, self.audits.old)
+        control = next(r.controls[case.difference.control] for r in reports if case.difference.control in r.controls)
+        kinds = {kind.partition(".")[0] for names in control.reads.values() for kind in names}
+        return any(rule.source in self._readers.get(kind, ()) for kind in kinds)
+
+    @cached_property
+    def _readers(self) -> Mapping[str, list[str]]:
+        return collectors.readers()
+
+    def _has_edited_source(self, case: Case, origins: dict[Origin, list[FactChange]]) -> bool:
+        """Return whether an origin is certainly a change of the systems, and not only read for the first or last time."""
+        return any(
+            all(self.origins.changed_files[origin.name]) if origin.kind == "file" else any(fact.field for fact in facts)
+            for origin, facts in origins.items()
+        )
+
+    def _near_facts(self, case: Case) -> list[FactChange]:
+        """Return the changed facts of the resource, and those at the lines of its findings."""
+        result = case.now or case.was
+        changes = self.audits.changes
+        return [fact for fact in case.difference.facts if changes and result and changes.is_near(fact, result)]
+
+    def _direct_origins(self, case: Case) -> dict[Origin, list[FactChange]]:
+        """Return the origins of the changed facts of the resource. Those that a finding points to take precedence."""
+        pointed = set(self._finding_origins(case))
+        if self.audits.changes is None:
+            return {origin: [] for origin in sorted(pointed)}
+        origins = self._group(self._near_facts(case))
+        return {origin: facts for origin, facts in origins.items() if origin in pointed} or origins
+
+    def _group(self, facts: Sequence[FactChange]) -> dict[Origin, list[FactChange]]:
+        """Return facts by their origin. Facts of a server that belong to another one have the same origin."""
+        origins: dict[Origin, list[FactChange]] = {}
+        for fact in sorted(facts, key=lambda fact: len(fact.id)):
+            if (origin := self.origins.of_fact(fact)) is not None:
+                parents = (Origin(origin.kind, name) for name in prefixes(origin.name) if origin.kind != "file")
+                origins.setdefault(next((parent for parent in parents if parent in origins), origin), []).append(fact)
+        return origins
+
+    def _finding_origins(self, case: Case) -> Iterator[Origin]:
+        for result, report in ((case.now, self.audits.new), (case.was, self.audits.old)):
+            for finding in result.findings if result is not None else ():
+                if (origin := self.origins.of_source(report.sources.get(finding.at.source))) is not None:
+                    yield origin
+
+    def _indirect_origins(self, case: Case) -> dict[Origin, list[FactChange]]:
+        """Return the origins of the other changed facts that the control reads. If these facts follow from something
+        else, return the files and settings that changed in the same repository or cluster."""
+        result = case.now or case.was
+        if origins := self._group(case.difference.facts):
+            return origins
+        if result is None or not case.difference.facts:
+            return {}
+        nearby = islice(self.origins.in_container(result.container).items(), MOST_CANDIDATES + 1)
+        return {origin: [fact] if fact else case.difference.facts for origin, fact in nearby}
+
+    def _origin_cause(self, origin: Origin, case: Case, facts: Sequence[FactChange]) -> Explanation:
+        new = self.audits.new
+        if origin.kind == "time":
+            return Explanation(
+                Cause(kind="time", text="Time passed, so evidence is older or outside the audit period"), facts
+            )
+        locations = [fact.at for fact in facts if fact.at is not None]
+        if origin.kind != "file":
+            page = case.now.page if origin.kind == "event" and case.now and case.now.subject == origin.name else ""
+            link = page or (page_url(new, At(source=locations[0].source)) if locations else "")
+            return Explanation(Cause(kind=origin.kind, text=origin.name, link=link), facts)
+        locations += [finding.at for finding in case.now.findings] if case.now is not None else []
+        lines = [at.line for at in locations if at.source in new.sources and new.sources[at.source].uri == origin.name]
+        line, commit = self.audits.checkouts.find_edit(origin.name, *self.origins.changed_files[origin.name], lines)
+        cause = Cause(kind="file", text=origin.name, file=origin.name, commit=commit)
+        return Explanation(cause, facts, line or next(iter(lines), 0))

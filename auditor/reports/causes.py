@@ -1,0 +1,70 @@
+"""Texts and groups for the causes of a comparison. All formats and notifications share them."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from msgspec import Struct
+
+from auditor.model.cause import RULE_KINDS, Cause
+from auditor.model.comparison import Comparison, Difference
+from auditor.reports.words import one_line
+
+SHORT_HASH = 7
+
+
+class Explained(Struct, frozen=True):
+    """A cause with the differences that it explains."""
+
+    cause: Cause
+    differences: list[Difference]
+
+
+def describe(cause: Cause) -> str:
+    """Return "`gate_quorum.minimum` changed from 3 to 1 in commit 3f2a9c1, by ana (auditor.yaml:12)"."""
+    place = location(cause)
+    return one_line(cause.text) + describe_commit(cause) + (f" ({place})" if place else "")
+
+
+def describe_commit(cause: Cause) -> str:
+    """Return ` in commit 3f2a9c1, by ana`, or "" if the commit is unknown."""
+    if cause.commit is None:
+        return ""
+    author = f", by {one_line(cause.commit.author)}" if cause.commit.author else ""
+    return f" in commit {one_line(cause.commit.id[:SHORT_HASH])}{author}"
+
+
+def location(cause: Cause) -> str:
+    """Return `file:line`, or "" if the cause is not in a file."""
+    return one_line(f"{cause.file}:{cause.line}" if cause.file and cause.line else cause.file)
+
+
+def url(cause: Cause) -> str:
+    """Return the URL of the commit, else that of the line, setting or event. Empty if there is none."""
+    return (cause.commit.link if cause.commit else "") or cause.link
+
+
+def changes_rules(cause: Cause) -> bool:
+    """Return whether the cause changes the audit, and not the audited systems."""
+    return cause.kind in RULE_KINDS or cause.kind == "build"
+
+
+def label(cause: Cause) -> str:
+    """Return the words that introduce a cause."""
+    if cause.weakens:
+        return "Rules may be weaker" if cause.kind in {"policy", "build"} else "Weaker rules"
+    return "Changed rules" if changes_rules(cause) else "Cause"
+
+
+def explained(comparison: Comparison) -> list[Explained]:
+    """Return each cause with its differences, in the order of the comparison."""
+    differences = {difference.key: difference for difference in comparison.differences}
+    return [
+        Explained(cause, [differences[key] for key in cause.results if key in differences])
+        for cause in comparison.causes
+    ]
+
+
+def count_changes(entry: Explained) -> Counter[str]:
+    """Return the number of differences of each type."""
+    return Counter(difference.change for difference in entry.differences)
