@@ -1,6 +1,7 @@
 """Notifications about the audit itself: errors, new stores, overdue runs, and messages that were not delivered."""
 
 import json
+import re
 import shutil
 import signal
 
@@ -126,7 +127,7 @@ def test_new_store_is_reported(organization):
 )
 def test_reading_creates_no_store(organization, command):
     organization.command(*command.split(), "--store", organization.store)
-    assert organization.outcome.code != 0
+    assert re.search("there (is no run store|are no runs)", organization.outcome.out + organization.outcome.err)
     assert not organization.store.exists()
 
 

@@ -57,13 +57,10 @@ def test_new_findings_are_sent(receiver, monkeypatch, form, count):
 def test_nothing_is_sent_without_regressions(receiver, changes):
     there, report = receiver(), compared.report()
     if changes == "nothing new":
-        calm = [
-            difference
-            for difference in report.comparison.differences
-            if difference.change in {"fails otherwise", "out of period", "waived"}
-        ]
-        assert calm
-        changes = {"comparison": minimal.changed(report.comparison, differences=calm)}
+        (finding,) = compared.many(1).comparison.differences
+        calm = [minimal.changed(finding, change=change) for change in ("fails otherwise", "out of period")]
+        calm += [minimal.changed(finding, change=change, aspect="operation") for change in ("gone", "fixed")]
+        changes = {"comparison": minimal.changed(report.comparison, differences=calm, causes=[])}
     assert notify(minimal.changed(report, **changes)) is None
     assert there.asked == 0
 

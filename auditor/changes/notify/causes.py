@@ -114,9 +114,9 @@ class Changes(Struct, frozen=True, dict=True):
             return "accepted" if difference.before == "fail" else None
         if difference.change == "gone" and (difference.control in self._newly_unknown_controls or kind == "move"):
             return None
-        if difference.aspect == "operation" and kind != "source":
-            if difference.change == "gone" or (difference.change == "fixed" and kind in {"time", None}):
-                return None
+        has_aged = difference.change == "gone" or (difference.change == "fixed" and kind in {"time", None})
+        if difference.aspect == "operation" and kind != "source" and has_aged:
+            return None
         return "known" if difference.before in UNDETERMINED else "fixed"
 
     def lines(self) -> Iterator[CauseLine]:
