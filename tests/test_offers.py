@@ -25,6 +25,6 @@ def test_the_image_gets_all_that_the_package_is_made_of():
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())
     wheel = project["tool"]["hatch"]["build"]["targets"]["wheel"]
     needed = [*wheel["packages"], *wheel["force-include"], project["project"]["readme"]]
-    needed += [*project["project"]["license-files"], "pyproject.toml", "uv.lock"]
+    needed += [*project["project"]["license-files"], "pyproject.toml", "uv.lock", "hatch_build.py"]
     given = [line[1:] for line in (ROOT / ".dockerignore").read_text().splitlines() if line.startswith("!")]
     assert [name for name in needed if not any(fnmatch(name, pattern) for pattern in given)] == []

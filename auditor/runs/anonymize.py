@@ -170,7 +170,7 @@ class _Anonymizer:
         )
         return replace(
             cause,
-            text=_CAUSE_TEXTS.get(cause.kind) or self._replace_user(self.replace_names(cause.text)),
+            text=_CAUSE_TEXTS.get(cause.kind) or self.replace_names(self._replace_user(cause.text)),
             commit=commit,
             link=self.replace_names(cause.link) if cause.file else "",
             fix="",

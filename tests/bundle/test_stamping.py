@@ -1,17 +1,27 @@
 """Timestamps of a real authority: `openssl ts` behind a local server."""
 
+import json
+import shutil
 import subprocess
 import threading
 from types import SimpleNamespace as Answer
 
 import pytest
 
+from auditor.cli import cli
+from auditor.cli.execution import run_guarded
 from auditor.errors import BundleError
-from auditor.runs.bundle import timestamp, verifying
+from auditor.readers.text.times import days_before, now
+from auditor.runs.bundle import provenance, timestamp, verifying
 from auditor.runs.bundle.archive import InvalidBundle
+from auditor.runs.provenance import describe
+from auditor.runs.store import Store
+from auditor.runs.store.timestamps import read_time, timestamp_path
+from auditor.runs.store.verifying import verify as verify_store
 from tests import real
 from tests.bundle import making
 from tests.github.wire import listen
+from tests.store.dated import add_run
 
 pytest.importorskip("rfc3161_client")
 
@@ -141,3 +151,90 @@ def test_timestamp_in_a_bundle(folder, authority, tmp_path):
     path = tmp_path / "evidence.zip"
     path.write_bytes(making.make_bundle())
     assert verifying.verify(path, verifying.TrustAnchors(authorities=root)).exit_code == 1
+
+
+def stamped_store(path, authority, *days_ago, stamped=None):
+    """Return a store whose records state that each run was written at its date. All timestamps are from now."""
+    store = Store(str(path / "runs"))
+    for days in days_ago:
+        run = add_run(store, days_before(now(), days))
+        if stamped is None or run.number in stamped:
+            timestamp.stamp_run(store, run, authority)
+    return store
+
+
+def check_origin(store, authorities=b""):
+    return provenance.check(store.objects, store.runs(), authorities)
+
+
+def test_timestamp_proves_its_run_and_earlier_ones(folder, authority, tmp_path):
+    store = stamped_store(tmp_path, authority, 0, 0, stamped={2})
+    check = check_origin(store, (folder / "root.crt").read_bytes())
+    assert check.state == "proven"
+    assert check.details[:2] == ["independent timestamp: run 2", "covered only by the timestamp of a later run: run 1"]
+    assert check_origin(store).state == "not proven"
+    with pytest.raises(InvalidBundle, match="Run 2: the timestamp was not signed by a trusted authority"):
+        check_origin(store, (folder / "authority.crt").read_bytes())
+    add_run(store, now())
+    assert "no independent timestamp: run 3" in check_origin(store).details
+
+
+@pytest.mark.parametrize(
+    ("days", "side", "conclusion"), [(30, "after", "afterwards"), (-30, "before", "in advance")], ids=["past", "future"]
+)
+def test_timestamp_reveals_a_false_clock(folder, authority, tmp_path, days, side, conclusion):
+    store = stamped_store(tmp_path, authority, days)
+    check = check_origin(store, (folder / "root.crt").read_bytes())
+    assert check.state == "not proven"
+    assert check.said.endswith(f"{side} the date of the run, and could have been created {conclusion}.")
+    assert describe(store, store.run(1)).warning.endswith(f" days {side} its date")
+
+
+def test_timestamp_of_another_record_is_wrong(authority, tmp_path):
+    store = stamped_store(tmp_path, authority, 0, 0)
+    assert verify_store(store, "", list).troubles == []
+    first, second = (tmp_path / "runs" / timestamp_path(number) for number in (1, 2))
+    second.unlink()
+    shutil.copy(first, second)
+    with pytest.raises(InvalidBundle, match="Run 2: its timestamp belongs to another record"):
+        check_origin(store)
+    assert [(found.what, found.path) for found in verify_store(store, "", list).troubles] == [
+        ("changed", timestamp_path(2))
+    ]
+    assert describe(store, store.run(2)).timestamp == ""
+    second.rename(second.with_name("00000003.tsr"))
+    with pytest.raises(InvalidBundle, match="belongs to no run"):
+        check_origin(store)
+
+
+def test_time_is_read_without_the_library(authority):
+    stamp = timestamp.request_timestamp(b"record", authority)
+    assert read_time(stamp, b"record") == timestamp.verify_timestamp(stamp, b"record", b"")[0]
+    for length in range(len(stamp)):
+        with pytest.raises(ValueError, match="is not a valid timestamp"):
+            read_time(stamp[:length], b"record")
+
+
+def test_audit_export_and_verify_with_timestamps(folder, authority, tmp_path, monkeypatch, capfd):
+    """A failed request loses no run, and the next timestamp covers it."""
+    monkeypatch.chdir(tmp_path)
+
+    def run(*arguments):
+        return run_guarded(cli, list(arguments)), *capfd.readouterr()
+
+    def audit(address):
+        (tmp_path / "auditor.yaml").write_text(
+            f"organization: my-org\nstore: {{place: runs, timestamp_url: '{address}'}}"
+        )
+        return run("audit")
+
+    assert "auditor.yaml:2" in audit("timestamp.example.com")[2]
+    for address in serve(lambda _: Answer(status=404, headers={}, body=b"", drip=0)):
+        code, _, errors = audit(address)
+    assert "Run 1 was saved without a timestamp: store.timestamp_url: the server returned status 404" in errors
+    assert audit(authority)[0] == code
+    assert run("store", "list")[1].splitlines()[-1].endswith("(timestamped)")
+    assert run("export")[0] == 0
+    code, output, _ = run("verify", "evidence.zip", "--timestamp-ca", str(folder / "root.crt"), "--format", "json")
+    states = {check["what"]: check["state"] for check in json.loads(output)["checks"]}
+    assert (code, states["origin"], states["time"]) == (0, "proven", "not proven")

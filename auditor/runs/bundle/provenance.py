@@ -17,7 +17,8 @@ from auditor.runs.bundle import timestamp
 from auditor.runs.bundle.archive import InvalidBundle
 from auditor.runs.provenance import MAX_DELAY, NOT_RECORDED, compare_times, describe_all, describe_delay
 from auditor.runs.store import Store, record_path
-from auditor.runs.store.timestamps import TIMESTAMPS, read_time, timestamp_path
+from auditor.runs.store.objects import Objects
+from auditor.runs.store.timestamps import TIMESTAMPS, list_timestamps, read_time
 
 WHAT = "origin"
 SHOWN = 5
@@ -27,18 +28,20 @@ MAX_CLOCK_SKEW = 300
 _LIMIT = f"{MAX_DELAY // 3600} hours"
 
 
-def check(store: Store, runs: Sequence[Run], authorities: bytes, *, pseudonyms: bool = False) -> Check:
+def check(objects: Objects, runs: Sequence[Run], authorities: bytes, *, pseudonyms: bool = False) -> Check:
     """Check whether the runs existed at their dates. Raises InvalidBundle for a wrong timestamp, and BundleError.
 
     `authorities` contains the trusted certificates in PEM format.
     """
     if not runs:
         return Check(what=WHAT, state="not proven", said="There is no run whose origin could be shown.")
-    stamps = _read_timestamps(store, runs[-1].number, authorities)
+    store = Store(objects)
+    last = len(store.record_paths())
+    stamps = _read_timestamps(store, last, authorities)
     origins = describe_all(store, runs)
-    existed = _find_earliest_proofs(stamps, runs[-1].number)
+    existed = _find_earliest_proofs(stamps, last)
     problems = [*_find_timing_problems(origins), *_find_order_problems(origins), *_find_unproven(origins, existed)]
-    details = [*(detail for _, detail in problems), *_describe_timestamps(origins), *_describe_origins(origins)]
+    details = [*(detail for _, detail in problems), *_describe_timestamps(origins, existed), *_describe_origins(origins)]
     if problems:
         return Check(
             what=WHAT,
@@ -59,14 +62,14 @@ def check(store: Store, runs: Sequence[Run], authorities: bytes, *, pseudonyms: 
     )
 
 
-def has_timestamps(store: Store) -> bool:
+def has_timestamps(objects: Objects) -> bool:
     """Return whether a run has a timestamp."""
-    return any(store.objects.names(TIMESTAMPS))
+    return any(objects.names(TIMESTAMPS))
 
 
 def _read_timestamps(store: Store, last: int, authorities: bytes) -> dict[int, str]:
     """Return the number of each run with a timestamp -> its time. Raises InvalidBundle and BundleError."""
-    numbers = {timestamp_path(number): number for number in range(1, last + 1)}
+    numbers = list_timestamps(store.objects, last)
     times = {}
     for path in store.objects.names(TIMESTAMPS):
         if path not in numbers:
@@ -164,12 +167,12 @@ def _find_unproven(origins: Sequence[RunOrigin], existed: Mapping[int, str]) -> 
         )
 
 
-def _describe_timestamps(origins: Sequence[RunOrigin]) -> Iterator[str]:
+def _describe_timestamps(origins: Sequence[RunOrigin], existed: Mapping[int, str]) -> Iterator[str]:
     """Yield the runs that have a timestamp, and those that only the timestamp of a later run covers."""
     if stamped := [origin for origin in origins if origin.timestamp]:
         yield f"independent timestamp: {_format_numbers(stamped)}"
-        if others := [origin for origin in origins if not origin.timestamp and origin.number < stamped[-1].number]:
-            yield f"covered only by the timestamp of a later run: {_format_numbers(others)}"
+    if others := [origin for origin in origins if not origin.timestamp and origin.number in existed]:
+        yield f"covered only by the timestamp of a later run: {_format_numbers(others)}"
 
 
 def _describe_origins(origins: Sequence[RunOrigin]) -> Iterator[str]:

@@ -11,6 +11,7 @@ import hashlib
 from datetime import UTC, datetime
 
 from auditor.readers.text.times import format_time
+from auditor.runs.store.objects import Objects
 
 TIMESTAMPS = "timestamps"
 _SHA256 = bytes.fromhex("608648016503040201")
@@ -23,6 +24,12 @@ octet string, and the sequence in it."""
 def timestamp_path(number: int) -> str:
     """Return the path of the timestamp of a run."""
     return f"{TIMESTAMPS}/{number:08}.tsr"
+
+
+def list_timestamps(objects: Objects, last: int) -> dict[str, int]:
+    """Return the existing timestamps of the runs up to number `last`: path -> number. Raises StoreError."""
+    numbers = {timestamp_path(number): number for number in range(1, last + 1)}
+    return {path: numbers[path] for path in objects.names(TIMESTAMPS) if path in numbers}
 
 
 def read_time(stamp: bytes, record: bytes) -> str:
