@@ -71,7 +71,7 @@ def command(
 
     EVIDENCE is a file that `auditor collect` wrote. It is evaluated and exported instead of the run store.
     """
-    from auditor import __version__, package_data
+    from auditor import package_data
     from auditor.model.assessment import Sample
     from auditor.model.bundle import ExportInputs
     from auditor.policy import frameworks
@@ -80,6 +80,7 @@ def command(
     from auditor.runs.bundle import deriving, register, selection, timestamp, writing
     from auditor.runs.history import NO_RENAMES
     from auditor.runs.register import has_register
+    from auditor.version import full_version
 
     edition = frameworks.edition(framework)
     days = runs.parse_period(period)
@@ -115,7 +116,7 @@ def command(
             included = selection.select(exported, complete, records)
             names = runs.names(runs.settings(store)) if not (demo or evidence) else NO_RENAMES
             inputs = ExportInputs(
-                version=__version__,
+                version=full_version(),
                 build=package_data.build_hash(),
                 framework=edition,
                 period=period or "",

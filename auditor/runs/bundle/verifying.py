@@ -29,6 +29,7 @@ from auditor.runs.bundle import (
     SUMS,
     compare_replay,
     keyless,
+    provenance,
     reevaluate,
     register,
     signing,
@@ -43,7 +44,7 @@ from auditor.runs.store.references import referenced_paths
 MAX_MANIFEST = 1 << 28
 SHOWN = 5
 """Maximum number of entries in a list."""
-CHECKS = ("file", "contents", "signature", "time", "runs", "judgement", "answers")
+CHECKS = ("file", "contents", "signature", "time", "runs", "origin", "judgement", "answers")
 """Checks of every bundle in their order. Each is a method of `_BundleChecks`."""
 Progress = Callable[[str], None]
 
@@ -233,7 +234,7 @@ class _BundleChecks:
         """Check when the bundle existed."""
         name, authorities = "time", self._trusted.authorities
         if STAMP not in self._zip.files:
-            if authorities:
+            if authorities and not provenance.has_timestamps(self._zip):
                 raise InvalidBundle("The bundle has no timestamp, but --timestamp-ca requires one.")
             return Check(
                 what=name,
@@ -305,6 +306,12 @@ class _BundleChecks:
                 "The bundle cannot show whether there were later runs.",
             ],
         )
+
+    def origin(self) -> Check:
+        """Check when and by whom the runs were written, and verify their timestamps."""
+        assert self.manifest is not None
+        pseudonyms = "pseudonyms" in self.manifest.asked
+        return provenance.check(self._zip, self._runs, self._trusted.authorities, pseudonyms=pseudonyms)
 
     def judgement(self) -> Check:
         """Evaluate the runs again, and compare the results with the reports."""

@@ -10,12 +10,13 @@ from typing import BinaryIO
 import msgspec
 from msgspec import Struct
 
-from auditor import __version__
 from auditor.model.bundle import Manifest
 from auditor.model.run import Run
 from auditor.runs.bundle import MANIFEST, SIGNATURE, STAMP, STORE, SUMS
 from auditor.runs.store import FILE, Store, record_path
 from auditor.runs.store.references import referenced_paths
+from auditor.runs.store.timestamps import list_timestamps
+from auditor.version import full_version
 
 COMPRESSED = (".xlsx", ".png")
 """Types of files that are already compressed. The contents of a store are compressed, too."""
@@ -64,6 +65,7 @@ def write(
         for name, data in sorted(files.items()):
             add(name, data, packed=name.endswith(COMPRESSED))
         _copy_objects(store, [FILE, *map(record_path, range(1, records + 1))], add)
+        _copy_objects(store, list_timestamps(store.objects, records), add)
         _copy_objects(store, readings, lambda name, data: add(name, data, packed=not name.endswith(".json")))
         written: set[str] = set()
         for run in runs:
@@ -72,7 +74,7 @@ def write(
             _copy_objects(store, sorted(new), lambda name, data: add(name, data, packed=True))
             written |= new
         manifest = Manifest(
-            tool={"name": "auditor", "version": __version__},
+            tool={"name": "auditor", "version": full_version()},
             organization=store.organization,
             asked=dict(requested),
             runs=[run.number for run in runs],
