@@ -41,7 +41,11 @@ def check(objects: Objects, runs: Sequence[Run], authorities: bytes, *, pseudony
     origins = describe_all(store, runs)
     existed = _find_earliest_proofs(stamps, last)
     problems = [*_find_timing_problems(origins), *_find_order_problems(origins), *_find_unproven(origins, existed)]
-    details = [*(detail for _, detail in problems), *_describe_timestamps(origins, existed), *_describe_origins(origins)]
+    details = [
+        *(detail for _, detail in problems),
+        *_describe_timestamps(origins, existed),
+        *_describe_origins(origins),
+    ]
     if problems:
         return Check(
             what=WHAT,
