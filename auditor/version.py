@@ -4,7 +4,7 @@
 loaded. `hatch_build.py` uses it, too, and records the commit in wheels and source archives.
 """
 
-# ruff: noqa: PTH - importing pathlib would slow down `--version`
+# ruff: noqa: PTH112, PTH118, PTH120, PTH123 - importing pathlib would slow down `--version`
 
 from __future__ import annotations
 

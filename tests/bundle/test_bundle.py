@@ -23,7 +23,7 @@ def test_signed_bundle_is_verified(tmp_path):
     """Without a timestamp, the time is not proven."""
     result = verify(making.make_bundle(), tmp_path, key=signing.public_key(making.PUBLIC, "key"))
     states = {check.what: check.state for check in result.checks}
-    assert states == dict.fromkeys(verifying.CHECKS, "proven") | {"time": "not proven", "origin": "not proven"}
+    assert states == dict.fromkeys(verifying.CHECKS, "proven") | {"time": "not proven", "provenance": "not proven"}
     assert result.exit_code == 0
     assert result.manifest["asked"] == making.ASKED
     assert "All reports are identical" in result.checks[-2].said

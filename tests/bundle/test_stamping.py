@@ -237,4 +237,4 @@ def test_audit_export_and_verify_with_timestamps(folder, authority, tmp_path, mo
     assert run("export")[0] == 0
     code, output, _ = run("verify", "evidence.zip", "--timestamp-ca", str(folder / "root.crt"), "--format", "json")
     states = {check["what"]: check["state"] for check in json.loads(output)["checks"]}
-    assert (code, states["origin"], states["time"]) == (0, "proven", "not proven")
+    assert (code, states["provenance"], states["time"]) == (0, "proven", "not proven")

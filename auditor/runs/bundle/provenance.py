@@ -20,7 +20,7 @@ from auditor.runs.store import Store, record_path
 from auditor.runs.store.objects import Objects
 from auditor.runs.store.timestamps import TIMESTAMPS, list_timestamps, read_time
 
-WHAT = "origin"
+WHAT = "provenance"
 SHOWN = 5
 """Maximum number of values, and of ranges of runs, in a list."""
 MAX_CLOCK_SKEW = 300
@@ -121,8 +121,10 @@ def _find_timing_problems(origins: Sequence[RunOrigin]) -> Iterator[tuple[str, s
             first = found[0]
             yield (
                 f"{_count(found, origins, 'was', 'were')} written more than {_LIMIT} {side} the date of the run.",
-                f"written {timing}: {_format_numbers(found)}. Run {first.number} is dated {first.as_of}, but was "
-                f"written at {first.written_at}, {describe_delay(first.as_of, first.written_at)}.",
+                (
+                    f"written {timing}: {_format_numbers(found)}. Run {first.number} is dated {first.as_of}, but was "
+                    f"written at {first.written_at}, {describe_delay(first.as_of, first.written_at)}."
+                ),
             )
     if found := [origin for origin in origins if origin.timing == "not recorded"]:
         yield (
@@ -158,15 +160,21 @@ def _find_unproven(origins: Sequence[RunOrigin], existed: Mapping[int, str]) -> 
         if found := [origin for origin in covered if compare_times(origin.as_of, existed[origin.number]) == timing]:
             first, time = found[0], existed[found[0].number]
             yield (
-                f"{_count(found, origins, 'was', 'were')} first timestamped more than {_LIMIT} {side} the date of the "
-                f"run, and could have been created {'afterwards' if timing == 'late' else 'in advance'}.",
-                f"timestamped {timing}: {_format_numbers(found)}. Run {first.number} is dated {first.as_of}, but the "
-                f"first timestamp that covers it is from {time}, {describe_delay(first.as_of, time)}.",
+                (
+                    f"{_count(found, origins, 'was', 'were')} first timestamped more than {_LIMIT} {side} the date of the "
+                    f"run, and could have been created {'afterwards' if timing == 'late' else 'in advance'}."
+                ),
+                (
+                    f"timestamped {timing}: {_format_numbers(found)}. Run {first.number} is dated {first.as_of}, but the "
+                    f"first timestamp that covers it is from {time}, {describe_delay(first.as_of, time)}."
+                ),
             )
     if found := [origin for origin in origins if origin.number not in existed]:
         yield (
-            f"{_count(found, origins, 'has', 'have')} no independent timestamp, and could have been created "
-            "afterwards with a false clock.",
+            (
+                f"{_count(found, origins, 'has', 'have')} no independent timestamp, and could have been created "
+                "afterwards with a false clock."
+            ),
             f"no independent timestamp: {_format_numbers(found)}",
         )
 

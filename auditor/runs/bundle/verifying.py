@@ -44,7 +44,7 @@ from auditor.runs.store.references import referenced_paths
 MAX_MANIFEST = 1 << 28
 SHOWN = 5
 """Maximum number of entries in a list."""
-CHECKS = ("file", "contents", "signature", "time", "runs", "origin", "judgement", "answers")
+CHECKS = ("file", "contents", "signature", "time", "runs", "provenance", "judgement", "answers")
 """Checks of every bundle in their order. Each is a method of `_BundleChecks`."""
 Progress = Callable[[str], None]
 
@@ -307,7 +307,7 @@ class _BundleChecks:
             ],
         )
 
-    def origin(self) -> Check:
+    def provenance(self) -> Check:
         """Check when and by whom the runs were written, and verify their timestamps."""
         assert self.manifest is not None
         pseudonyms = "pseudonyms" in self.manifest.asked
