@@ -1,0 +1,36 @@
+"""State in one line what the checks of a bundle prove, and what they do not."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from auditor.model.bundle import Check
+
+_CLAIMS = {
+    "contents": "the files match their hashes",
+    "signature": "who signed the bundle",
+    "time": "when the bundle existed",
+    "runs": "the chain of runs is unbroken",
+    "period": "the runs cover the period",
+    "provenance": "when the runs were written",
+    "judgement": "the results follow from the evidence and the policies",
+    "answers": "the evidence matches the recorded responses",
+    "register": "the register follows from its readings",
+    "pages": "the pages, tables and workbooks show what the runs contain",
+}
+"""Name of a check -> what it proves."""
+_NEVER_PROVEN = "that the evidence is a true and complete copy of the systems"
+
+
+def conclude(checks: Sequence[Check]) -> str:
+    """Return the conclusion from the checks."""
+    if wrong := next((check for check in checks if check.state == "wrong"), None):
+        return f"Invalid, so nothing is proven. {wrong.said}"
+    claims = [(_CLAIMS[check.what], check.state == "proven") for check in checks if check.what in _CLAIMS]
+    proven = [claim for claim, is_proven in claims if is_proven]
+    unproven = [
+        claim if claim.startswith(("who ", "when ")) else f"that {claim}"
+        for claim, is_proven in reversed(claims)  # the pages first, because an assessor reads them
+        if not is_proven
+    ]
+    return f"Proven: {'; '.join(proven)}. Not proven: {'; '.join([*unproven, _NEVER_PROVEN])}."

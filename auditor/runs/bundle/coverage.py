@@ -1,0 +1,80 @@
+"""Check whether the runs of a bundle cover its period.
+
+The signer can remove runs and build the chain of records again. What remains is a time without a run.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import pairwise
+
+from msgspec.structs import replace
+
+from auditor.model.bundle import Check
+from auditor.model.run import Run
+from auditor.readers.text.times import parse_time, seconds_between
+from auditor.reports.words import plural
+from auditor.runs.assessment.period import Period
+from auditor.runs.bundle.inputs import describe_record
+from auditor.runs.bundle.reevaluate import shorten_list
+from auditor.runs.history.days import count_missing_runs
+
+WHAT = "period"
+_DAY = 86400
+
+
+def check(period: Period, all_runs: Sequence[Run], complete: Sequence[Run]) -> Check:
+    """Return whether each run that was due in the period exists with its contents. Raises ValueError for an invalid
+    time."""
+    runs = sorted(period.select_runs(all_runs), key=lambda run: run.as_of)
+    if not runs:
+        return Check(what=WHAT, state="not proven", said="There is no run in the period.")
+    included = {run.number for run in complete}
+    gaps = [
+        *_gaps_at_start(period, runs[0]),
+        *(gap for earlier, later in pairwise(runs) for gap in _gaps_between(earlier, later)),
+        *_gaps_at_end(period, runs[-1], all_runs[-1]),
+    ]
+    bare = [f"Only the record is left of {describe_record(run)}." for run in runs if run.number not in included]
+    first, last = period.first or runs[0].as_of[:10], period.last or runs[-1].as_of[:10]
+    days = len({run.as_of[:10] for run in runs if period.contains(run.as_of)})
+    total = _count_days(first, last) + 1
+    said = f"The period {first} to {last} has a run on {days:,} of {plural(total, 'day')}."
+    if gaps or bare:
+        return Check(
+            what=WHAT,
+            state="not proven",
+            said=said,
+            details=[*shorten_list(gaps), *shorten_list(bare)],
+            hint="Ask the organization why this evidence is missing. Compare the runs with the log of its scheduler.",
+        )
+    schedule = " No scheduled run is missing." if any(run.every for run in runs) else ""
+    return Check(what=WHAT, state="proven", said=said + schedule)
+
+
+def _count_days(earlier: str, later: str) -> int:
+    """Return the number of days from one date to another."""
+    return seconds_between(f"{earlier[:10]}T00:00:00Z", f"{later[:10]}T00:00:00Z") // _DAY
+
+
+def _gaps_at_start(period: Period, first: Run) -> Iterator[str]:
+    days = _count_days(period.first or first.as_of, first.as_of)
+    if days * _DAY >= max(first.every, _DAY):
+        yield f"The period starts {plural(days, 'day')} before its first run, run {first.number} of {first.as_of[:10]}."
+
+
+def _gaps_between(earlier: Run, later: Run) -> Iterator[str]:
+    between = f"between run {earlier.number} ({earlier.as_of[:10]}) and run {later.number} ({later.as_of[:10]})"
+    if count := count_missing_runs(earlier, parse_time(later.as_of)):
+        yield f"{plural(count, 'scheduled run is', 'scheduled runs are')} missing {between}."
+    elif not earlier.every and (days := _count_days(earlier.as_of, later.as_of) - 1) > 0:
+        yield f"There is no run on {plural(days, 'day')} {between}, and no schedule explains this."
+    elif later.every < earlier.every and count_missing_runs(replace(earlier, every=later.every), parse_time(later.as_of)):
+        yield f"The schedule changes {between}. According to the new one, runs are missing."
+
+
+def _gaps_at_end(period: Period, last: Run, latest: Run) -> Iterator[str]:
+    days = _count_days(last.as_of, period.last or last.as_of)
+    if days * _DAY >= max(last.every, _DAY):
+        cut = " Later runs may have been removed." if latest.number == last.number else ""
+        yield f"The period ends {plural(days, 'day')} after its last run, run {last.number} of {last.as_of[:10]}.{cut}"

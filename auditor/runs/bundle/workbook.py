@@ -1,0 +1,185 @@
+"""Read and compare workbooks as a reader sees them, independent of the versions of zlib and XlsxWriter.
+
+Everything in a workbook counts, except for what `_IGNORED` lists. Unknown content, such as a picture or a conditional
+format that covers a cell, is therefore a difference. The workbook can be malicious.
+"""
+
+from __future__ import annotations
+
+import io
+import re
+from collections.abc import Iterator
+from functools import cached_property
+from itertools import zip_longest
+from xml.etree.ElementTree import Element, ParseError, fromstring
+
+from auditor.errors import BundleError
+from auditor.runs.bundle.archive import BundleArchive, InvalidBundle
+
+MAX_SIZE = 1 << 30
+"""Maximum size of all parts in bytes, uncompressed."""
+MAX_GROWTH = 4
+"""How many times larger than its derived version a workbook can be, uncompressed."""
+MALFORMED = (InvalidBundle, BundleError, ParseError, LookupError, ValueError, OverflowError, RecursionError)
+"""Errors that a damaged workbook can cause."""
+_PART = re.compile(r"[\w.\[\]-]+(/[\w.-]+)*", re.ASCII)
+_STYLES, _STRINGS, _THEME = "xl/styles.xml", "xl/sharedStrings.xml", "xl/theme/theme1.xml"
+_MAIN = "{http://schemas.openxmlformats.org/spreadsheetml/2006/main}"
+_RELATION = "{http://schemas.openxmlformats.org/officeDocument/2006/relationships}id"
+_IGNORED = frozenset({
+    _STYLES, _STRINGS,  # compared as part of each cell
+    "docProps/app.xml", "docProps/core.xml",
+    f"{_MAIN}fileVersion", f"{_MAIN}calcPr", f"{_MAIN}dimension", f"{_MAIN}sheetData",  # rows are compared separately
+    "spans", "customHeight", "defaultThemeVersion", "xWindow", "yWindow", "windowWidth", "windowHeight",
+    "{http://www.w3.org/XML/1998/namespace}space",
+})  # fmt: skip
+"""Parts, elements and attributes that do not affect what a sheet shows, or that are compared in another way."""
+_LINE_HEIGHT = 15
+"""Height of a line in points. Greater heights are not compared, because they depend on the Unicode data of Python."""
+
+
+class Workbook:
+    """The parts of a workbook. All methods can raise the errors in `MALFORMED`."""
+
+    def __init__(self, data: bytes, expected: Workbook | None = None) -> None:
+        """Open a workbook. Its size is limited by that of the `expected` one."""
+        self._archive = BundleArchive(io.BytesIO(data), _PART)
+        self.parts = self._archive.files
+        self.size: int = sum(map(self._archive.size, self.parts))
+        if expected is not None and self.size > min(MAX_SIZE, MAX_GROWTH * expected.size + (1 << 20)):
+            raise ValueError("it is much larger than the runs can explain")
+
+    def content(self, part: str) -> bytes:
+        """Return a part, or nothing if it is missing."""
+        return self._archive.content(part) if part in self.parts else b""
+
+    def parse(self, part: str) -> Element:
+        """Return the root element of a part."""
+        text = self._archive.content(part).decode()
+        if "<!" in text or "\0" in text:
+            raise ValueError(f"{part} contains a declaration or a comment")
+        return fromstring(text)  # noqa: S314 - without declarations, there are no entities
+
+    @cached_property
+    def sheets(self) -> dict[str, str]:
+        """Name of each sheet -> its part."""
+        targets = {link.get("Id"): link.get("Target") for link in self.parse("xl/_rels/workbook.xml.rels")}
+        sheets = self.parse("xl/workbook.xml").iter(f"{_MAIN}sheet")
+        return {sheet.attrib["name"]: f"xl/{targets[sheet.get(_RELATION)]}" for sheet in sheets}
+
+    @cached_property
+    def _strings(self) -> list[Element]:
+        return list(self.parse(_STRINGS))
+
+    @cached_property
+    def _styles(self) -> list[object]:
+        """Each cell format, with its font, fill, border and number format instead of their numbers."""
+        root = self.parse(_STYLES)
+        lists = {element.tag.removeprefix(_MAIN): list(element) for element in root}
+        codes = {entry.get("numFmtId"): entry.get("formatCode") for entry in lists.get("numFmts", [])}
+        return [
+            (
+                codes.get(style.get("numFmtId"), style.get("numFmtId")),
+                [_normalize(lists[f"{name}s"][_index(style, f"{name}Id")]) for name in ("font", "fill", "border")],
+                [_normalize(child) for child in style],
+                [_normalize(colors) for colors in lists.get("colors", [])],
+            )
+            for style in lists["cellXfs"]
+        ]
+
+    def rows(self, part: str) -> list[Element]:
+        """Return the rows of a sheet."""
+        return [row for data in self.parse(part).findall(f"{_MAIN}sheetData") for row in data]
+
+    def _values(self, cell: Element) -> list[Element]:
+        """Return the children of a cell, with a shared string instead of its number."""
+        if cell.get("t") != "s":
+            return [part for child in cell for part in (child if child.tag == f"{_MAIN}is" else [child])]
+        return [
+            part
+            for child in cell
+            for part in (self._strings[int(child.text or "")] if child.tag == f"{_MAIN}v" else [child])
+        ]
+
+    def text(self, cell: Element) -> str:
+        """Return the text of a cell."""
+        return "".join(text for value in self._values(cell) for text in value.itertext())
+
+    def appearance(self, cell: Element) -> object:
+        """Return the position, type, value, formula and format of a cell."""
+        attributes = {**cell.attrib, "s": self._styles[_index(cell, "s")]}
+        attributes["t"] = {"s": "inlineStr"}.get(cell.get("t", "n"), cell.get("t", "n"))
+        return cell.tag, attributes, [_normalize(value) for value in self._values(cell)]
+
+
+def find_difference(packed: bytes, derived: bytes) -> str:
+    """Return the first difference that a reader can see, or "" if there is none."""
+    expected = Workbook(derived)
+    try:
+        return next(_differences(Workbook(packed, expected), expected), "")
+    except MALFORMED as error:
+        return f"it cannot be read: {error}"
+
+
+def _differences(actual: Workbook, expected: Workbook) -> Iterator[str]:
+    same_formats = all(actual.content(part) == expected.content(part) for part in (_STYLES, _STRINGS))
+    for name in sorted(actual.sheets.keys() ^ expected.sheets.keys()):
+        yield f"sheet `{name}` is {'added' if name in actual.sheets else 'missing'}"
+    for sheet in actual.parse("xl/workbook.xml").iter(f"{_MAIN}sheet"):
+        if sheet.get("state", "visible") != "visible":
+            yield f"sheet `{sheet.get('name')}` is hidden"
+    for part in sorted((set(actual.parts) ^ set(expected.parts)) - _IGNORED):
+        yield f"its part {part} is {'added' if part in actual.parts else 'missing'}"
+    names = {part: name for name, part in expected.sheets.items()}
+    for part in expected.parts:
+        if part in _IGNORED or (same_formats and actual.content(part) == expected.content(part)):
+            continue
+        if part in names:
+            yield from (f"sheet `{names[part]}`: {text}" for text in _row_differences(actual, expected, part))
+        if _layout(actual, part) != _layout(expected, part):
+            yield f"sheet `{names[part]}`: its columns, links or layout differ" if part in names else f"{part} differs"
+
+
+def _row_differences(actual: Workbook, expected: Workbook, part: str) -> Iterator[str]:
+    for row, derived in zip_longest(actual.rows(part), expected.rows(part)):
+        if row is None or derived is None or row.get("r") != derived.get("r"):
+            yield f"row {row.get('r')} is added" if derived is None else f"row {derived.get('r')} is missing"
+            return
+        if not float(row.get("ht", _LINE_HEIGHT)) >= _LINE_HEIGHT or row.get("hidden", "0") != "0":
+            yield f"row {row.get('r')} is hidden"
+        if (row.tag, _attributes(row) | {"ht": ""}, len(row)) != (
+            derived.tag,
+            _attributes(derived) | {"ht": ""},
+            len(derived),
+        ):
+            yield f"row {row.get('r')} has other cells or another format"
+        for cell, original in zip(row, derived, strict=False):
+            if cell.find(f"{_MAIN}f") is not None:
+                yield f"cell {cell.get('r')} contains a formula"
+            elif (text := actual.text(cell)) != expected.text(original):
+                yield f"cell {cell.get('r')} is `{text[:80]}`, not `{expected.text(original)[:80]}`"
+            elif actual.appearance(cell) != expected.appearance(original):
+                yield f"cell {cell.get('r')} has another format"
+
+
+def _layout(workbook: Workbook, part: str) -> object:
+    """Return a part without its rows. Of the theme, only the colors can hide a text."""
+    root = workbook.parse(part)
+    return [_normalize(colors) for colors in root.iterfind(".//{*}clrScheme")] if part == _THEME else _normalize(root)
+
+
+def _normalize(element: Element) -> object:
+    children = [_normalize(child) for child in element if child.tag not in _IGNORED]
+    return element.tag, _attributes(element), (element.text or "") if not len(element) else "", children
+
+
+def _attributes(element: Element) -> dict[str, str]:
+    attributes = {name: value for name, value in element.attrib.items() if name not in _IGNORED}
+    return attributes | ({"width": str(int(float(attributes["width"])))} if "width" in attributes else {})
+
+
+def _index(element: Element, attribute: str) -> int:
+    """Return an attribute that refers to an entry of a list."""
+    if not (value := element.get(attribute, "0")).isdecimal():
+        raise ValueError(f"`{value[:20]}` is not the number of a format")
+    return int(value)
