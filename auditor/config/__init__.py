@@ -15,13 +15,16 @@ import msgspec
 from msgspec import Struct
 
 from auditor.config import baseline
+from auditor.config.responses import check_responses
 from auditor.errors import ConfigurationError
 from auditor.model.configuration import (
     BuilderSpec,
     ChangeSettings,
     CommonScope,
+    DeclaredResponse,
     DeclaredWaiver,
     Known,
+    ManagementResponse,
     Production,
     Resolved,
     Scope,
@@ -83,6 +86,8 @@ class Configuration(Struct, frozen=True):
     omits_sources: bool = False
     """Whether `auditor.yaml` lacks the key `sources`, so that they are detected in its folder."""
     changes: ChangeSettings | None = None
+    responses: list[ManagementResponse] = []
+    """Management's responses to deviations. Only `auditor export` uses them."""
 
 
 class _Scope(CommonScope, frozen=True, kw_only=True):
@@ -101,6 +106,7 @@ class _Root(Record, frozen=True, kw_only=True):
     policies: list[str] = []
     controls: Selection = msgspec.field(default_factory=Selection)
     waivers: list[DeclaredWaiver] = []
+    responses: list[DeclaredResponse] = []
     baseline: str = baseline.NAME
     store: StoreSettings | None = None
     changes: ChangeSettings | None = None
@@ -219,6 +225,7 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         root.store,
         omits_sources=node.get("sources") is None,
         changes=root.changes,
+        responses=check_responses(root.responses, node),
     )
 
 

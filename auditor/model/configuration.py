@@ -141,6 +141,32 @@ class DeclaredWaiver(Record, frozen=True, kw_only=True):
     """Expiry date (YYYY-MM-DD)."""
 
 
+class DeclaredResponse(Record, frozen=True, kw_only=True):
+    """Management's response to a deviation. It appears in the evidence bundle, and changes no result."""
+
+    control: str
+    """ID of the control."""
+    subject: str = ""
+    """Resource exactly as the report prints it."""
+    subjects: list[str] = []
+    """Several resources, as names or globs."""
+    deviation: str
+    """A day on which the deviation existed, or the day of the event (YYYY-MM-DD, in UTC)."""
+    response: str
+    """What management states about the deviation."""
+    by: str
+    """Person who responds."""
+    date: str
+    """Date of the response (YYYY-MM-DD)."""
+
+
+class ManagementResponse(DeclaredResponse, frozen=True, kw_only=True):
+    """Management's response with its location."""
+
+    line: int = 0
+    """Line in `auditor.yaml`."""
+
+
 class StoreSettings(Record, frozen=True, kw_only=True):
     """Where the runs of this audit are kept."""
 
