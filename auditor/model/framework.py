@@ -19,7 +19,8 @@ class Clause(Record, frozen=True, kw_only=True):
     text: str
     """Content of the clause, in our own words."""
     families: dict[str, Relationship]
-    """Control family -> relationship between its controls and the clause."""
+    """Control family -> relationship between the clause and those controls of the family that name it. Other controls
+    of the family are not related to the clause."""
 
 
 class Framework(Record, frozen=True, kw_only=True):

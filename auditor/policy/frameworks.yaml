@@ -1,13 +1,14 @@
 # Editions of frameworks: the clauses that controls can name, summarized in our own words, and how each control family
-# relates to them.
+# relates to them.  A family is not related to a clause as a whole: the relationship applies only to its controls that
+# name the clause under `frameworks` in their METADATA.
 #
 #   supports             the family tests a requirement of the clause
 #   partially_supports   the clause is related to what the family tests
 #   evidence_for         the results of the family are evidence for an assessor of the clause
 #
 # The IDs are those of the publisher in this edition.  For slsa-1.2, they are names of requirements and threats, because
-# the meaning of level numbers differs between drafts.  Other editions get their own entry.  AICPA, PCI SSC and CIS own
-# the original texts: read them at `url`.
+# the meaning of level numbers differs between drafts.  Other editions get their own entry.  For cra-2024-2847, they
+# begin with the part of Annex I.  AICPA, PCI SSC, CIS and ISO own the original texts: read them at `url`.
 
 soc2-tsc-2017-2022:
   title: SOC 2, Trust Services Criteria
@@ -267,16 +268,45 @@ pci-4.0.1:
 osps-baseline:
   title: Open Source Project Security Baseline
   short: OSPS
-  edition: as published in July 2026
-  url: https://baseline.openssf.org/
+  edition: "2026-02-19"
+  url: https://baseline.openssf.org/versions/2026-02-19
   clauses:
-    OSPS-AC-03.01: {text: "nothing is committed directly to the primary branch", supports: [branches, duties]}
-    OSPS-AC-03.02: {text: "the primary branch is not deleted by accident", supports: [branches, duties]}
-    OSPS-BR-06: {text: "a release comes with signatures and hashes", supports: [signatures, attestations]}
-    OSPS-BR-06.01: {text: "a release is signed, or listed with its hashes in a signed manifest", supports: [signatures, attestations]}
-    OSPS-QA-02.02: {text: "a released binary comes with an SBOM", supports: [attestations]}
-    OSPS-QA-03: {text: "failed checks are resolved before a change is accepted", supports: [branches, pipelines], partially_supports: [migrations]}
-    OSPS-QA-07.01: {text: "a person other than the author approves each change before it is merged", supports: [duties, branches]}
+    OSPS-AC-03.01:
+      text: nothing is committed directly to the primary branch
+      supports: [duties, branches]
+    OSPS-AC-03.02:
+      text: the primary branch is not deleted by accident
+      supports: [branches]
+    OSPS-AC-04.02:
+      text: a pipeline job has only the permissions that it needs
+      partially_supports: [credentials]
+    OSPS-BR-01.03:
+      text: a pipeline that runs untrusted code cannot access privileged credentials
+      supports: [pipelines, credentials]
+    OSPS-BR-02.01:
+      text: each release has a unique version identifier
+      partially_supports: [digests]
+    OSPS-BR-06.01:
+      text: a release is signed, or listed with its hashes in a signed manifest
+      supports: [signatures, attestations]
+    OSPS-BR-07.01:
+      text: unencrypted secrets are kept out of version control
+      partially_supports: [signatures]
+    OSPS-QA-02.02:
+      text: a released binary comes with an SBOM
+      supports: [attestations]
+    OSPS-QA-03.01:
+      text: status checks pass, or are deliberately bypassed, before a commit reaches the primary branch
+      supports: [branches]
+    OSPS-QA-06.01:
+      text: a pipeline runs automated tests before a commit is accepted
+      supports: [pipelines]
+    OSPS-QA-07.01:
+      text: a person other than the author approves each change before it is merged
+      supports: [duties, branches]
+    OSPS-VM-05.03:
+      text: changes with vulnerable or malicious dependencies are blocked automatically
+      partially_supports: [pipelines]
 
 nist-800-53-r5:
   title: NIST SP 800-53, Security and Privacy Controls
@@ -295,3 +325,168 @@ nist-800-53-r5:
     CM-8: {text: "there is an inventory of the system components", supports: [attestations]}
     SR-4: {text: "the provenance of components is documented and kept", supports: [attestations]}
     SR-11: {text: "components are authentic", partially_supports: [attestations, signatures]}
+
+iso27001-2022:
+  title: ISO/IEC 27001, Annex A
+  short: ISO 27001
+  edition: "2022"
+  url: https://www.iso.org/standard/27001
+  clauses:
+    A.5.3:
+      text: duties that conflict are assigned to different people
+      supports: [duties, branches, audit]
+    A.5.15:
+      text: rules define who can access which information and systems, and are enforced
+      partially_supports: [credentials]
+    A.5.17:
+      text: passwords, keys and tokens are issued and handled in a controlled way
+      partially_supports: [credentials]
+    A.5.21:
+      text: security risks from the supply chain of IT products and services are managed
+      partially_supports: [digests]
+    A.5.36:
+      text: the organization regularly checks that its own security rules are followed
+      evidence_for: [duties, audit]
+    A.5.37:
+      text: operating procedures are written down and available to the people who need them
+      partially_supports: [migrations]
+    A.8.2:
+      text: privileged access is limited and managed
+      partially_supports: [credentials]
+    A.8.4:
+      text: access to source code and development tools is controlled
+      supports: [duties, branches]
+    A.8.5:
+      text: authentication is strong enough for the systems that it protects
+      partially_supports: [credentials]
+    A.8.8:
+      text: vulnerabilities of the systems in use are identified, evaluated and handled
+      partially_supports: [pipelines]
+      evidence_for: [attestations]
+    A.8.9:
+      text: configurations are defined, applied and monitored
+      supports: [pipelines, audit]
+      partially_supports: [digests]
+    A.8.19:
+      text: the installation of software on production systems is controlled
+      supports: [signatures, digests, attestations, duties]
+    A.8.24:
+      text: rules govern the use of cryptography and the management of keys
+      partially_supports: [signatures]
+    A.8.28:
+      text: developers follow secure coding practices
+      partially_supports: [pipelines]
+    A.8.29:
+      text: security is tested during development and before acceptance
+      partially_supports: [attestations, branches, pipelines]
+    A.8.31:
+      text: development, test and production environments are separated and protected
+      partially_supports: [rollouts, duties, pipelines]
+    A.8.32:
+      text: changes to systems follow a controlled procedure
+      supports: [digests, migrations, rollouts, attestations, duties, branches, pipelines]
+
+dora-2024-1774:
+  title: DORA, technical standards for ICT risk management
+  short: DORA
+  edition: Delegated Regulation (EU) 2024/1774, Article 17
+  url: https://eur-lex.europa.eu/eli/reg_del/2024/1774/oj
+  clauses:
+    17(1)(a):
+      text: each change is checked against the security requirements
+      partially_supports: [pipelines, attestations]
+    17(1)(b):
+      text: the role that approves a change is independent of the roles that request and implement it
+      supports: [duties, branches]
+    17(1)(c)(ii):
+      text: responsibilities are assigned so that each change has a suitable transition
+      evidence_for: [rollouts, migrations]
+    17(1)(c)(iii):
+      text: responsibilities are assigned so that the testing and completion of each change are controlled
+      evidence_for: [rollouts, branches, pipelines, duties, digests]
+    17(1)(e):
+      text: it is defined how, and by whom, a failed change is aborted or recovered from
+      partially_supports: [rollouts, migrations]
+    17(1)(f):
+      text: emergency changes follow a procedure with safeguards
+      partially_supports: [duties, branches]
+    17(1)(g):
+      text: emergency changes are recorded, evaluated and approved afterwards
+      partially_supports: [duties]
+
+nis2-2024-2690:
+  title: NIS2, technical and methodological requirements
+  short: NIS2
+  edition: Implementing Regulation (EU) 2024/2690, Annex
+  url: https://eur-lex.europa.eu/eli/reg_impl/2024/2690/oj
+  clauses:
+    2.2.1:
+      text: the organization regularly checks that its security rules are followed, and reports to management
+      evidence_for: [audit]
+    2.2.3:
+      text: these checks of the security rules run on a schedule, and after significant incidents and changes
+      partially_supports: [audit]
+    6.2.2(c):
+      text: development environments have security requirements
+      evidence_for: [pipelines, digests, attestations]
+    6.2.2(d):
+      text: security tests are part of development
+      supports: [pipelines, attestations]
+    6.3.1:
+      text: configurations are defined, documented, applied and monitored
+      supports: [audit, pipelines]
+      partially_supports: [digests]
+    6.4.1:
+      text: changes to systems follow a change management procedure
+      supports: [duties, branches, pipelines, migrations]
+    6.4.2:
+      text: releases and other changes are documented, tested and assessed for their impact before they take effect
+      partially_supports: [rollouts, branches, pipelines, duties, digests]
+    6.4.3:
+      text: if an emergency change skips the procedure, its result and the reason are documented
+      partially_supports: [duties]
+    6.9.2:
+      text: malicious or unauthorized software is detected or prevented from running
+      supports: [signatures, attestations]
+    6.10.1:
+      text: vulnerabilities of the systems in use are identified, evaluated and handled
+      partially_supports: [pipelines]
+      evidence_for: [attestations]
+    9.2(c):
+      text: rules for key management cover, among other things, where keys are stored and who can access them
+      partially_supports: [signatures]
+    11.2.2(a):
+      text: access rights follow need-to-know, least privilege and segregation of duties
+      supports: [credentials, duties, branches, audit]
+    11.3.2(c):
+      text: administrative privileges are individual and as narrow as possible
+      partially_supports: [credentials]
+    11.6.1:
+      text: systems require secure authentication
+      partially_supports: [credentials]
+    11.6.2(b):
+      text: passwords, keys and tokens are issued and handled so that they stay confidential
+      partially_supports: [credentials]
+    11.6.2(c):
+      text: credentials are changed at first use, at set intervals, and if they may be compromised
+      partially_supports: [credentials]
+
+cra-2024-2847:
+  title: CRA, Cyber Resilience Act
+  short: CRA
+  edition: Regulation (EU) 2024/2847, Annex I
+  url: https://eur-lex.europa.eu/eli/reg/2024/2847/oj
+  clauses:
+    I(2)(a):
+      text: a product has no known exploitable vulnerabilities when it is supplied
+      partially_supports: [pipelines, attestations]
+    II(1):
+      text: the components and vulnerabilities of a product are documented, with a machine-readable SBOM
+      supports: [attestations]
+      partially_supports: [pipelines]
+    II(3):
+      text: the security of a product is tested and reviewed regularly
+      partially_supports: [pipelines]
+    II(7):
+      text: updates of a product are distributed securely
+      partially_supports: [signatures, attestations]

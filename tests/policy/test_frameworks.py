@@ -25,6 +25,7 @@ def test_every_edition_is_there_and_pinned() -> None:
     """The ids carry the edition, and each has title, edition and address."""
     assert list(frameworks()) == [
         "soc2-tsc-2017-2022", "slsa-1.2", "ssdf-1.1", "cis-sscs-1.0", "cis-github-1.2.0", "pci-4.0.1", "osps-baseline", "nist-800-53-r5",
+        "iso27001-2022", "dora-2024-1774", "nis2-2024-2690", "cra-2024-2847",
     ]  # fmt: skip
     for framework in frameworks().values():
         assert framework.title
@@ -68,6 +69,10 @@ def test_two_person_review_is_named_not_numbered() -> None:
         ("slsa-1.2", "slsa-1.2"),
         ("nist", "nist-800-53-r5"),
         ("cis-g", "cis-github-1.2.0"),
+        ("iso27001", "iso27001-2022"),
+        ("dora", "dora-2024-1774"),
+        ("nis2", "nis2-2024-2690"),
+        ("cra", "cra-2024-2847"),
     ],
 )
 def test_a_beginning_names_an_edition(name: str, key: str) -> None:
@@ -75,7 +80,7 @@ def test_a_beginning_names_an_edition(name: str, key: str) -> None:
     assert edition(name) == key
 
 
-@pytest.mark.parametrize("name", ["", "cis", "iso27001", "S"])
+@pytest.mark.parametrize("name", ["", "cis", "nis", "iso27001-2013", "S"])
 def test_what_names_none_or_two_is_refused(name: str) -> None:
     """No guess between two editions."""
     with pytest.raises(UsageError):

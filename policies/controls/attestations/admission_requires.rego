@@ -37,6 +37,8 @@
 #     soc2-tsc-2017-2022: [CC6.8, CC7.1]
 #     slsa-1.2: [verifying-artifacts, threat-F, threat-G]
 #     ssdf-1.1: [PS.3.2]
+#     iso27001-2022: [A.8.19]
+#     nis2-2024-2690: [6.9.2]
 #   remediation: |
 #     Add a policy that requires both attestations. Specify the public key of your release pipeline and the ID
 #     of your builder.

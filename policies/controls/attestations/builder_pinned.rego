@@ -31,6 +31,8 @@
 #     soc2-tsc-2017-2022: [CC6.8]
 #     slsa-1.2: [verifying-artifacts]
 #     ssdf-1.1: [PS.3.2]
+#     iso27001-2022: [A.8.19]
+#     nis2-2024-2690: [6.9.2]
 #   remediation: |
 #     Compare the builder ID in the policy with the exact ID of your builder, and add this ID to
 #     `scope.builders`.

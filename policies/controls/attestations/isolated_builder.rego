@@ -28,6 +28,7 @@
 #   per: repository
 #   frameworks:
 #     slsa-1.2: [isolated, provenance-unforgeable]
+#     nis2-2024-2690: [6.2.2(c)]
 #   remediation: |
 #     Generate the provenance where the image build, and people who change the code, cannot influence it.
 #   remediation_examples:

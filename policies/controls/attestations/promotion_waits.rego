@@ -27,6 +27,10 @@
 #     slsa-1.2: [provenance-exists]
 #     cis-sscs-1.0: [2.4.1, 2.4.6]
 #     ssdf-1.1: [PS.3.2]
+#     iso27001-2022: [A.8.29, A.8.32]
+#     dora-2024-1774: [17(1)(a)]
+#     nis2-2024-2690: [6.2.2(d)]
+#     cra-2024-2847: [I(2)(a), II(7)]
 #   remediation: |
 #     Add the jobs that scan, sign and attest the image to `needs` of the promotion.
 #   remediation_examples:

@@ -42,7 +42,10 @@
 #     cis-sscs-1.0: [4.4.1]
 #     cis-github-1.2.0: [4.4.1]
 #     ssdf-1.1: [PS.3.2]
+#     osps-baseline: [OSPS-BR-06.01]
 #     nist-800-53-r5: [SR-4]
+#     iso27001-2022: [A.8.32]
+#     cra-2024-2847: [II(7)]
 #   remediation: |
 #     Attest the provenance of each image digest, in the version that your admission policy requires.
 #   remediation_examples:

@@ -49,6 +49,8 @@
 #     slsa-1.2: [verifying-artifacts, threat-F]
 #     ssdf-1.1: [PS.3.2]
 #     nist-800-53-r5: [SR-4]
+#     iso27001-2022: [A.8.19]
+#     nis2-2024-2690: [6.9.2]
 #   parameters:
 #     sources:
 #       default: []

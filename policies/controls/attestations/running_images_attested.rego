@@ -42,7 +42,11 @@
 #     ssdf-1.1: [PS.3.2]
 #     cis-sscs-1.0: [2.4.5, 2.4.6]
 #     cis-github-1.2.0: [2.4.5, 2.4.6]
+#     osps-baseline: [OSPS-QA-02.02]
 #     nist-800-53-r5: [CM-8, SR-4]
+#     iso27001-2022: [A.8.8]
+#     nis2-2024-2690: [6.10.1]
+#     cra-2024-2847: [II(1)]
 #   remediation: |
 #     In the release pipeline, attest the SBOM and the provenance one after the other
 #     (`attestations.sbom_attested`, `attestations.provenance_attested`), and deploy the new release. To add

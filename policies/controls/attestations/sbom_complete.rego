@@ -30,10 +30,13 @@
 #     soc2-tsc-2017-2022: [CC7.1]
 #     cis-sscs-1.0: [2.4.5, 2.4.6]
 #     cis-github-1.2.0: [2.4.5, 2.4.6]
-#     osps-baseline: [OSPS-QA-02.02]
 #     ssdf-1.1: [PS.3.2]
 #     pci-4.0.1: [6.3.2]
+#     osps-baseline: [OSPS-QA-02.02]
 #     nist-800-53-r5: [CM-8]
+#     iso27001-2022: [A.8.8]
+#     nis2-2024-2690: [6.10.1]
+#     cra-2024-2847: [II(1)]
 #   remediation: |
 #     Generate the SBOM from the image, not from a directory, and attest it: `syft
 #     ghcr.io/my-org/my-app@DIGEST -o cyclonedx-json=sbom.cdx.json`. If the image contains no package manager,

@@ -23,6 +23,8 @@
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC4.2, CC7.1]
 #     nist-800-53-r5: [CA-7]
+#     iso27001-2022: [A.8.9]
+#     nis2-2024-2690: [6.3.1]
 #   remediation: |
 #     Apply the manifest again with `kubectl apply -f FILE`, or add the state of the cluster to the manifest.
 #     To see all changes first, run `kubectl diff -f FILE`. Flux, and Argo CD with `selfHeal`, revert manual

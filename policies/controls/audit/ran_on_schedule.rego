@@ -21,6 +21,8 @@
 #     soc2-tsc-2017-2022: [CC2.1, CC4.2]
 #     slsa-1.2: [continuity]
 #     nist-800-53-r5: [CA-7]
+#     iso27001-2022: [A.5.36]
+#     nis2-2024-2690: [2.2.1, 2.2.3]
 #   remediation: |
 #     Read the log of the scheduled job to find the cause. The control passes again after the next complete
 #     run that is on time. If there is no scheduled job, create one with `auditor init --cronjob`,

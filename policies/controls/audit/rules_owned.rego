@@ -29,6 +29,8 @@
 #     cis-sscs-1.0: [1.1.6]
 #     cis-github-1.2.0: [1.1.6]
 #     nist-800-53-r5: [AC-5, CA-7]
+#     iso27001-2022: [A.5.3]
+#     nis2-2024-2690: [11.2.2(a)]
 #   remediation: |
 #     At the end of CODEOWNERS, assign the audit rules to a team that does not own the pipelines.
 #   remediation_examples:

@@ -24,6 +24,8 @@
 #     soc2-tsc-2017-2022: [CC4.2, CC5.2, CC8.1]
 #     pci-4.0.1: [6.5.1]
 #     nist-800-53-r5: [AC-5, CA-7]
+#     iso27001-2022: [A.5.36]
+#     nis2-2024-2690: [2.2.1]
 #   remediation: |
 #     Remove the waiver, or complete it in auditor.yaml.
 #   remediation_examples:

@@ -27,7 +27,11 @@
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC8.1]
 #     cis-sscs-1.0: [1.1.3]
+#     osps-baseline: [OSPS-QA-07.01]
 #     nist-800-53-r5: [CM-3, CM-5]
+#     iso27001-2022: [A.8.4, A.8.32]
+#     dora-2024-1774: [17(1)(b)]
+#     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Turn on "Require a pull request before merging" and set "Required approvals" to {minimum} or more, under
 #     Settings > Rules > Rulesets of the repository. Or add this ruleset, which leaves existing rules

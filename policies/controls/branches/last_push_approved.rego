@@ -25,7 +25,11 @@
 #     cis-sscs-1.0: [1.1.3]
 #     cis-github-1.2.0: [1.1.3]
 #     slsa-1.2: [two-party-review]
+#     osps-baseline: [OSPS-QA-07.01]
 #     nist-800-53-r5: [AC-5]
+#     iso27001-2022: [A.5.3, A.8.32]
+#     dora-2024-1774: [17(1)(b)]
+#     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Turn on "Require approval of the most recent reviewable push" for the branch, under Settings > Rules >
 #     Rulesets of the repository. Or add this ruleset, which leaves existing rules unchanged.

@@ -28,7 +28,11 @@
 #     cis-sscs-1.0: [1.1.14]
 #     cis-github-1.2.0: [1.1.14]
 #     slsa-1.2: [technical-controls]
+#     osps-baseline: [OSPS-AC-03.01]
 #     nist-800-53-r5: [AC-3, CM-5]
+#     iso27001-2022: [A.8.4]
+#     dora-2024-1774: [17(1)(b), 17(1)(f)]
+#     nis2-2024-2690: [6.4.1, 11.2.2(a)]
 #   remediation: |
 #     For classic branch protection, turn on "Do not allow bypassing the above settings" under Settings >
 #     Branches. For rulesets, clear the bypass list under Settings > Rules > Rulesets. If a bypass is

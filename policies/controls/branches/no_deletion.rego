@@ -21,9 +21,10 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     cis-sscs-1.0: [1.1.17]
 #     cis-github-1.2.0: [1.1.17]
-#     osps-baseline: [OSPS-AC-03.02]
 #     slsa-1.2: [history]
+#     osps-baseline: [OSPS-AC-03.02]
 #     nist-800-53-r5: [CM-5]
+#     iso27001-2022: [A.8.4]
 #   remediation: |
 #     Turn on "Restrict deletions" for the branch, under Settings > Rules > Rulesets of the repository. Or add
 #     this ruleset, which leaves existing rules unchanged.

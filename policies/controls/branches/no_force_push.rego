@@ -23,7 +23,9 @@
 #     cis-sscs-1.0: [1.1.16]
 #     cis-github-1.2.0: [1.1.16]
 #     slsa-1.2: [history]
+#     osps-baseline: [OSPS-AC-03.01]
 #     nist-800-53-r5: [CM-5]
+#     iso27001-2022: [A.8.4]
 #   remediation: |
 #     Turn on "Block force pushes" for the branch, under Settings > Rules > Rulesets of the repository. Or add
 #     this ruleset, which leaves existing rules unchanged.

@@ -23,6 +23,9 @@
 #     cis-github-1.2.0: [1.1.20]
 #     osps-baseline: [OSPS-AC-03.01]
 #     nist-800-53-r5: [CM-3, CM-5]
+#     iso27001-2022: [A.8.4, A.8.32]
+#     dora-2024-1774: [17(1)(b)]
+#     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Turn on "Require a pull request before merging" for the branch, under Settings > Rules > Rulesets of the
 #     repository. Or add this ruleset, which leaves existing rules unchanged.

@@ -27,8 +27,11 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     cis-sscs-1.0: [1.1.9]
 #     cis-github-1.2.0: [1.1.9]
-#     osps-baseline: [OSPS-QA-03]
+#     osps-baseline: [OSPS-QA-03.01]
 #     nist-800-53-r5: [CM-3(2)]
+#     iso27001-2022: [A.8.29]
+#     dora-2024-1774: [17(1)(c)(iii)]
+#     nis2-2024-2690: [6.4.2]
 #   remediation: |
 #     Under Settings > Rules > Rulesets, turn on "Require status checks to pass". Add the status check of the
 #     pull request pipeline, and select its app as the source. Or add this ruleset, which leaves existing

@@ -24,6 +24,8 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     slsa-1.2: [access-and-history, protected-refs]
 #     nist-800-53-r5: [CM-5]
+#     iso27001-2022: [A.8.4]
+#     nis2-2024-2690: [11.2.2(a)]
 #   remediation: |
 #     Add a tag ruleset that only the app that publishes releases can bypass, and list that app under
 #     `scope.releasers` in auditor.yaml.

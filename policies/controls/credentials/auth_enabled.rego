@@ -25,6 +25,8 @@
 #     soc2-tsc-2017-2022: [CC6.1]
 #     cis-sscs-1.0: [5.2.3]
 #     nist-800-53-r5: [AC-3, CM-5]
+#     iso27001-2022: [A.5.15, A.8.5]
+#     nis2-2024-2690: [11.6.1]
 #   remediation: |
 #     Configure a login provider, set `GOCDNEXT_AUTH_ENABLED=true`, and restart the server. Then replace its
 #     secrets, and review the deployments since authentication was turned off.

@@ -38,7 +38,10 @@
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.1, CC6.3]
 #     cis-sscs-1.0: [5.2.3]
+#     osps-baseline: [OSPS-AC-04.02]
 #     nist-800-53-r5: [AC-3, CM-5]
+#     iso27001-2022: [A.8.2]
+#     nis2-2024-2690: [11.2.2(a), 11.3.2(c)]
 #   remediation: |
 #     Bind the account in each namespace to which it deploys, for example with `kubectl create rolebinding
 #     deployer -n prod --clusterrole=edit --serviceaccount=ci:deployer`. Then delete the binding that the

@@ -34,6 +34,8 @@
 #       description: Whether webhook URLs in command lines fail.
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.1]
+#     iso27001-2022: [A.5.17]
+#     nis2-2024-2690: [11.6.2(b)]
 #   remediation: |
 #     Pass the secret through standard input, a file or an environment variable.
 #   remediation_examples:

@@ -31,6 +31,8 @@
 #       description: Maximum age of a Secret in days.
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.1]
+#     iso27001-2022: [A.5.17]
+#     nis2-2024-2690: [11.6.2(c)]
 #   remediation: |
 #     Create a new password, key or token, update the Secret, and restart the workloads that use it. Then
 #     revoke the old one. Replace ServiceAccount tokens with short-lived tokens (`kubectl create token`). If

@@ -33,7 +33,10 @@
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.1, CC6.3]
+#     osps-baseline: [OSPS-AC-04.02, OSPS-BR-01.03]
 #     nist-800-53-r5: [AC-3]
+#     iso27001-2022: [A.5.15, A.5.17]
+#     nis2-2024-2690: [11.2.2(a), 11.6.2(b)]
 #   remediation: |
 #     Remove the secret from `secrets` or `env` of the job, of the workflow, and of the templates that the job
 #     extends. Move steps that need it to a job that changes production or signs artifacts, in a pipeline that

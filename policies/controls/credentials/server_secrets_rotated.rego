@@ -29,6 +29,8 @@
 #       description: Maximum age of a secret in days.
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.1]
+#     iso27001-2022: [A.5.17]
+#     nis2-2024-2690: [11.6.2(c)]
 #   remediation: |
 #     Create a new password, key or token, and save it as the value of the secret on the gocdnext server. Then
 #     revoke the old one. If possible, replace the secret with short-lived credentials (`id_tokens`).

@@ -50,6 +50,8 @@
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.1, CC6.3]
 #     nist-800-53-r5: [AC-3]
+#     iso27001-2022: [A.5.15, A.8.5]
+#     nis2-2024-2690: [11.2.2(a), 11.6.1]
 #   remediation: |
 #     Compare the whole subject with an exact value. For AWS, use `StringEquals`, not `StringLike`. For an
 #     environment in GitHub Actions, the subject ends in `:environment:production`. If your gocdnext server is

@@ -25,6 +25,8 @@
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.1]
+#     iso27001-2022: [A.5.17, A.8.5]
+#     nis2-2024-2690: [11.6.1]
 #   remediation: |
 #     Configure your cloud to trust the identity tokens of your CI system, and use such a token in the job
 #     instead of the secret. Keep your deployment command, including the image digest.

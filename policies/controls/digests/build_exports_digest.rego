@@ -25,6 +25,7 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     slsa-1.2: [threat-G]
 #     ssdf-1.1: [PS.3.1]
+#     iso27001-2022: [A.8.32]
 #   remediation: |
 #     Declare an output of the job for the digest, and set it after the push.
 #   remediation_examples:

@@ -29,6 +29,8 @@
 #     slsa-1.2: [threat-G]
 #     ssdf-1.1: [PS.3.1]
 #     cis-sscs-1.0: [5.1.7]
+#     iso27001-2022: [A.8.9, A.8.19]
+#     nis2-2024-2690: [6.3.1]
 #   remediation: |
 #     In the template, use the value in which deployments set the digest.
 #   remediation_examples:

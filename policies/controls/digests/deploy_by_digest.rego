@@ -36,6 +36,9 @@
 #     ssdf-1.1: [PS.3.1]
 #     cis-sscs-1.0: [5.1.7]
 #     pci-4.0.1: [6.5.1]
+#     iso27001-2022: [A.8.19, A.8.32]
+#     dora-2024-1774: [17(1)(c)(iii)]
+#     nis2-2024-2690: [6.4.2]
 #   remediation: |
 #     Set the digest instead of the tag. Use the output of a job in `needs`.
 #   remediation_examples:

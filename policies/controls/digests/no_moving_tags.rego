@@ -27,6 +27,8 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     slsa-1.2: [threat-G]
 #     ssdf-1.1: [PS.3.1]
+#     osps-baseline: [OSPS-BR-02.01]
+#     iso27001-2022: [A.8.9]
 #   remediation: |
 #     Publish only the tag of the release. Remove other tags from `tags` and `extra-tags`.
 #   remediation_examples:

@@ -33,6 +33,8 @@
 #     soc2-tsc-2017-2022: [CC6.8]
 #     cis-sscs-1.0: [2.4.2, 3.1.7]
 #     cis-github-1.2.0: [3.1.7]
+#     iso27001-2022: [A.5.21]
+#     nis2-2024-2690: [6.2.2(c)]
 #   remediation: |
 #     Replace tags and branches with the digest or commit that they refer to now. To find the digest of an
 #     image, run `crane digest IMAGE:TAG`.

@@ -25,6 +25,9 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     slsa-1.2: [threat-G, threat-H]
 #     ssdf-1.1: [PS.3.1]
+#     iso27001-2022: [A.8.32]
+#     dora-2024-1774: [17(1)(c)(iii)]
+#     nis2-2024-2690: [6.4.2]
 #   remediation: |
 #     Add a job that compares the digest of the tag with the digest that the release recorded. Make the
 #     deployment wait for it.

@@ -29,6 +29,8 @@
 #     soc2-tsc-2017-2022: [CC6.8, CC8.1]
 #     slsa-1.2: [threat-G, threat-H]
 #     ssdf-1.1: [PS.3.1]
+#     osps-baseline: [OSPS-BR-02.01]
+#     iso27001-2022: [A.8.9]
 #   remediation: |
 #     Find out who moved or deleted the tag, and why. If production runs the right image, restore the tag with
 #     `crane tag IMAGE@DIGEST TAG`. If the tag now points to the right image, release that image under a new

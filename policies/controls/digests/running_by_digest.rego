@@ -28,6 +28,8 @@
 #     ssdf-1.1: [PS.3.1]
 #     cis-sscs-1.0: [5.1.7]
 #     pci-4.0.1: [6.5.1]
+#     iso27001-2022: [A.8.9, A.8.19]
+#     nis2-2024-2690: [6.3.1]
 #   remediation: |
 #     Add the digest to the manifest or chart of the workload, and apply it. If it already contains the
 #     digest, apply it again: the cluster was changed manually, or the file was never applied. If no file

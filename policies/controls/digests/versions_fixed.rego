@@ -33,6 +33,8 @@
 #     slsa-1.2: [threat-G]
 #     ssdf-1.1: [PS.3.1]
 #     cis-sscs-1.0: [5.1.7]
+#     iso27001-2022: [A.8.9, A.8.32]
+#     nis2-2024-2690: [6.3.1]
 #   remediation: |
 #     Specify the version that is in use now. A bot such as Renovate can propose updates. To find the current
 #     digest of an image tag, run `crane digest IMAGE:TAG`.

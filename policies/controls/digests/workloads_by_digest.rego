@@ -34,6 +34,8 @@
 #     ssdf-1.1: [PS.3.1]
 #     cis-sscs-1.0: [5.1.7]
 #     pci-4.0.1: [6.5.1]
+#     iso27001-2022: [A.8.9, A.8.19]
+#     nis2-2024-2690: [6.3.1]
 #   remediation: |
 #     Set the digest in the kustomization for production, and remove the tag. Without a kustomization, write
 #     `image: NAME@sha256:...` in the manifest. To find the current digest of a tag, run `crane digest

@@ -31,6 +31,9 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     pci-4.0.1: [6.5.1]
 #     nist-800-53-r5: [CM-3]
+#     iso27001-2022: [A.8.32]
+#     dora-2024-1774: [17(1)(c)(iii)]
+#     nis2-2024-2690: [6.4.2]
 #   remediation: |
 #     Have an approver review the staging results now, and record the result as a waiver in auditor.yaml.
 #     In the future, start the production pipeline only after the staging jobs have finished.

@@ -26,6 +26,7 @@
 #     soc2-tsc-2017-2022: [CC6.3]
 #     pci-4.0.1: [6.5.4]
 #     nist-800-53-r5: [AC-5]
+#     iso27001-2022: [A.5.3]
 #   remediation: |
 #     On the gocdnext server, add people who do not write changes to the approver groups. Each of them needs
 #     an enabled account with the role `maintainer`.

@@ -38,6 +38,9 @@
 #     soc2-tsc-2017-2022: [CC6.3, CC8.1]
 #     pci-4.0.1: [6.2.3.1, 6.5.4]
 #     nist-800-53-r5: [AC-5]
+#     iso27001-2022: [A.5.3, A.8.32]
+#     dora-2024-1774: [17(1)(b)]
+#     nis2-2024-2690: [6.4.1, 11.2.2(a)]
 #   remediation: |
 #     Exclude the author of the change, or the person who started the run, in the approval gate.
 #   remediation_examples:

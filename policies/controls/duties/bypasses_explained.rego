@@ -28,6 +28,9 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     cis-sscs-1.0: [1.1.14]
 #     nist-800-53-r5: [CM-3, CM-5]
+#     iso27001-2022: [A.5.36, A.8.32]
+#     dora-2024-1774: [17(1)(g)]
+#     nis2-2024-2690: [6.4.3]
 #   remediation: |
 #     Review what was changed. If the bypass was necessary, add a waiver to auditor.yaml. Another person must
 #     approve it.

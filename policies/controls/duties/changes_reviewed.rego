@@ -35,6 +35,9 @@
 #     pci-4.0.1: [6.2.3.1]
 #     osps-baseline: [OSPS-QA-07.01]
 #     nist-800-53-r5: [AC-5, CM-3]
+#     iso27001-2022: [A.5.3, A.8.32]
+#     dora-2024-1774: [17(1)(b)]
+#     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Have the change reviewed now, and record the result as a waiver in auditor.yaml. To prevent this in the
 #     future, see `branches.approvals_required`, `branches.stale_approvals_dismissed` and

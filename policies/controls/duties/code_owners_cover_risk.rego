@@ -87,6 +87,7 @@
 #     cis-github-1.2.0: [1.1.6, 2.3.4]
 #     pci-4.0.1: [6.5.4]
 #     nist-800-53-r5: [AC-5, CM-5]
+#     iso27001-2022: [A.5.3, A.8.4]
 #   remediation: |
 #     At the end of CODEOWNERS, assign the files to a team. Later lines replace earlier ones.
 #   remediation_examples:

@@ -28,6 +28,7 @@
 #     cis-sscs-1.0: [1.1.6]
 #     cis-github-1.2.0: [1.1.6]
 #     nist-800-53-r5: [AC-5, CM-5]
+#     iso27001-2022: [A.8.4]
 #   remediation: |
 #     Keep one file, `.github/CODEOWNERS`. Each line needs a pattern and owners with write access.
 #   remediation_examples:

@@ -23,6 +23,8 @@
 #     cis-sscs-1.0: [1.1.5]
 #     cis-github-1.2.0: [1.1.5]
 #     nist-800-53-r5: [AC-5]
+#     iso27001-2022: [A.8.4]
+#     nis2-2024-2690: [11.2.2(a)]
 #   remediation: |
 #     Turn on "Restrict who can dismiss pull request reviews" for the branch, under Settings > Rules >
 #     Rulesets of the repository. Or add this ruleset, which leaves existing rules unchanged.

@@ -30,6 +30,8 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     pci-4.0.1: [6.5.1]
 #     nist-800-53-r5: [CM-3, CM-5]
+#     iso27001-2022: [A.8.32]
+#     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Review what was deployed. If it was necessary, add a waiver to auditor.yaml. Another person must approve
 #     it. gocdnext enforces a freeze only if its name is exactly the `environment` of the job.

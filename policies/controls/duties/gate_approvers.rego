@@ -31,6 +31,9 @@
 #     cis-sscs-1.0: [5.1.4, 5.2.3]
 #     pci-4.0.1: [6.5.4]
 #     nist-800-53-r5: [AC-5, CM-5]
+#     iso27001-2022: [A.5.3, A.8.32]
+#     dora-2024-1774: [17(1)(b)]
+#     nis2-2024-2690: [6.4.1, 11.2.2(a)]
 #   remediation: |
 #     Assign the approval gate to groups whose members are managed centrally.
 #   remediation_examples:

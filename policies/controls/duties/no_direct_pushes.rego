@@ -31,6 +31,9 @@
 #     cis-sscs-1.0: [1.1.15, 1.1.16]
 #     osps-baseline: [OSPS-AC-03.01]
 #     nist-800-53-r5: [CM-3, CM-5]
+#     iso27001-2022: [A.8.4, A.8.32]
+#     dora-2024-1774: [17(1)(b)]
+#     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Have the change reviewed now, and record the result as a waiver in auditor.yaml. To prevent this in the
 #     future, see `branches.pull_request_required`, `branches.no_force_push` and `branches.no_bypass`.

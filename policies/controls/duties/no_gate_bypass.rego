@@ -47,6 +47,9 @@
 #     cis-sscs-1.0: [5.2.3]
 #     pci-4.0.1: [6.5.1, 6.5.4]
 #     nist-800-53-r5: [AC-5, CM-3, CM-5]
+#     iso27001-2022: [A.8.32]
+#     dora-2024-1774: [17(1)(b), 17(1)(g)]
+#     nis2-2024-2690: [6.4.1, 6.4.3]
 #   remediation: |
 #     Review what was deployed. If the bypass was necessary, add a waiver to auditor.yaml. Another person must
 #     approve it. To prevent bypasses on GitHub, see `duties.environments_guarded`.

@@ -31,6 +31,8 @@
 #     cis-sscs-1.0: [5.2.3]
 #     pci-4.0.1: [6.5.3, 6.5.4]
 #     nist-800-53-r5: [AC-5, CM-5]
+#     iso27001-2022: [A.8.19, A.8.31]
+#     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Move the job to a dedicated production pipeline that is started manually.
 #   remediation_examples:

@@ -34,6 +34,9 @@
 #     cis-sscs-1.0: [5.2.3]
 #     pci-4.0.1: [6.5.1, 6.5.4]
 #     nist-800-53-r5: [AC-5, CM-3]
+#     iso27001-2022: [A.8.32]
+#     dora-2024-1774: [17(1)(b)]
+#     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Add an approval gate before the job, in the same pipeline.
 #   remediation_examples:

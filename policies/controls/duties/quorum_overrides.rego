@@ -24,6 +24,8 @@
 #     cis-sscs-1.0: [5.2.3]
 #     pci-4.0.1: [6.5.4]
 #     nist-800-53-r5: [AC-5, CM-3]
+#     iso27001-2022: [A.5.3, A.8.32]
+#     dora-2024-1774: [17(1)(f)]
 #   remediation: |
 #     Remove the label from `quorum_by_label`, or increase its number. If the label marks hotfixes, add it to
 #     auditor.yaml.

@@ -30,6 +30,9 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     pci-4.0.1: [6.5.1]
 #     nist-800-53-r5: [CM-3]
+#     iso27001-2022: [A.8.32]
+#     dora-2024-1774: [17(1)(c)(ii)]
+#     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Make the migration job wait for the approval gate, and the deployment wait for the migration job.
 #   remediation_examples:

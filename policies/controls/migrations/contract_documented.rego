@@ -26,6 +26,8 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     pci-4.0.1: [6.5.1]
 #     nist-800-53-r5: [CM-3]
+#     iso27001-2022: [A.5.37]
+#     dora-2024-1774: [17(1)(e)]
 #   remediation: |
 #     Describe the migration policy in one document, for example in `docs/db-migrations.md`.
 #   remediation_examples:

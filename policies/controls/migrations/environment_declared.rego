@@ -26,6 +26,8 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     pci-4.0.1: [6.5.1]
 #     nist-800-53-r5: [CM-3]
+#     iso27001-2022: [A.8.32]
+#     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Declare the environment in the job itself, not in a template.
 #   remediation_examples:

@@ -60,6 +60,8 @@
 #     soc2-tsc-2017-2022: [CC8.1, CC7.5]
 #     pci-4.0.1: [6.5.1]
 #     nist-800-53-r5: [CM-3]
+#     iso27001-2022: [A.8.32]
+#     dora-2024-1774: [17(1)(c)(ii), 17(1)(e)]
 #   remediation: |
 #     Release the migration that adds the replacement first. Remove the old table or column in a later
 #     release, when no code uses it. If the code uses the same name for something else, or if other

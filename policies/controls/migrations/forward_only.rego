@@ -26,6 +26,7 @@
 #     soc2-tsc-2017-2022: [CC8.1, CC7.5]
 #     pci-4.0.1: [6.5.1]
 #     nist-800-53-r5: [CM-3]
+#     iso27001-2022: [A.8.32]
 #   remediation: |
 #     Run only new migrations in the job. Correct a mistake with a new migration.
 #   remediation_examples:

@@ -25,6 +25,8 @@
 #     soc2-tsc-2017-2022: [CC7.1, CC8.1]
 #     pci-4.0.1: [6.5.1]
 #     nist-800-53-r5: [CM-3]
+#     iso27001-2022: [A.8.9, A.8.32]
+#     nis2-2024-2690: [6.3.1]
 #   remediation: |
 #     Apply the pipeline files of the default branch to the server again (`gocdnext apply`). If the difference
 #     is intended, add it to the files in a pull request. To see who changed the server, search its audit log

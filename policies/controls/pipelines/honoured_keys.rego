@@ -32,6 +32,8 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     cis-sscs-1.0: [2.3.6]
 #     nist-800-53-r5: [CM-3]
+#     iso27001-2022: [A.8.9]
+#     nis2-2024-2690: [6.3.1]
 #   remediation: |
 #     Remove the setting, or replace it with one that is supported. If the file cannot be parsed, correct it
 #     at the location of the finding.

@@ -35,6 +35,9 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     pci-4.0.1: [6.5.1]
 #     nist-800-53-r5: [CM-3(2)]
+#     iso27001-2022: [A.8.29]
+#     dora-2024-1774: [17(1)(c)(iii)]
+#     nis2-2024-2690: [6.4.2]
 #   remediation: |
 #     Add a job that checks the commit before the job that creates the tag or release. It can be in the same
 #     stage or in an earlier one.

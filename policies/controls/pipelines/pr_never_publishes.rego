@@ -47,7 +47,10 @@
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.8, CC8.1]
 #     pci-4.0.1: [6.5.3]
+#     osps-baseline: [OSPS-BR-01.03]
 #     nist-800-53-r5: [CM-3]
+#     iso27001-2022: [A.8.31]
+#     nis2-2024-2690: [6.2.2(c)]
 #   remediation: |
 #     Build the image without pushing it. Move jobs that deploy or need a production secret to a pipeline that
 #     does not run for pull requests.

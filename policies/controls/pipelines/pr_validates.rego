@@ -35,8 +35,12 @@
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC8.1]
 #     cis-sscs-1.0: [1.1.9]
-#     osps-baseline: [OSPS-QA-03]
+#     osps-baseline: [OSPS-QA-06.01]
 #     nist-800-53-r5: [CM-3(2)]
+#     iso27001-2022: [A.8.28, A.8.29]
+#     dora-2024-1774: [17(1)(a), 17(1)(c)(iii)]
+#     nis2-2024-2690: [6.2.2(d), 6.4.2]
+#     cra-2024-2847: [II(3)]
 #   remediation: |
 #     Add the missing check, and make sure that it can fail its job.
 #   remediation_examples:

@@ -38,6 +38,8 @@
 #     cis-sscs-1.0: [2.3.5]
 #     pci-4.0.1: [6.5.4]
 #     nist-800-53-r5: [CM-3]
+#     iso27001-2022: [A.8.32]
+#     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Allow only manual starts, and remove all others.
 #   remediation_examples:

@@ -25,6 +25,8 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     pci-4.0.1: [6.5.4]
 #     nist-800-53-r5: [CM-3]
+#     iso27001-2022: [A.8.32]
+#     nis2-2024-2690: [6.2.2(c)]
 #   remediation: |
 #     As an administrator of the gocdnext server, send `{"enabled": false}` to
 #     `PUT /api/v1/projects/SLUG/pr-head-config`. Then review the pull requests that changed pipeline files

@@ -26,6 +26,10 @@
 #     soc2-tsc-2017-2022: [CC7.1, CC8.1]
 #     pci-4.0.1: [6.5.1]
 #     nist-800-53-r5: [CM-3(2)]
+#     iso27001-2022: [A.8.8, A.8.29]
+#     dora-2024-1774: [17(1)(a)]
+#     nis2-2024-2690: [6.2.2(d), 6.10.1]
+#     cra-2024-2847: [I(2)(a), II(3)]
 #   remediation: |
 #     Push the image with a temporary tag. After it has been scanned and signed, copy it by digest to the
 #     release tag.

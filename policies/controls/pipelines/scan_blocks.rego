@@ -49,8 +49,12 @@
 #       description: Whether scans may ignore vulnerabilities without a fix (`ignored`) or not (`judged`).
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC7.1]
-#     osps-baseline: [OSPS-QA-03]
+#     osps-baseline: [OSPS-VM-05.03]
 #     nist-800-53-r5: [CM-3(2)]
+#     iso27001-2022: [A.8.8, A.8.29]
+#     dora-2024-1774: [17(1)(a)]
+#     nis2-2024-2690: [6.2.2(d), 6.10.1]
+#     cra-2024-2847: [I(2)(a), II(1), II(3)]
 #   remediation: |
 #     Make the scan fail the job, and scan the digest of the image that was built.
 #   remediation_examples:

@@ -51,6 +51,8 @@
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC7.2, CC7.4]
 #     cis-sscs-1.0: [5.2.1]
+#     iso27001-2022: [A.8.32]
+#     dora-2024-1774: [17(1)(e)]
 #   remediation: |
 #     Use at least one metric that is measured a fixed number of times and does not tolerate failures.
 #   remediation_examples:

@@ -27,6 +27,8 @@
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC7.2, CC8.1]
 #     cis-sscs-1.0: [5.2.1]
+#     iso27001-2022: [A.8.32]
+#     dora-2024-1774: [17(1)(c)(ii)]
 #   remediation: |
 #     Pass the setting that enables the Rollout when you deploy the chart. If the chart has no such setting,
 #     replace its Deployment with a Rollout, or add a Rollout with `workloadRef`. For the steps of a Rollout,

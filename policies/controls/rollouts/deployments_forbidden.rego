@@ -33,6 +33,7 @@
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC7.2, CC8.1]
 #     cis-sscs-1.0: [5.2.1]
+#     iso27001-2022: [A.8.32]
 #   remediation: |
 #     Add an admission policy that rejects Deployments in every production namespace. Exclude Deployments that
 #     a Canary manages by name.

@@ -32,6 +32,8 @@
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC7.2, CC8.1]
 #     cis-sscs-1.0: [5.2.1]
+#     iso27001-2022: [A.8.32]
+#     dora-2024-1774: [17(1)(c)(ii)]
 #   remediation: |
 #     Route the traffic by weight, or run enough replicas for the weight of the first step.
 #   remediation_examples:

@@ -33,6 +33,8 @@
 #     soc2-tsc-2017-2022: [CC7.2, CC8.1]
 #     cis-sscs-1.0: [5.2.1]
 #     pci-4.0.1: [6.5.1]
+#     iso27001-2022: [A.8.32]
+#     dora-2024-1774: [17(1)(c)(ii)]
 #   remediation: |
 #     Add a Rollout that takes over the Pods of the Deployment and scales the Deployment down.
 #   remediation_examples:

@@ -31,6 +31,8 @@
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC7.4, CC7.5, CC8.1]
 #     cis-sscs-1.0: [5.2.1]
+#     iso27001-2022: [A.8.32]
+#     dora-2024-1774: [17(1)(e)]
 #   remediation: |
 #     Test the service after the rollout. If the test fails, roll back the deployment and exit with an error
 #     in the same script.

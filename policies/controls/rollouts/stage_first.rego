@@ -30,6 +30,9 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     cis-sscs-1.0: [5.2.1]
 #     pci-4.0.1: [6.5.1]
+#     iso27001-2022: [A.8.31, A.8.32]
+#     dora-2024-1774: [17(1)(c)(iii)]
+#     nis2-2024-2690: [6.4.2]
 #   remediation: |
 #     Deploy the release to staging at the end of the release pipeline, and then call the service.
 #   remediation_examples:

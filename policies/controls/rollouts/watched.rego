@@ -33,6 +33,8 @@
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC7.2, CC7.4, CC8.1]
 #     cis-sscs-1.0: [5.2.1]
+#     iso27001-2022: [A.8.32]
+#     dora-2024-1774: [17(1)(c)(iii)]
 #   remediation: |
 #     After the deployment, run a command that waits for the rollout and fails if the rollout fails.
 #   remediation_examples:

@@ -35,7 +35,8 @@
 #     ssdf-1.1: [PS.2.1]
 #     cis-sscs-1.0: [4.3.1, 5.1.6]
 #     cis-github-1.2.0: [4.3.1]
-#     osps-baseline: [OSPS-BR-06]
+#     iso27001-2022: [A.8.19]
+#     nis2-2024-2690: [6.9.2]
 #   remediation: |
 #     Repair the admission controller, not the policy. If no replica is available, or if the controller
 #     receives no requests, restart its Deployment. It then recreates its webhooks and their certificates.

@@ -26,7 +26,8 @@
 #     ssdf-1.1: [PS.2.1]
 #     cis-sscs-1.0: [4.3.1, 5.1.6]
 #     cis-github-1.2.0: [4.3.1]
-#     osps-baseline: [OSPS-BR-06]
+#     iso27001-2022: [A.8.19]
+#     nis2-2024-2690: [6.9.2]
 #   remediation: |
 #     Set the failure policy to `Fail`.
 #   remediation_examples:

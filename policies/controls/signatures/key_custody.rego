@@ -40,6 +40,10 @@
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.1]
 #     ssdf-1.1: [PS.2.1]
+#     osps-baseline: [OSPS-BR-07.01]
+#     iso27001-2022: [A.8.24]
+#     nis2-2024-2690: [9.2(c)]
+#     cra-2024-2847: [II(7)]
 #   remediation: |
 #     Pass the key as a secret instead of a file, and only to the signing job. Or sign without a key.
 #   remediation_examples:

@@ -26,8 +26,10 @@
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.8]
 #     cis-sscs-1.0: [2.4.1, 4.1.1]
-#     osps-baseline: [OSPS-BR-06.01]
 #     ssdf-1.1: [PS.2.1]
+#     osps-baseline: [OSPS-BR-06.01]
+#     iso27001-2022: [A.8.24]
+#     cra-2024-2847: [II(7)]
 #   remediation: |
 #     Sign the digest after the scan and before the promotion.
 #   remediation_examples:

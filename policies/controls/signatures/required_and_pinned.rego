@@ -32,7 +32,8 @@
 #     ssdf-1.1: [PS.2.1]
 #     cis-sscs-1.0: [4.3.2, 5.1.6]
 #     cis-github-1.2.0: [4.3.2]
-#     osps-baseline: [OSPS-BR-06]
+#     iso27001-2022: [A.8.19]
+#     nis2-2024-2690: [6.9.2]
 #   remediation: |
 #     Turn on the three settings, or remove them, because they are on by default. In Connaisseur, remove the
 #     mode `insecureValidateOnly`.

@@ -35,7 +35,9 @@
 #     ssdf-1.1: [PS.2.1]
 #     cis-sscs-1.0: [4.3.2]
 #     cis-github-1.2.0: [4.3.2]
-#     osps-baseline: [OSPS-BR-06]
+#     osps-baseline: [OSPS-BR-06.01]
+#     iso27001-2022: [A.8.19]
+#     nis2-2024-2690: [6.9.2]
 #   remediation: |
 #     If your release built the image, sign its digest with `cosign sign --key cosign.key IMAGE@DIGEST`, and
 #     add a signing job to the release (`signatures.release_signs_digest`). If the origin of the image is

@@ -31,7 +31,8 @@
 #     ssdf-1.1: [PS.2.1]
 #     cis-sscs-1.0: [3.1.3, 4.3.1]
 #     cis-github-1.2.0: [4.3.1]
-#     osps-baseline: [OSPS-BR-06]
+#     iso27001-2022: [A.8.19]
+#     nis2-2024-2690: [6.9.2]
 #   remediation: |
 #     Specify the public key of your releases in the policy, and add it to `scope.signers` in auditor.yaml.
 #     For keyless signatures, specify the full issuer and subject instead.

@@ -28,7 +28,8 @@
 #     ssdf-1.1: [PS.2.1]
 #     cis-sscs-1.0: [4.3.1, 4.3.2, 5.1.6]
 #     cis-github-1.2.0: [4.3.1, 4.3.2]
-#     osps-baseline: [OSPS-BR-06]
+#     iso27001-2022: [A.8.19]
+#     nis2-2024-2690: [6.9.2]
 #   remediation: |
 #     Resolve the findings of `signatures.admission_policy`, `signatures.fail_closed` and
 #     `signatures.no_exceptions`. If these controls pass, the test image may be signed. Then set another image
