@@ -6,12 +6,12 @@ import json as json_module
 import re
 import textwrap
 from collections.abc import Iterable, Mapping
-from typing import Any
 
 import msgspec
 
 from auditor.errors import UsageError
 from auditor.model.control import FAMILIES, Aspect, Control, family_order
+from auditor.model.listed_control import ListedControl
 from auditor.policy.frameworks import edition, frameworks, normalize
 from auditor.policy.parameters import with_defaults
 from auditor.readers.text.decode import did_you_mean
@@ -71,17 +71,15 @@ def text(controls: Iterable[Control], framework: str | None) -> str:
 
 
 def json(controls: Iterable[Control], _framework: str | None) -> str:
-    """Return the controls as JSON."""
-    return (
-        json_module.dumps({control.id: _with_aliases(control) for control in controls}, indent=2, ensure_ascii=False)
-        + "\n"
-    )
+    """Return the controls as JSON, by their IDs."""
+    listed = {control.id: _with_aliases(control) for control in controls}
+    return json_module.dumps(msgspec.to_builtins(listed), indent=2, ensure_ascii=False) + "\n"
 
 
-def _with_aliases(control: Control) -> dict[str, Any]:
+def _with_aliases(control: Control) -> ListedControl:
     """Return a control for JSON, also with the keys that earlier versions of METADATA had."""
-    aliases = {**control.fact_types(), "population_how": control.subjects_description}
-    return {**msgspec.to_builtins(control), **aliases}
+    fields = msgspec.structs.asdict(control) | control.fact_types()
+    return ListedControl(**fields, population_how=control.subjects_description)
 
 
 def markdown(controls: Iterable[Control], framework: str | None) -> str:

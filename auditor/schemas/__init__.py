@@ -22,6 +22,7 @@ RECORDS = {
     "report": "auditor.model.report:Report",
     "history": "auditor.model.history:History",
     "register": "auditor.model.register:Register",
+    "controls": "auditor.model.listed_control:ListedControls",
     "config": "auditor.config:_Root",
 }
 """Name of each schema -> its record, which is imported only when the schema is generated."""
