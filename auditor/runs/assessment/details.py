@@ -22,6 +22,7 @@ from auditor.model.run import Run
 from auditor.policy import change_text, deployment_text
 from auditor.reports import shared
 from auditor.reports.words import one_line
+from auditor.runs.assessment.mapping import with_current_mapping
 from auditor.runs.history.reading import StoredResult
 from auditor.runs.history.timeline import Timeline
 from auditor.runs.store import Store
@@ -75,8 +76,8 @@ class LoadedReport(Struct, dict=True):
 
 
 def load_report(store: Store, run: Run) -> LoadedReport:
-    """Load the report of a run. Raises StoreError."""
-    return LoadedReport(store, run, store.report(run))
+    """Load the report of a run, with the current compliance mapping. Raises StoreError."""
+    return LoadedReport(store, run, with_current_mapping(store.report(run)))
 
 
 RequestedDetails = Iterable[tuple[Key, int, StoredResult]]
