@@ -10,7 +10,9 @@ from auditor.cli import common
 @click.command("controls")
 @common.with_globals("config")
 @common.option("--family", metavar="NAME", help="Control family to list (default: all).")
-@common.option("--framework", metavar="NAME", help="Compliance framework, such as soc2, iso27001 or dora (default: all).")
+@common.option(
+    "--framework", metavar="NAME", help="Compliance framework, such as soc2, iso27001 or dora (default: all)."
+)
 @common.option(
     "--format",
     "form",
