@@ -34,9 +34,10 @@ def check(store: Store, runs: Sequence[Run], authorities: bytes, *, pseudonyms: 
     """
     if not runs:
         return Check(what=WHAT, state="not proven", said="There is no run whose origin could be shown.")
-    stamps = _read_timestamps(store, runs[-1].number, authorities)
+    last = len(store.record_paths())  # a bundle also contains the first record after the period
+    stamps = _read_timestamps(store, last, authorities)
     origins = describe_all(store, runs)
-    existed = _find_earliest_proofs(stamps, runs[-1].number)
+    existed = _find_earliest_proofs(stamps, last)
     problems = [*_find_timing_problems(origins), *_find_order_problems(origins), *_find_unproven(origins, existed)]
     details = [*(detail for _, detail in problems), *_describe_timestamps(origins), *_describe_origins(origins)]
     if problems:
