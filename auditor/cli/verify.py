@@ -43,6 +43,12 @@ NAMES = {"judgement": "results", "answers": "responses"}
     help="Maximum number of runs to evaluate again, chosen at random (default: all runs with changes).",
 )
 @common.option(
+    "--write-pages",
+    type=click.Path(path_type=Path, file_okay=False),
+    metavar="FOLDER",
+    help="Empty folder for the pages, tables and workbooks as this build derives them.",
+)
+@common.option(
     "--format",
     "form",
     type=click.Choice(["text", "json"]),
@@ -58,13 +64,14 @@ def command(
     sigstore: Path | None,
     timestamp_ca: Path | None,
     most: int | None,
+    write_pages: Path | None,
     form: str,
 ) -> int:
     """Verify an evidence bundle offline.
 
     BUNDLE is a ZIP file that `auditor export` wrote. The command checks its hashes, its signature and the order of its
-    runs. It then evaluates the evidence again and compares the results. If the bundle contains a register of changes,
-    it is derived again from its readings.
+    runs. It then evaluates the evidence again and compares the results. It also derives the pages, tables, workbooks and
+    the register of changes again. The last line states what is proven and what is not.
 
     The exit code is 0 if the bundle is valid, 1 if it is not, and 2 if this version cannot verify it completely.
     """
@@ -75,6 +82,9 @@ def command(
         raise UsageError("--key and --identity cannot be combined.", "Remove one of the options.")
     if issuer and not identity:
         raise UsageError("--issuer requires --identity.", "Add --identity, or remove --issuer.")
+    if write_pages and write_pages.exists() and any(write_pages.iterdir()):
+        raise UsageError(f"--write-pages {write_pages}: the folder is not empty.", "Specify a new or empty folder.")
+    pages: dict[str, bytes] = {}
     trusted = verifying.TrustAnchors(
         key=signing.public_key(key.read_bytes(), str(key)) if key else None,
         identity=keyless.Identity(name=identity, issuer=issuer),
@@ -82,7 +92,11 @@ def command(
         authorities=timestamp_ca.read_bytes() if timestamp_ca else b"",
     )
     with common.Progress() as progress:
-        verification = verifying.verify(bundle, trusted, most or 0, lambda step: progress(f"Evaluating {step}"))
+        verification = verifying.verify(
+            bundle, trusted, most or 0, lambda step: progress(f"Evaluating {step}"), on_pages=pages.update
+        )
+    if write_pages:
+        _write_pages(write_pages, pages)
     if form == "json":
         common.print_json(verification)
     else:
@@ -90,14 +104,30 @@ def command(
     return verification.exit_code
 
 
+def _write_pages(folder: Path, pages: dict[str, bytes]) -> None:
+    """Write the derived pages, or print why there are none. Raises AuditorError."""
+    from auditor.cli import output
+
+    for path, content in pages.items():
+        output.write(folder / path, [content])
+    common.print_note(
+        f"Wrote {len(pages):,} files to {folder}. Start with index.html."
+        if pages
+        else f"Wrote nothing to {folder}, because the pages cannot be derived from this bundle."
+    )
+
+
 def _lines(verification: Verification) -> Iterator[str]:
-    """Yield the verdict and the checks."""
+    """Yield the verdict, the checks and the conclusion."""
     from auditor.cli.terminal import encode_for_stdout
     from auditor.reports.words import one_line
 
     open_points = sum(check.state == "not proven" for check in verification.checks)
+    verb = "is" if open_points == 1 else "are"
     verdict = {
-        0: f"valid, but {open_points} of {len(verification.checks)} checks are not proven" if open_points else "valid",
+        0: f"valid, but {open_points} of {len(verification.checks)} checks {verb} not proven"
+        if open_points
+        else "valid",
         1: "invalid: do not rely on this bundle",
         2: "this version of auditor cannot verify the bundle completely",
     }[verification.exit_code]
@@ -110,6 +140,8 @@ def _lines(verification: Verification) -> Iterator[str]:
     yield ""
     for check in verification.checks:
         yield from map(encode_for_stdout, _check(check))
+    yield ""
+    yield encode_for_stdout(one_line(verification.conclusion))  # not wrapped, so that `tail -n 1` shows all of it
 
 
 def _check(check: Check) -> Iterator[str]:

@@ -42,8 +42,8 @@ class ExportInputs(Record, frozen=True, kw_only=True):
 
     version: Annotated[str, Meta(pattern=r"^[0-9][0-9A-Za-z.+-]{0,63}$")]
     """Version of `auditor` that wrote the bundle."""
-    build: str
-    """Its build."""
+    build: Annotated[str, Meta(min_length=1)]
+    """Its build. `auditor verify` uses an empty one for a bundle without this file."""
     framework: str
     """ID of the edition."""
     period: str = ""
@@ -79,7 +79,7 @@ class Check(Record, frozen=True, kw_only=True):
     """The result of one check."""
 
     what: str
-    """Subject of the check: `file`, `contents`, `signature`, `time`, `runs`, `period`, `provenance`, `judgement`,
+    """Subject of the check: `file`, `contents`, `signature`, `time`, `runs`, `period`, `origin`, `judgement`,
     `answers`, `register` or `pages`. Later versions can add checks."""
     state: State
     """Result."""

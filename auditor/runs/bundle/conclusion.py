@@ -12,7 +12,7 @@ _CLAIMS = {
     "time": "when the bundle existed",
     "runs": "the chain of runs is unbroken",
     "period": "the runs cover the period",
-    "provenance": "when the runs were written",
+    "origin": "when the runs were written",
     "judgement": "the results follow from the evidence and the policies",
     "answers": "the evidence matches the recorded responses",
     "register": "the register follows from its readings",

@@ -69,7 +69,9 @@ def _gaps_between(earlier: Run, later: Run) -> Iterator[str]:
         yield f"{plural(count, 'scheduled run is', 'scheduled runs are')} missing {between}."
     elif not earlier.every and (days := _count_days(earlier.as_of, later.as_of) - 1) > 0:
         yield f"There is no run on {plural(days, 'day')} {between}, and no schedule explains this."
-    elif later.every < earlier.every and count_missing_runs(replace(earlier, every=later.every), parse_time(later.as_of)):
+    elif later.every < earlier.every and count_missing_runs(
+        replace(earlier, every=later.every), parse_time(later.as_of)
+    ):
         yield f"The schedule changes {between}. According to the new one, runs are missing."
 
 

@@ -97,7 +97,9 @@ def _populations(tables: Mapping[str, Sequence[Sequence[str]]]) -> Outcomes:
     outcomes: Outcomes = {}
     for name, rows in tables.items():
         if table := list(dropwhile(lambda row: len(row) < 3 or row[0] != "Result", rows)):
-            outcomes[name] = _group((f"{row[1]}: {row[2]}", _RESULTS.get(row[0], row[0])) for row in table[1:] if row[2:])
+            outcomes[name] = _group(
+                (f"{row[1]}: {row[2]}", _RESULTS.get(row[0], row[0])) for row in table[1:] if row[2:]
+            )
     return outcomes
 
 

@@ -82,6 +82,10 @@ def check(archive: BundleArchive, inputs: ExportInputs, derived: Mapping[str, by
         for path in sorted(packed | derived.keys(), key=lambda path: ("/" in path, path != "index.html", path))
         if (difference := _find_difference(path, archive.content(path) if path in packed else None, derived.get(path)))
     }
+    if is_later(inputs):
+        return unverified(
+            inputs, f"{plural(len(differences), 'file differs', 'files differ')} from what this build derives."
+        )
     if not differences:
         said = f"All {len(derived):,} pages, tables and workbooks were derived again, and match those in the bundle."
         return Check(what=WHAT, state="proven", said=said, details=list(_declarations(inputs)))
@@ -91,9 +95,9 @@ def check(archive: BundleArchive, inputs: ExportInputs, derived: Mapping[str, by
             shorten_list([f"{path}: {difference}" for path, difference in differences.items()]),
             READ_DERIVED,
         )
-    if is_later(inputs):
-        return unverified(inputs, "Its pages, tables and workbooks differ from those of this build.")
-    compared = _compare_outcomes(archive, inputs, {path: derived[path] for path in differences if path in packed & derived.keys()})
+    compared = _compare_outcomes(
+        archive, inputs, {path: derived[path] for path in differences if path in packed & derived.keys()}
+    )
     return unverified(
         inputs,
         f"{plural(len(differences), 'file differs', 'files differ')} from what this build derives, and may have been "

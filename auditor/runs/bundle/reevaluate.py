@@ -198,7 +198,9 @@ def _evaluate_again(
             if same_build
             else f"The run was evaluated with another build of `auditor`, {run.tool.get('version', '?')}. Verify it with that build.",
         )
-    is_identical = json.sha256(replace(new, engine=old.engine, tool=old.tool)) == run.report.sha256
+    # for another build, nothing has compared the hash in the record with the stored report
+    expected = run.report.sha256 if same_build else json.sha256(old)
+    is_identical = json.sha256(replace(new, engine=old.engine, tool=old.tool)) == expected
     if same_build and not is_identical:
         raise InvalidBundle(f"Run {run.number}: a new evaluation gives the same statuses, but a different report.")
     return is_identical

@@ -11,13 +11,14 @@ from msgspec.structs import replace
 from auditor import __version__, package_data
 from auditor.errors import StoreError
 from auditor.model.assessment import Sample
-from auditor.model.bundle import Check, Manifest, RegisterInputs
+from auditor.model.bundle import Check, ExportInputs, Manifest, RegisterInputs
 from auditor.model.readings import Reading
 from auditor.model.register import Register, RegisterSettings, Row
 from auditor.model.run import StoredReading
 from auditor.reports import register as formats
 from auditor.reports.json import encode_value
 from auditor.reports.words import plural
+from auditor.runs.assessment.period import Period
 from auditor.runs.bundle import STORE
 from auditor.runs.bundle.archive import MAX_FILE, BundleArchive, InvalidBundle
 from auditor.runs.bundle.reevaluate import MALFORMED, SHOWN, parse_version
@@ -48,10 +49,15 @@ def pack(store: Store, settings: RegisterSettings, start: str, end: str, sample:
     readings = load_readings(store)
     inputs = RegisterInputs(build=package_data.build_hash(), start=start, end=end, sample=sample, settings=settings)
     register = _derive(readings, inputs, store.organization)
-    files = {path: formats.render(register, name) for name, path in PATHS.items()}
+    files = render(register)
     files[INPUTS] = f"{encode_value(inputs)}\n".encode()
     # readings that were added in the meantime are not part of this register
     return PackedRegister(register, files, _object_paths(store, load_records(store)[: len(readings)]))
+
+
+def render(register: Register) -> dict[str, bytes]:
+    """Return the files of a register: path in the bundle -> content."""
+    return {path: formats.render(register, name) for name, path in PATHS.items()}
 
 
 def _derive(readings: Sequence[Reading], inputs: RegisterInputs, organization: str) -> Register:
@@ -73,8 +79,11 @@ def is_packed(archive: BundleArchive) -> bool:
     return any(path.startswith(("register/", f"{STORE}{REGISTER}/")) for path in archive.files)
 
 
-def check(archive: BundleArchive, manifest: Manifest, sizes: Mapping[str, int]) -> Check:
-    """Check the chain of the readings, and derive the register from them again. Raises InvalidBundle.
+def check(
+    archive: BundleArchive, manifest: Manifest, export: ExportInputs, sizes: Mapping[str, int]
+) -> tuple[Check, Register | None]:
+    """Check the chain of the readings, and derive the register from them again. Return the check and the derived
+    register, which is None for a later version. Raises InvalidBundle.
 
     `sizes` contains the uncompressed size of each content.
     """
@@ -84,7 +93,7 @@ def check(archive: BundleArchive, manifest: Manifest, sizes: Mapping[str, int]) 
             state="not checked",
             said=f"The register is from a later version than this one, {__version__}.",
             hint="Use the version of `auditor` that wrote the bundle, or a later one.",
-        )
+        ), None
     if missing := [path for path in (*PATHS.values(), INPUTS) if path not in archive.files]:
         raise InvalidBundle("The register of changes is incomplete.", [f"{path} is missing" for path in missing])
     try:
@@ -96,6 +105,10 @@ def check(archive: BundleArchive, manifest: Manifest, sizes: Mapping[str, int]) 
         raise InvalidBundle(str(error)) from None
     except (*MALFORMED, re.error, OverflowError) as error:
         raise InvalidBundle(f"The register of changes cannot be derived from its readings: {error}") from None
+    period = Period.parse(export.period)
+    expected = period.first, period.last, export.sample, export.build or inputs.build
+    if (inputs.start, inputs.end, inputs.sample, inputs.build) != expected:
+        raise InvalidBundle(f"The period, sample or build in {INPUTS} is not that of the bundle.")
     identical = formats.render(derived, "json") == formats.render(packed, "json")
     if not identical and (inputs.build == package_data.build_hash() or _results(derived) != _results(packed)):
         raise InvalidBundle(f"{PATHS['json']} does not match the readings.", _differences(derived, packed))
@@ -104,7 +117,7 @@ def check(archive: BundleArchive, manifest: Manifest, sizes: Mapping[str, int]) 
         f"{plural(len(readings), 'reading')}. No reading is missing between the first and the last."
     )
     details = [
-        f"The waivers and the ticket pattern are those in {INPUTS}.",
+        f"The signer declares the waivers and the ticket pattern in {INPUTS}.",
         "The readings are not compared with their API responses.",
         "The bundle cannot show whether there were later readings.",
         *(
@@ -113,15 +126,7 @@ def check(archive: BundleArchive, manifest: Manifest, sizes: Mapping[str, int]) 
             else ["Another build of `auditor` wrote the register. Its texts differ, but not its results."]
         ),
     ]
-    if formats.render(packed, "html") != archive.content(PATHS["html"]):
-        return Check(
-            what=WHAT,
-            state="not proven",
-            said=f"{said} However, this build writes another {PATHS['html']} for it.",
-            details=details,
-            hint=f"Rely on {PATHS['json']}, or use the build of `auditor` that wrote the bundle.",
-        )
-    return Check(what=WHAT, state="proven", said=said, details=details)
+    return Check(what=WHAT, state="proven", said=said, details=details), derived
 
 
 def _load_readings(archive: BundleArchive, manifest: Manifest, sizes: Mapping[str, int]) -> list[Reading]:

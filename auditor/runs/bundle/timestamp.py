@@ -72,9 +72,7 @@ def request_timestamp(data: bytes, address: str, setting: str = "--timestamp-url
             )
         verify_timestamp(response.body, data, b"")
     except (ValueError, InvalidBundle) as error:
-        raise BundleError(
-            f"{setting}: the response is not a valid timestamp: {error}", "Use another URL."
-        ) from None
+        raise BundleError(f"{setting}: the response is not a valid timestamp: {error}", "Use another URL.") from None
     return response.body
 
 

@@ -1,25 +1,28 @@
 """Verify a bundle offline: its integrity, signature and timestamp, and whether the evidence gives the results in the
 reports.
 
-The checks run in this order: ZIP file, hashes, signature, timestamp, run records, contents, evaluation, API
-responses, and the register of changes. After a failed check, the others are skipped.
+The checks run in this order: ZIP file, hashes, signature, timestamp, run records, period, origin of the runs,
+evaluation, API responses, register of changes, and pages. After a failed check, the others are skipped.
 """
 
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Callable
+from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import BinaryIO
 
 import msgspec
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor import __version__
 from auditor.errors import BundleError, StoreError
-from auditor.model.bundle import BUNDLE_VERSION, Check, Manifest, Verification
+from auditor.model.bundle import BUNDLE_VERSION, Check, ExportInputs, Manifest, Verification
+from auditor.model.register import Register
 from auditor.model.run import Run
 from auditor.reports.words import plural
+from auditor.runs.assessment.period import Period
 from auditor.runs.bundle import (
     CLOSING,
     MANIFEST,
@@ -28,24 +31,43 @@ from auditor.runs.bundle import (
     STORE,
     SUMS,
     compare_replay,
+    coverage,
     keyless,
+    pages,
+    provenance,
     reevaluate,
     register,
     signing,
     timestamp,
 )
 from auditor.runs.bundle.archive import CHUNK_SIZE, BundleArchive, InvalidBundle, decompress
+from auditor.runs.bundle.conclusion import conclude
+from auditor.runs.bundle.inputs import check_selection, read_inputs
 from auditor.runs.bundle.writing import checksum_file
-from auditor.runs.store import RUNS, Store
+from auditor.runs.store import Store
 from auditor.runs.store.contents import CONTENTS, REGISTER, content_folder
 from auditor.runs.store.references import referenced_paths
+from auditor.runs.store.timestamps import TIMESTAMPS
 
 MAX_MANIFEST = 1 << 28
 SHOWN = 5
 """Maximum number of entries in a list."""
-CHECKS = ("file", "contents", "signature", "time", "runs", "judgement", "answers")
-"""Checks of every bundle in their order. Each is a method of `_BundleChecks`."""
+CHECKS = (
+    "file",
+    "contents",
+    "signature",
+    "time",
+    "runs",
+    "period",
+    "origin",
+    "judgement",
+    "answers",
+    "register",
+    "pages",
+)
+"""Checks in their order. Each is a method of `_BundleChecks`. `register` applies only to a bundle with a register."""
 Progress = Callable[[str], None]
+PagesHandler = Callable[[Mapping[str, bytes]], None]
 
 
 class TrustAnchors(Struct, frozen=True, kw_only=True):
@@ -61,26 +83,38 @@ class TrustAnchors(Struct, frozen=True, kw_only=True):
     """Configuration of a private Sigstore. Empty for the public one."""
 
 
-def verify(path: Path, trusted: TrustAnchors, most: int = 0, progress: Progress = lambda _: None) -> Verification:
+def verify(
+    path: Path,
+    trusted: TrustAnchors,
+    most: int = 0,
+    progress: Progress = lambda _: None,
+    *,
+    on_pages: PagesHandler = lambda _: None,
+) -> Verification:
     """Run all checks of a bundle. Raises BundleError if it cannot be read.
 
-    At most `most` runs are evaluated again, or all if it is 0.
+    At most `most` runs are evaluated again, or all if it is 0. `on_pages` receives the pages as this build derives
+    them, path -> content, unless an earlier check fails.
     """
     try:
         with path.open("rb") as file:
             digest = hashlib.sha256()
             while chunk := file.read(CHUNK_SIZE):
                 digest.update(chunk)
-            return _run_checks(_BundleChecks(file, str(path), trusted, most, progress), digest.hexdigest())
+            bundle = _BundleChecks(file, str(path), trusted, most, progress)
+            verification = _run_checks(bundle, digest.hexdigest())
     except OSError as error:
         raise BundleError(f"{path}: {error.strerror or error}") from None
     except BundleError as error:
         raise BundleError(f"{path}: {error}", error.hint) from None
+    if bundle.derived:
+        on_pages(bundle.derived)
+    return verification
 
 
 def _run_checks(bundle: _BundleChecks, sha256: str) -> Verification:
     checks: list[Check] = []
-    for name in (*CHECKS, "register"):
+    for name in CHECKS:
         try:
             checks += filter(None, [getattr(bundle, name)()])
         except InvalidBundle as error:
@@ -94,6 +128,7 @@ def _run_checks(bundle: _BundleChecks, sha256: str) -> Verification:
         if bundle.manifest is not None
         else {},
         checks=checks,
+        conclusion=conclude(checks),
         exit_code=1 if "wrong" in states else 2 if "not checked" in states else 0,
     )
 
@@ -102,11 +137,17 @@ class _BundleChecks:
     """The checks of a bundle. Each method is a check, which requires the previous ones, and raises InvalidBundle."""
 
     manifest: Manifest | None = None
+    _inputs: ExportInputs
 
     def __init__(self, file: BinaryIO, name: str, trusted: TrustAnchors, most: int, progress: Progress) -> None:
         self.name, self._file, self._trusted, self._most, self._progress = name, file, trusted, most, progress
         self._sizes: dict[str, int] = {}
         self._runs: list[Run] = []
+        """Runs with contents."""
+        self._all_runs: list[Run] = []
+        self._register: Register | None = None
+        self.derived: Mapping[str, bytes] = {}
+        """Pages as this build derives them."""
 
     def file(self) -> Check:
         """Check whether the ZIP file is safe to read, and looks the same in every program."""
@@ -233,7 +274,7 @@ class _BundleChecks:
         """Check when the bundle existed."""
         name, authorities = "time", self._trusted.authorities
         if STAMP not in self._zip.files:
-            if authorities:
+            if authorities and not any(self._zip.names(TIMESTAMPS)):
                 raise InvalidBundle("The bundle has no timestamp, but --timestamp-ca requires one.")
             return Check(
                 what=name,
@@ -265,19 +306,22 @@ class _BundleChecks:
         """Check whether the records of all runs exist, and the contents of the requested runs."""
         assert self.manifest is not None
         requested = self.manifest.runs
-        if not requested and not any(self._zip.names(RUNS)):
-            return Check(what="runs", state="not proven", said="The bundle contains no runs.")
+        self._inputs = read_inputs(self._zip, self.manifest)
         try:
             self._store = Store(self._zip)
-            all_runs = self._store.runs()
-            self._runs = all_runs[len(all_runs) - len(requested) :]
+            self._all_runs = all_runs = self._store.runs()
+            self._runs = [run for run in all_runs if requested and requested[0] <= run.number <= requested[-1]]
             referenced = set().union(*(referenced_paths(self._store, run) for run in self._runs))
         except (StoreError, msgspec.MsgspecError, RecursionError, UnicodeDecodeError) as error:
             raise InvalidBundle(str(error)) from None
         if [run.number for run in self._runs] != requested:
             raise InvalidBundle(f"The runs in the bundle do not match {MANIFEST}.")
-        if {run.organization for run in all_runs} != {self.manifest.organization}:
+        if {run.organization for run in all_runs} - {self.manifest.organization}:
             raise InvalidBundle(f"Some runs do not belong to {self.manifest.organization}.")
+        if self._store.organization not in {"", self.manifest.organization}:
+            raise InvalidBundle(f"The run store does not belong to {self.manifest.organization}.")
+        if self._inputs.build:
+            check_selection(self._inputs, all_runs, self._runs)
         if differences := set(self._zip.names(CONTENTS)) ^ referenced:
             raise InvalidBundle(
                 "The contents of the run store do not match the runs.",
@@ -286,25 +330,37 @@ class _BundleChecks:
                     for path in sorted(differences)[:SHOWN]
                 ],
             )
-        first, last, record_count = all_runs[0], all_runs[-1], len(all_runs) - len(requested)
-        span = (
-            f"{first.as_of} to {last.as_of}. No run is missing between them."
-            if len(all_runs) > 1
-            else f"{first.as_of}."
-        )
-        return Check(
-            what="runs",
-            state="proven",
-            said=f"The bundle contains {_format_runs(1, last.number)}, {span}",
-            details=[
-                *(
-                    [f"For {_format_runs(1, record_count)}, the bundle contains only the record."]
-                    if record_count
-                    else []
-                ),
-                "The bundle cannot show whether there were later runs.",
-            ],
-        )
+        if not all_runs:
+            return Check(what="runs", state="not proven", said="The bundle contains no runs.")
+        first, last = all_runs[0], all_runs[-1]
+        span = f"{first.as_of} to {last.as_of}. Each refers to the previous one" if last.number > 1 else first.as_of
+        said = f"The bundle contains {_format_runs(1, last.number)}, {span}."
+        return Check(what="runs", state="proven", said=said, details=list(self._describe_records()))
+
+    def _describe_records(self) -> Iterator[str]:
+        """Yield the runs without contents, and what the records cannot show."""
+        last, end = self._all_runs[-1], Period.parse(self._inputs.period).last
+        limits = (self._runs[0].number - 1, self._runs[-1].number + 1) if self._runs else (last.number, last.number + 1)
+        for first, final in ((1, limits[0]), (limits[1], last.number)):
+            if first <= final:
+                records = "records" if first < final else "record"
+                yield f"For {_format_runs(first, final)}, the bundle contains only the {records}."
+        if self._inputs.pseudonyms:
+            yield "The runs are copies with pseudonyms. Only the original store shows whether they are accurate."
+        if not end or last.as_of[:10] <= end:
+            yield "The bundle cannot show whether there were later runs."
+
+    def period(self) -> Check:
+        """Check whether the runs cover the period."""
+        try:
+            return coverage.check(Period.parse(self._inputs.period), self._all_runs, self._runs)
+        except (ValueError, TypeError, OverflowError) as error:
+            raise InvalidBundle(f"A run has an invalid date or schedule: {error}") from None
+
+    def origin(self) -> Check:
+        """Check when, by whom and from what the runs were written."""
+        selected = Period.parse(self._inputs.period).select_runs(self._all_runs)
+        return provenance.check(self._store, selected, self._trusted.authorities, pseudonyms=self._inputs.pseudonyms)
 
     def judgement(self) -> Check:
         """Evaluate the runs again, and compare the results with the reports."""
@@ -314,7 +370,7 @@ class _BundleChecks:
         reevaluation = reevaluate.check(self._store, self._runs, self._sizes, self._most, self._progress)
         details = [
             *(f"custom policy of the organization: {path}" for path in reevaluation.custom_policies),
-            *_describe_changed_policies(len(reevaluation.changed_policies)),
+            *_describe_changed_policies(reevaluation.changed_policies),
         ]
         if reevaluation.later:
             return Check(
@@ -324,28 +380,28 @@ class _BundleChecks:
                 details=details,
                 hint="Use the version of `auditor` that wrote the bundle, or a later one.",
             )
-        evaluated = len(reevaluation.evaluated)
-        comparison = (
-            "All reports are identical."
-            if reevaluation.exact == evaluated
-            else (
-                f"All statuses are the same. {reevaluation.exact:,} reports are identical; the others were written by "
-                "another build of `auditor`."
-            )
+        evaluated, reworded = len(reevaluation.evaluated), len(reevaluation.evaluated) - reevaluation.exact
+        said = (
+            f"{evaluated:,} of {plural(len(self._runs), 'run')} {'was' if evaluated == 1 else 'were'} evaluated again "
+            "with the policies in the bundle. "
         )
-        unchanged = len(self._runs) - evaluated - reevaluation.not_selected
-        message = f"{evaluated:,} of {len(self._runs):,} runs were evaluated again with the policies in the bundle. {comparison}"
+        if reworded:
+            said += (
+                f"All statuses are the same, but other content differs in {plural(reworded, 'report')}, such as "
+                "messages. The records state that another build of `auditor` wrote them."
+            )
+        else:
+            said += "The report is identical." if evaluated == 1 else "All reports are identical."
         if reevaluation.not_selected:
             selected = f"selected at random: {', '.join(map(str, reevaluation.evaluated))}"
-            return Check(
-                what=name,
-                state="not proven",
-                said=message,
-                details=[selected, *details],
-                hint="To evaluate all runs, remove --most.",
-            )
-        others = f" The data of the other {unchanged:,} did not change." if unchanged else ""
-        return Check(what=name, state="proven", said=message + others, details=details)
+            hint = "To evaluate all runs, remove --most."
+            return Check(what=name, state="not proven", said=said, details=[selected, *details], hint=hint)
+        if unchanged := len(self._runs) - evaluated:
+            said += f" The data of {plural(unchanged, 'other run')} did not change."
+        if reworded or reevaluation.changed_policies:
+            hint = "Verify the bundle with the build that evaluated the runs. Install it from a source that you trust."
+            return Check(what=name, state="not proven", said=said, details=details, hint=hint)
+        return Check(what=name, state="proven", said=said, details=details)
 
     def answers(self) -> Check:
         """Compare the evidence with the recorded API responses."""
@@ -358,14 +414,32 @@ class _BundleChecks:
     def register(self) -> Check | None:
         """Derive the register of changes again, if the bundle contains one."""
         assert self.manifest is not None
-        return register.check(self._zip, self.manifest, self._sizes) if register.is_packed(self._zip) else None
+        if not register.is_packed(self._zip):
+            return None
+        check, self._register = register.check(self._zip, self.manifest, self._inputs, self._sizes)
+        return check
+
+    def pages(self) -> Check:
+        """Derive the pages, tables and workbooks again, and compare them."""
+        self._progress("the pages")
+        try:
+            self.derived = pages.derive(self._store, self._inputs, self._runs, self._register)
+        except pages.Underivable as error:
+            if pages.is_this_build(self._inputs):
+                raise InvalidBundle(f"The pages cannot be derived from the runs: {error}") from None
+            problem = f"This build cannot derive them: {error}"
+        if not pages.is_later(self._inputs):
+            pages.check_names(self._zip, self._inputs, self._all_runs)
+        if not self.derived:
+            return replace(pages.unverified(self._inputs, problem), hint="Use the build that wrote the bundle.")
+        return pages.check(self._zip, self._inputs, self.derived)
 
 
-def _describe_changed_policies(count: int) -> list[str]:
+def _describe_changed_policies(paths: list[str]) -> list[str]:
     """Return a note if built-in policies differ from this build."""
-    policies = plural(count, "built-in policy differs", "built-in policies differ")
-    explanation = "Only the build that evaluated the runs can show whether they were changed."
-    return [f"{policies} from this build of `auditor`. {explanation}"] if count else []
+    policies = plural(len(paths), "built-in policy differs", "built-in policies differ")
+    names = ", ".join(reevaluate.shorten_list([path.removeprefix("policies/") for path in paths]))
+    return [f"{policies} from this build of `auditor`, and may have been weakened: {names}."] if paths else []
 
 
 def _format_runs(first: int, last: int) -> str:

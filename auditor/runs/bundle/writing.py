@@ -16,6 +16,7 @@ from auditor.model.run import Run
 from auditor.runs.bundle import MANIFEST, SIGNATURE, STAMP, STORE, SUMS
 from auditor.runs.store import FILE, Store, record_path
 from auditor.runs.store.references import referenced_paths
+from auditor.runs.store.timestamps import TIMESTAMPS, timestamp_path
 
 COMPRESSED = (".xlsx", ".png")
 """Types of files that are already compressed. The contents of a store are compressed, too."""
@@ -64,6 +65,8 @@ def write(
         for name, data in sorted(files.items()):
             add(name, data, packed=name.endswith(COMPRESSED))
         _copy_objects(store, [FILE, *map(record_path, range(1, records + 1))], add)
+        stamps = set(store.objects.names(TIMESTAMPS)) & set(map(timestamp_path, range(1, records + 1)))
+        _copy_objects(store, sorted(stamps), add)
         _copy_objects(store, readings, lambda name, data: add(name, data, packed=not name.endswith(".json")))
         written: set[str] = set()
         for run in runs:
