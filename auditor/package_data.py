@@ -16,7 +16,7 @@ from pathlib import Path
 from auditor.readers import git_example
 
 _PACKAGE = Path(__file__).resolve().parent
-_HASHED_FILES = frozenset({".json", ".py", ".rego", ".yaml"})
+_HASHED_FILES = frozenset({".css", ".j2", ".js", ".json", ".py", ".rego", ".yaml"})
 
 
 def data_folder(name: str) -> Path:
