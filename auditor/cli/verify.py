@@ -109,6 +109,10 @@ def _write_pages(folder: Path, pages: dict[str, bytes]) -> None:
     from auditor.cli import output
 
     for path, content in pages.items():
+        try:
+            (folder / path).parent.mkdir(parents=True, exist_ok=True)
+        except OSError as error:
+            raise UsageError(f"--write-pages {folder}: {error.strerror or error}.", "Specify another folder.") from None
         output.write(folder / path, [content])
     common.print_note(
         f"Wrote {len(pages):,} files to {folder}. Start with index.html."

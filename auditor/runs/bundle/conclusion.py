@@ -13,7 +13,7 @@ _CLAIMS = {
     "runs": "the chain of runs is unbroken",
     "period": "the runs cover the period",
     "origin": "when the runs were written",
-    "judgement": "the results follow from the evidence and the policies",
+    "judgement": "the results follow from the evidence and unmodified policies",
     "answers": "the evidence matches the recorded responses",
     "register": "the register follows from its readings",
     "pages": "the pages, tables and workbooks show what the runs contain",
