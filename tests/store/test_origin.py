@@ -39,7 +39,7 @@ def store(tmp_path):
 
 
 def check_origin(store):
-    return provenance.check(store.objects, store.runs(), b"")
+    return provenance.check(store, store.runs(), b"")
 
 
 @pytest.mark.parametrize(

@@ -17,10 +17,9 @@ from auditor.runs.bundle import timestamp
 from auditor.runs.bundle.archive import InvalidBundle
 from auditor.runs.provenance import MAX_DELAY, NOT_RECORDED, compare_times, describe_all, describe_delay
 from auditor.runs.store import Store, record_path
-from auditor.runs.store.objects import Objects
 from auditor.runs.store.timestamps import TIMESTAMPS, list_timestamps, read_time
 
-WHAT = "provenance"
+WHAT = "origin"
 SHOWN = 5
 """Maximum number of values, and of ranges of runs, in a list."""
 MAX_CLOCK_SKEW = 300
@@ -28,15 +27,14 @@ MAX_CLOCK_SKEW = 300
 _LIMIT = f"{MAX_DELAY // 3600} hours"
 
 
-def check(objects: Objects, runs: Sequence[Run], authorities: bytes, *, pseudonyms: bool = False) -> Check:
+def check(store: Store, runs: Sequence[Run], authorities: bytes, *, pseudonyms: bool = False) -> Check:
     """Check whether the runs existed at their dates. Raises InvalidBundle for a wrong timestamp, and BundleError.
 
     `authorities` contains the trusted certificates in PEM format.
     """
     if not runs:
         return Check(what=WHAT, state="not proven", said="There is no run whose origin could be shown.")
-    store = Store(objects)
-    last = len(store.record_paths())
+    last = len(store.record_paths())  # a bundle also contains the first record after the period
     stamps = _read_timestamps(store, last, authorities)
     origins = describe_all(store, runs)
     existed = _find_earliest_proofs(stamps, last)
@@ -64,11 +62,6 @@ def check(objects: Objects, runs: Sequence[Run], authorities: bytes, *, pseudony
         details=details,
         hint="Specify the root certificate of the authority with --timestamp-ca.",
     )
-
-
-def has_timestamps(objects: Objects) -> bool:
-    """Return whether a run has a timestamp."""
-    return any(objects.names(TIMESTAMPS))
 
 
 def _read_timestamps(store: Store, last: int, authorities: bytes) -> dict[int, str]:
