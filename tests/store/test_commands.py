@@ -39,7 +39,7 @@ def test_list_shows_all_runs(auditor, store, new):
     store.add(new(changes={"newly failing": 2, "fixed": 1}))
     store.add(new())
     lines = auditor("store", "list", "--store", "kept").out.splitlines()
-    assert lines[0].split() == ["run", "time", "result", "changes", "size"]
+    assert lines[0].split() == ["run", "time", "result", "changes", "size", "written", "by"]
     assert "failed  first run" in lines[1]
     assert "2 newly failing, 1 fixed" in lines[2]
     assert "none" in lines[3]
@@ -119,13 +119,12 @@ def test_verify_lists_damaged_files(auditor, store, new):
 
 
 def test_verify_reports_different_hash_of_report(auditor, store, new):
-    """The exit code is 0, because another version of `auditor` can also cause this."""
+    """The exit code is 0, because all files are unchanged."""
     store.add(new(report_sha256="0" * 64))
     result = auditor("store", "verify", "--store", "kept")
     assert result.code == 0
     assert (
-        "other hash: runs/00000001.json: the report of this run has another hash when written by this version"
-        in result.out
+        "other hash: runs/00000001.json: the report of this run has another hash than its record states" in result.out
     )
 
 
