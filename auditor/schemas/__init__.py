@@ -25,6 +25,7 @@ RECORDS = {
     "manifest": "auditor.model.bundle:Manifest",
     "verification": "auditor.model.bundle:Verification",
     "notification": "auditor.model.notification:Notification",
+    "controls": "auditor.model.listed_control:ListedControls",
     "config": "auditor.config:_Root",
 }
 """Name of each schema -> its record, which is imported only when the schema is generated."""
