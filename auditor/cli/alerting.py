@@ -4,18 +4,17 @@ from __future__ import annotations
 
 import contextlib
 import os
-import re
 from pathlib import Path
 from typing import TYPE_CHECKING, Self
 
 from auditor import config
 from auditor.cli import common
 from auditor.cli.execution import Terminated
+from auditor.cli.raw_settings import read_setting, read_store_place
 from auditor.errors import AuditorError, StoreError
 from auditor.model.record import ORGANIZATION
 from auditor.readers.text.times import now
 from auditor.runs.store import Store
-from auditor.runs.store.objects import SCHEME
 
 if TYPE_CHECKING:
     from auditor.cli.delivering import Delivery
@@ -108,25 +107,10 @@ class Alerts:
         with contextlib.suppress(AuditorError, OSError):
             path = config.find(self._folder or common.current_folder(), common.setting("config"))
             if path is not None:
-                text = path.read_text(encoding="utf-8", errors="replace")
-                place = os.path.expanduser(_read_setting(text, "store", "place"))  # noqa: PTH111 - can be a URL
-                place = str(path.parent / place) if place and not SCHEME.match(place) else place
-                return _read_setting(text, "organization") or ORGANIZATION, self._place or place
+                data = path.read_bytes()
+                place = self._place or read_store_place(data, path.parent)
+                return read_setting(data, "organization") or ORGANIZATION, place
         return ORGANIZATION, self._place or ""
-
-
-def _read_setting(text: str, *keys: str) -> str:
-    """Return a value of auditor.yaml, or "". Only the lines of its top-level key must be valid YAML."""
-    from auditor.readers.text.yaml import TextError, parse
-
-    block = re.search(rf"^{keys[0]}:.*(\n([ \t#].*)?$)*", text, re.MULTILINE)
-    try:
-        node = parse(block[0])[0] if block else None
-    except TextError:
-        return ""
-    for key in keys:
-        node = node.get(key) if node is not None else None
-    return (node.text or "") if node is not None else ""
 
 
 def _time_of_audit() -> str:

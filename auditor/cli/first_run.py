@@ -6,15 +6,19 @@ import contextlib
 import os
 from collections.abc import Iterator
 from difflib import SequenceMatcher
+from itertools import chain, pairwise
 from pathlib import Path
 
 from msgspec import Struct
 
 from auditor.cli import common, runs
+from auditor.cli.raw_settings import read_store_place
 from auditor.config import Configuration
 from auditor.errors import StoreError
+from auditor.readers.git.blame import Blame
+from auditor.readers.text.files import Unreadable, git_root
 from auditor.runs.store import FILE, Store, record_path
-from auditor.runs.store.objects import BUCKETS, open_objects
+from auditor.runs.store.objects import BUCKETS
 
 
 class FirstRun(Struct, frozen=True):
@@ -51,10 +55,8 @@ def describe_first_run(store: Store, configuration: Configuration) -> FirstRun:
     """Return the location of a store without runs, and the store that may have been meant."""
     location = absolute_location(store.objects.name)
     configured = runs.configured_store(configuration, None)
-    other = ""
-    if configured is not None:
-        with contextlib.suppress(StoreError):
-            other = _other_configured_store(configured.place, location)
+    places = chain([configured.place] if configured else [], _former_places(configuration))
+    other = next((absolute_location(place) for place in places if _is_other_store(place, location)), "")
     other = other or find_similar_store(location, configuration.root, store.organization)
     return FirstRun(location, other, bool(configured and configured.every))
 
@@ -64,12 +66,21 @@ def absolute_location(place: str) -> str:
     return place if place.startswith(BUCKETS) else os.path.realpath(place)
 
 
-def _other_configured_store(place: str, location: str) -> str:
-    """Return the store in auditor.yaml, if `--store` replaces it. A bucket is not accessed."""
-    if place.startswith(BUCKETS):
-        return place if place.rstrip("/") != location.rstrip("/") else ""
-    has_runs = open_objects(place).read(record_path(1)) is not None
-    return absolute_location(place) if has_runs and absolute_location(place) != location else ""
+def _former_places(configuration: Configuration) -> Iterator[str]:
+    """Yield the stores in the committed versions of auditor.yaml, the newest first."""
+    root = git_root(configuration.root)
+    if configuration.path is None or root is None:
+        return
+    with contextlib.suppress(Unreadable, OSError, ValueError), contextlib.closing(Blame(root)) as history:
+        for data in history.versions(configuration.path.resolve().relative_to(root).as_posix()):
+            yield read_store_place(data, configuration.root)
+
+
+def _is_other_store(place: str, location: str) -> bool:
+    """Return whether a place is another bucket, or another folder with runs. A bucket is not accessed."""
+    if not place or absolute_location(place).rstrip("/") == location.rstrip("/"):
+        return False
+    return place.startswith(BUCKETS) or os.path.isfile(Path(place, record_path(1)))  # noqa: PTH113 - never raises
 
 
 def find_similar_store(location: str, root: Path, organization: str = "") -> str:
@@ -91,14 +102,10 @@ def _nearby_folders(location: str, root: Path) -> Iterator[Path]:
     path = Path(location)
     yield path.parent
     yield from _entries(path.parent)
-    for parent in path.parents[:-1]:
-        similar = [
-            entry for entry in _entries(parent.parent) if SequenceMatcher(None, entry.name, parent.name).ratio() > 0.7
-        ]
-        if _entries(parent) == [parent / path.relative_to(parent).parts[0]]:  # it may have been created for the store
-            yield from (entry / path.relative_to(parent) for entry in similar)
-        else:
+    for child, parent in pairwise([path, *path.parents]):
+        if set(_entries(parent)) - {child}:  # it was not created for the store, so its name is correct
             return
+        yield from (entry / path.relative_to(parent) for entry in _entries(parent.parent))
 
 
 def _entries(folder: Path) -> list[Path]:

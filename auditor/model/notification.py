@@ -54,7 +54,7 @@ class CauseLine(Record, frozen=True, kw_only=True):
     impact: str = ""
     """Changed results as text, such as `2 new findings`. Empty if there are none."""
     worst: ResultLine | None = None
-    """Most severe new or worse finding. null if there is none."""
+    """Most severe new or worse finding, also if a new waiver covers it. null if there is none."""
     file: str = ""
     """Changed file. Empty if the cause is not in a file."""
     line: int = 0

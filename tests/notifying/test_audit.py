@@ -7,10 +7,12 @@ import signal
 
 import pytest
 
-from auditor.cli import running, store, store_check
-from auditor.errors import StoreError
+from auditor.cli import output, running, store, store_check
+from auditor.cli.first_run import find_similar_store
+from auditor.errors import AuditorError, StoreError
 from auditor.runs.store import Store
 from tests.github.wire import Answer
+from tests.history.keeping import HistoryStore, gate
 from tests.notifying.receivers import SECRET
 
 PIPELINE = ".gocdnext/prod.yaml"
@@ -71,24 +73,30 @@ def test_unusable_store_is_sent(organization):
     assert "this is a file, not a folder" in organization.next_run()[0]["causes"][0]["text"]
 
 
+@pytest.mark.slow
 def test_regression_is_not_lost(organization, monkeypatch):
-    """It arrives after a full disk, a run without the webhook, a failed report and a webhook that is down."""
+    """It arrives after a full disk, a run without the webhook, and a webhook that is down."""
     org = organization
     org.next_run()
     org.edit(PIPELINE, "required: 2", "required: 1")
     with monkeypatch.context() as patch:
         patch.setattr(Store, "add", raising(StoreError("no space left on device")))
-        assert effects(org.next_run()) == ["findings"] * len(org.webhook.got[0]["causes"]) + ["audit failed"]
+        assert effects(org.next_run()) == ["findings", "audit failed"]
     with monkeypatch.context() as patch:
         patch.delenv("AUDITOR_NOTIFY_URL")
         assert org.next_run() == []
     org.webhook.ordered = [Answer(500, {}, b"")]
     assert org.next_run() == []
     (message,) = org.next_run()
-    assert (message["delayed"], message["failing"] >= 2) == (True, True)
+    assert (message["delayed"], effects([message])) == (True, ["findings", "resolved"])
     assert org.next_run() == []
-    org.edit(PIPELINE, "required: 1", "required: 2")
-    assert set(effects(org.next_run("--format", f"json={org.folder}/auditor.yaml/x"))) >= {"audit failed"}
+
+
+def test_error_after_the_run_was_saved_loses_no_message(organization, monkeypatch):
+    monkeypatch.setattr(output, "emit", raising(AuditorError("report.html: cannot write")))
+    messages = organization.next_run()
+    assert effects(messages) == ["audit failed", "new store"]
+    assert messages[0]["text"] == "my-org: the audit ended with an error after it saved run 1"
 
 
 def test_finding_is_not_new_after_its_file_was_unreadable(organization):
@@ -100,6 +108,7 @@ def test_finding_is_not_new_after_its_file_was_unreadable(organization):
     assert effects(organization.next_run()) == ["resolved"]
 
 
+@pytest.mark.slow
 def test_new_store_is_reported(organization):
     """A wrong `--store`, a changed `place` and a missing volume do not change the exit code, and -q hides nothing."""
     org = organization
@@ -114,10 +123,10 @@ def test_new_store_is_reported(organization):
 
     assert f"`{org.store}`" in first_run()
     assert f"Did you mean the run store `{org.store}`?" in first_run("--store", "else/where")
-    org.edit("auditor.yaml", "../runs", "../rnus")
+    org.edit("auditor.yaml", "../runs", "../far/away/rnus")
     assert f"Did you mean the run store `{org.store}`?" in first_run()
     shutil.rmtree(org.store)
-    shutil.rmtree(org.store.with_name("rnus"))
+    shutil.rmtree(org.store.with_name("far"))
     assert "the volume is mounted" in first_run()
 
 
@@ -145,3 +154,10 @@ def test_overdue_run_is_sent_once_a_day(organization, monkeypatch):
     assert check("2026-07-17T08:00:00Z") == ["run overdue"]
     organization.skip_run()
     assert [message["text"] for message in organization.next_run()] == ["my-org: the audit runs again"]
+
+
+@pytest.mark.parametrize("typo", ["audits/rnus", "aduits/runs", "audits/runs/runs"])
+def test_store_with_a_similar_path_is_found(tmp_path, typo):
+    HistoryStore(tmp_path / "audits/runs").run("01", gate("pass"))
+    assert find_similar_store(str(tmp_path / typo), tmp_path / "repository") == str(tmp_path / "audits/runs")
+    assert not find_similar_store(str(tmp_path / typo), tmp_path / "repository", "another-org")

@@ -7,7 +7,9 @@ import pytest
 
 from auditor.changes.compare import Sides, compare
 from auditor.changes.notify import forms, notify, posting
+from auditor.changes.notify.causes import Earlier
 from auditor.changes.notify.summary import summarize
+from auditor.model.cause import Cause, Commit
 from tests.github.wire import Answer
 from tests.notifying.receivers import SECRET, find_interpreted_text
 from tests.reports import compared, minimal
@@ -194,3 +196,36 @@ def test_invalid_settings_are_always_reported(monkeypatch, given, said):
 )
 def test_format_depends_on_host(url, form):
     assert forms.form_of_host(url) == form
+
+
+def report_with_causes(*causes):
+    report = report_with_findings()
+    return minimal.changed(report, comparison=minimal.changed(report.comparison, causes=list(causes)))
+
+
+@pytest.mark.parametrize("form", ["slack", "teams"])
+@pytest.mark.parametrize("text", [HOSTILE, "`" + HOSTILE, "``<!here>```@all", "&ü` " * 200])
+def test_causes_stay_text_and_fit_into_a_message(receiver, form, text):
+    there = receiver(form)
+    commit = Commit(id=text, author=text, title=text, link="javascript:alert(1)")
+    cause = Cause(kind="policy", text=text, weakens=True, file=text, commit=commit, fix=text)
+    assert notify(report_with_causes(*[cause] * 30)).done
+    (message,) = there.got
+    assert "ghp_" not in json.dumps(message)
+    assert "javascript" not in json.dumps(message)
+    assert find_interpreted_text(message.get("text", "")) == []
+
+
+def test_many_weakened_rules_do_not_hide_a_finding():
+    report = compared.many(1)
+    causes = [Cause(kind="parameter", text=f"limit {number}", weakens=True) for number in range(12)]
+    found = summarize(minimal.changed(report, comparison=minimal.changed(report.comparison, causes=causes)))
+    assert [cause.effect for cause in found.causes] == ["rules weakened"] * 9 + ["findings"]
+    assert (found.headline, found.omitted) == ("12 changes weaken the rules, 1 new finding", 3)
+
+
+def test_stricter_rule_is_sent_only_if_it_was_weakened():
+    cause = Cause(kind="parameter", text="limit", controls=["a.b"])
+    assert summarize(report_with_causes(cause)) is None
+    earlier = Earlier(weakened=[minimal.changed(cause, weakens=True)])
+    assert summarize(report_with_causes(cause), earlier=earlier).headline == "1 rule is stricter again"

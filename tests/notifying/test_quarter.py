@@ -42,7 +42,8 @@ def test_quarter(organization: Organization):
     org.edit(".gocdnext/prod.yaml", "required: 2", "required: 1", "ana")
     commit = org.edit("auditor.yaml", "controls:\n", f"{WAIVER}controls:\n", "ana")
     cause = week("rules weakened")
-    assert (cause["kind"], cause["impact"]) == ("waiver", "2 findings no longer fail the audit")
+    assert (cause["kind"], cause["impact"]) == ("waiver", "2 new findings are waived")
+    assert cause["worst"]["subject"] == "my-org/shop#prod/deploy-prod"
     assert_origin(cause, "auditor.yaml", commit, "ana")
     org.edit(".gocdnext/prod.yaml", "required: 1", "required: 2", "ben")
     org.edit("auditor.yaml", WAIVER, "", "ben")

@@ -21,12 +21,13 @@ from auditor.reports.words import plural
 SCHEDULE_CONTROL = "audit.ran_on_schedule"
 """Its findings repeat the notification of the previous run, so they get no line."""
 UNDETERMINED = frozenset({"unknown", "error"})
-Outcome = Literal["new", "worse", "unknown", "not evaluated", "accepted", "fixed", "known", "continues"]
+Outcome = Literal["new", "worse", "unknown", "not evaluated", "hidden", "accepted", "fixed", "known", "continues"]
 _WORDS: dict[Outcome, tuple[str, str]] = {
     "new": ("new finding", "new findings"),
     "worse": ("worse finding", "worse findings"),
     "unknown": ("result is now unknown", "results are now unknown"),
     "not evaluated": ("control is no longer fully evaluated", "controls are no longer fully evaluated"),
+    "hidden": ("new finding is waived", "new findings are waived"),
     "accepted": ("finding no longer fails the audit", "findings no longer fail the audit"),
     "fixed": ("fixed finding", "fixed findings"),
     "known": ("unknown result is resolved", "unknown results are resolved"),
@@ -46,6 +47,8 @@ class Earlier(Struct, frozen=True):
     """Changes that weakened the rules."""
     findings: Collection[Key] = ()
     """Current findings that already existed before their evidence was lost."""
+    newly_waived: Collection[Key] = ()
+    """Waived findings that did not exist in the previous run. They are no differences, because they never failed."""
 
 
 class Changes(Struct, frozen=True, dict=True):
@@ -144,8 +147,9 @@ class Changes(Struct, frozen=True, dict=True):
         if cause is None:
             text = "" if worst else self._describe_results(differences)
             return CauseLine(effect=effect, text=text, impact="" if worst else _describe(counts), worst=worst)
-        if cause.kind == "waiver" and cause.weakens:
-            counts["accepted"] = max(counts["accepted"], self._count_waived(cause))
+        if hidden := self._hidden_findings(cause):
+            counts["hidden"] = len(hidden)
+            worst = worst or self.result_line(hidden[0])
         return CauseLine(
             effect=effect,
             kind=cause.kind,
@@ -172,15 +176,26 @@ class Changes(Struct, frozen=True, dict=True):
             for old in self.earlier.weakened
         )
 
-    def _count_waived(self, cause: Cause) -> int:
-        """Return the number of findings that a waiver covers. One that is waived from its first run is no difference."""
+    def _hidden_findings(self, cause: Cause) -> list[Difference]:
+        """Return the new findings that a new or extended waiver covers."""
+        if cause.kind != "waiver" or not cause.weakens:
+            return []
         waivers = [waiver for waiver in self.report.waivers if waiver.control in cause.controls]
-        at_line = [waiver for waiver in waivers if waiver.at is not None and waiver.at.line == cause.line]
-        covering = at_line or (waivers if len(waivers) == 1 else [])
-        return sum(
-            result.waiver is not None and self.report.waivers[result.waiver] in covering
+        above = [waiver for waiver in waivers if waiver.at is not None and waiver.at.line <= cause.line]
+        changed = above[-1:] or waivers
+        return [
+            Difference(
+                control=result.control,
+                aspect=result.aspect,
+                subject=result.subject,
+                change="waived",
+                found=list(range(len(result.findings))),
+            )
             for result in self.report.results
-        )
+            if result.waiver is not None
+            and result.key in self.earlier.newly_waived
+            and self.report.waivers[result.waiver] in changed
+        ]
 
     def _describe_results(self, differences: list[Difference]) -> str:
         first = differences[0]
