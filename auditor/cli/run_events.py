@@ -6,7 +6,6 @@ import contextlib
 from collections.abc import Iterator, Sequence
 
 from auditor.changes.compare import Sides, compare
-from auditor.changes.compare.facts import rename_id
 from auditor.changes.notify.causes import UNDETERMINED, Earlier
 from auditor.changes.notify.summary import AuditEvent
 from auditor.cli.storing import Runs
@@ -64,11 +63,7 @@ def read_earlier_runs(runs: Runs, report: Report) -> Earlier:
     """Return what the notification needs from earlier runs. If they cannot be read, more findings count as new."""
     if report.comparison is not None:
         with contextlib.suppress(EvidenceError, StoreError):
-            return Earlier(
-                _weakened_rules(runs, report.comparison),
-                _continuing(runs, report, report.comparison),
-                _newly_waived(runs, report, report.comparison),
-            )
+            return Earlier(_weakened_rules(runs, report.comparison), _continuing(runs, report, report.comparison))
     return Earlier()
 
 
@@ -79,18 +74,6 @@ def _weakened_rules(runs: Runs, comparison: Comparison) -> list[Cause]:
     pruned = runs.store.pruned_months()
     kept = [run for run in runs.store.runs() if run.month not in pruned]
     return [cause for run in kept for cause in runs.store.causes(run) if cause.weakens]
-
-
-def _newly_waived(runs: Runs, report: Report, comparison: Comparison) -> set[Key]:
-    """Return the waived findings that the previous run did not have, if this run adds or extends a waiver."""
-    if runs.last is None or not any(cause.kind == "waiver" and cause.weakens for cause in comparison.causes):
-        return set()
-    existing = {
-        (result.control, result.aspect, rename_id(result.subject, runs.settings.renamed))
-        for result in runs.store.report(runs.last, report).results
-        if result.status in {"fail", "waived"}
-    }
-    return {result.key for result in report.results if result.status == "waived"} - existing
 
 
 def _continuing(runs: Runs, report: Report, comparison: Comparison) -> set[Key]:

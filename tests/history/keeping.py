@@ -35,8 +35,8 @@ class HistoryStore:
     ) -> None:
         """Save a run. `when` is a day of November 2026, or a time."""
         moment = when if "T" in when else f"2026-11-{when}T02:00:00Z"
-        origin = {"causes": fields.pop("causes", ()), "written_at": fields.pop("written_at", moment)}
-        origin |= {"provenance": Provenance(person="ana")}
+        origin = {"causes": fields.pop("causes", ()), "written_at": fields.pop("written_at", "")}
+        origin |= {"provenance": Provenance(person="ana")} if origin["written_at"] else {}
         report = minimal.make(list(results), as_of=moment, **fields)
         evidence: Any = report  # no history reads any
         self.store.add(NewRun(evidence=evidence, report=report, policies=policies or {}, every=every, **origin))

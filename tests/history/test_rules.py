@@ -72,7 +72,7 @@ def test_stored_causes_name_commit_and_author(kept):
 
 
 def test_runs_that_were_written_late_are_marked(kept):
-    kept.run("01", gate("pass"))
+    kept.run("01", gate("pass"), written_at="2026-11-01T02:05:00Z")
     kept.run("02", gate("pass"), written_at="2026-12-03T02:00:00Z")
     kept.run("03", gate("pass"), written_at="2026-12-03T02:00:00Z")
     assert [entry.run.run for entry in kept.tell().untimely] == [2, 3]

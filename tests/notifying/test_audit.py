@@ -4,16 +4,19 @@ import json
 import re
 import shutil
 import signal
+from types import SimpleNamespace
 
 import pytest
 
-from auditor.cli import output, running, store, store_check
+from auditor.cli import output, run_events, running, store, store_check, storing
 from auditor.cli.first_run import find_similar_store
 from auditor.errors import AuditorError, StoreError
+from auditor.model.configuration import StoreSettings
 from auditor.runs.store import Store
 from tests.github.wire import Answer
 from tests.history.keeping import HistoryStore, gate
 from tests.notifying.receivers import SECRET
+from tests.reports import minimal
 
 PIPELINE = ".gocdnext/prod.yaml"
 
@@ -161,3 +164,11 @@ def test_store_with_a_similar_path_is_found(tmp_path, typo):
     HistoryStore(tmp_path / "audits/runs").run("01", gate("pass"))
     assert find_similar_store(str(tmp_path / typo), tmp_path / "repository") == str(tmp_path / "audits/runs")
     assert not find_similar_store(str(tmp_path / typo), tmp_path / "repository", "another-org")
+
+
+def test_control_with_an_error_is_sent_in_each_run():
+    """Unlike a finding, it is also sent if the previous run had it."""
+    report = minimal.make([gate("error")])
+    runs = storing.Runs(None, StoreSettings(place="runs"), None)
+    (event,) = run_events.find_events(runs, report, SimpleNamespace(schedule={}), [])
+    assert (event.effect, event.headline) == ("audit failed", "1 control could not be evaluated")

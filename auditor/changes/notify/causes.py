@@ -47,8 +47,6 @@ class Earlier(Struct, frozen=True):
     """Changes that weakened the rules."""
     findings: Collection[Key] = ()
     """Current findings that already existed before their evidence was lost."""
-    newly_waived: Collection[Key] = ()
-    """Waived findings that did not exist in the previous run. They are no differences, because they never failed."""
 
 
 class Changes(Struct, frozen=True, dict=True):
@@ -105,7 +103,7 @@ class Changes(Struct, frozen=True, dict=True):
         if difference.change in {"no longer judged", "newly not assessed"}:
             return "not evaluated"
         if difference.change == "waived":
-            return "accepted"
+            return "accepted" if difference.before == "fail" else "hidden"
         if difference.change in {"fixed", "gone", "now known"}:
             return self._classify_improvement(difference, cause)
         return None
@@ -142,14 +140,11 @@ class Changes(Struct, frozen=True, dict=True):
         effect = self._effect(cause, counts)
         if effect is None:
             return None
-        findings = (entry for entry in differences if self._outcomes[entry.key] in _EFFECTS["findings"])
+        findings = (entry for entry in differences if self._outcomes[entry.key] in {"new", "worse", "hidden"})
         worst = next(map(self.result_line, findings), None)
         if cause is None:
             text = "" if worst else self._describe_results(differences)
             return CauseLine(effect=effect, text=text, impact="" if worst else _describe(counts), worst=worst)
-        if hidden := self._hidden_findings(cause):
-            counts["hidden"] = len(hidden)
-            worst = worst or self.result_line(hidden[0])
         return CauseLine(
             effect=effect,
             kind=cause.kind,
@@ -175,27 +170,6 @@ class Changes(Struct, frozen=True, dict=True):
             old.kind == cause.kind and (old.controls == cause.controls or set(old.controls) & set(cause.controls))
             for old in self.earlier.weakened
         )
-
-    def _hidden_findings(self, cause: Cause) -> list[Difference]:
-        """Return the new findings that a new or extended waiver covers."""
-        if cause.kind != "waiver" or not cause.weakens:
-            return []
-        waivers = [waiver for waiver in self.report.waivers if waiver.control in cause.controls]
-        above = [waiver for waiver in waivers if waiver.at is not None and waiver.at.line <= cause.line]
-        changed = above[-1:] or waivers
-        return [
-            Difference(
-                control=result.control,
-                aspect=result.aspect,
-                subject=result.subject,
-                change="waived",
-                found=list(range(len(result.findings))),
-            )
-            for result in self.report.results
-            if result.waiver is not None
-            and result.key in self.earlier.newly_waived
-            and self.report.waivers[result.waiver] in changed
-        ]
 
     def _describe_results(self, differences: list[Difference]) -> str:
         first = differences[0]
