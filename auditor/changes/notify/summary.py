@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from auditor.changes.notify.causes import Changes, Earlier
 from auditor.changes.notify.cleaning import MAX_SENTENCE, clean_text, valid_link
+from auditor.changes.notify.wording import may_weaken
 from auditor.model.comparison import FAILING
 from auditor.model.notification import EFFECTS, CauseLine, Effect, Notification
 from auditor.model.report import Report
@@ -39,10 +40,12 @@ def summarize(
     lines = list(changes.lines())
     if not lines and not events:
         return None
-    weakened = sum(line.effect == "rules weakened" for line in lines)
+    uncertain = sum(map(may_weaken, lines))
+    weakened = sum(line.effect == "rules weakened" for line in lines) - uncertain
     restored = sum(line.effect == "resolved" and not line.impact for line in lines)
     headlines = [
         plural(weakened, "change weakens the rules", "changes weaken the rules") if weakened else "",
+        f"{plural(uncertain, 'change')} may weaken the rules" if uncertain else "",
         changes.describe_totals(),
         plural(restored, "rule is stricter again", "rules are stricter again") if restored else "",
     ]

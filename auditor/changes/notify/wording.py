@@ -36,9 +36,18 @@ def lines(notification: Notification) -> Iterator[list[Span]]:
     delay = f" (delayed message of {notification.as_of[:10]})" if notification.delayed else ""
     yield [Span(notification.organization, "bold"), Span(f": {notification.headline}{delay}")]
     for cause in notification.causes:
-        yield [Span("• "), Span(LABELS[cause.effect], "bold"), Span(":"), *_cause(cause)]
+        yield [Span("• "), Span(_label(cause), "bold"), Span(":"), *_cause(cause)]
     if notification.omitted:
         yield [Span(f"and {notification.omitted:,} more")]
+
+
+def may_weaken(cause: CauseLine) -> bool:
+    """Return whether a cause changes the code of a rule. Whether the new code accepts more is unknown."""
+    return cause.effect == "rules weakened" and cause.kind in {"policy", "build"}
+
+
+def _label(cause: CauseLine) -> str:
+    return "Rules may be weaker" if may_weaken(cause) else LABELS[cause.effect]
 
 
 def _cause(cause: CauseLine) -> Iterator[Span]:
