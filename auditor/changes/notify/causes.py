@@ -101,7 +101,8 @@ class Changes(Struct, frozen=True, dict=True):
             is_expected = difference.before is None and result and needs_unconfigured_source(result, self.report.gaps)
             return None if is_expected else "unknown"
         if difference.change in {"no longer judged", "newly not assessed"}:
-            return "not evaluated"
+            is_selection = cause is not None and cause.kind == "selection" and cause.weakens
+            return None if is_selection else "not evaluated"  # such a cause names the number of controls itself
         if difference.change == "waived":
             return "accepted" if difference.before == "fail" else "hidden"
         if difference.change in {"fixed", "gone", "now known"}:
