@@ -9,6 +9,7 @@ import msgspec
 
 from auditor.collect import archives, baseline_evidence, cache, parallel, settings, steps
 from auditor.collect.document import build
+from auditor.collect.moved_sources import explain_missing_paths
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import EvidenceBuilder, Task, create_tasks, find_file_server
 from auditor.collectors import chart_renderer
@@ -59,6 +60,7 @@ def collect(
         tasks += replaced
         gathered.hosted_repositories |= earlier.add_to(gathered, replaced, configuration)
     context = steps.connect_sources(tasks, needing_images, context, gathered, declared=configuration.path is not None)
+    gathered.gaps = explain_missing_paths(gathered.gaps, configuration, gathered.facts["repository"])
     document = build(msgspec.structs.replace(configuration, scope=context.scope), tasks, context, gathered, assumed)
     return document if earlier is None else earlier.complete(document)
 

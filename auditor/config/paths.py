@@ -28,6 +28,10 @@ class ConfiguredPath(Struct, frozen=True):
         """Return the path as reports print it."""
         return posixpath.normpath(self.text)
 
+    @property
+    def is_chart(self) -> bool:
+        return self.setting == "sources.helm.charts.path"
+
     def fix(self, file: str, new_path: str) -> str:
         """Return the instruction to use another path, which is "" if it is unknown. `file`: the name of
         `auditor.yaml`."""

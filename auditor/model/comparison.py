@@ -132,6 +132,8 @@ class Comparison(Record, frozen=True, kw_only=True):
     """Changed files that affect the evaluation."""
     unread: list[Unsupported] = []
     """Changed files that affect releases, but cannot be evaluated."""
+    of_change: bool = False
+    """Whether a proposed change is compared with its base, as in `auditor check`."""
     whole: bool = False
     """Whether the complete report was requested, not only the differences."""
     decides: bool = True

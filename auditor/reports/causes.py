@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections import Counter
-
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.model.cause import RULE_KINDS, Cause
 from auditor.model.comparison import Comparison, Difference
@@ -18,6 +17,11 @@ class Explained(Struct, frozen=True):
 
     cause: Cause
     differences: list[Difference]
+
+    @property
+    def is_summarized(self) -> bool:
+        """Return whether the number of differences is enough, because one change of `auditor.yaml` restores them."""
+        return bool(self.cause.fix) or (self.cause.kind == "selection" and len(self.differences) > 1)
 
 
 def describe(cause: Cause) -> str:
@@ -56,15 +60,15 @@ def label(cause: Cause) -> str:
     return "Changed rules" if changes_rules(cause) else "Cause"
 
 
-def explained(comparison: Comparison) -> list[Explained]:
-    """Return each cause with its differences, in the order of the comparison."""
-    differences = {difference.key: difference for difference in comparison.differences}
-    return [
-        Explained(cause, [differences[key] for key in cause.results if key in differences])
+def split(comparison: Comparison) -> tuple[list[Explained], Comparison]:
+    """Return the causes to show with their differences, and the comparison with all other differences.
+
+    In a proposed change, each finding shows its own changed line, so only moved sources are grouped.
+    """
+    others = {difference.key: difference for difference in comparison.differences}
+    entries = [
+        Explained(cause, [others.pop(key) for key in cause.results if key in others])
         for cause in comparison.causes
+        if cause.fix or not comparison.of_change
     ]
-
-
-def count_changes(entry: Explained) -> Counter[str]:
-    """Return the number of differences of each type."""
-    return Counter(difference.change for difference in entry.differences)
+    return entries, replace(comparison, differences=list(others.values()))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterable, Mapping
 
 from msgspec.structs import replace
 
@@ -19,6 +20,7 @@ from auditor.model.control import SEVERITIES, Key
 from auditor.model.report import Report, Result
 from auditor.readers.text.times import seconds_between
 from auditor.reports import no_production
+from auditor.reports.causes import changes_rules
 from auditor.reports.shared import Cause, control_headline, explain_gap, name_severities, short_reasons, unknown_reasons
 from auditor.reports.shared import headline as headline_of
 from auditor.reports.words import format_time, one_line, plural, sentences, shorten_list
@@ -52,8 +54,9 @@ def headline(comparison: Comparison) -> str:
 def headlines(comparison: Comparison) -> tuple[str, str]:
     """Return what changed, and which findings and unknown results did not change. The second text is empty if there are
     none."""
-    counts: Counter[str] = Counter(difference.change for difference in comparison.differences)
-    differences = [_count_text(counts[change], name) for change, name in NAMES.items() if counts[change]]
+    differences = count_differences(comparison.differences)
+    if rules := sum(map(changes_rules, comparison.causes)):
+        differences.append(plural(rules, "change of the rules", "changes of the rules"))
     broken = [one_line(setting.file) for setting in comparison.settings if setting.breaks]
     if broken:
         differences.insert(0, f"{', '.join(broken)} can no longer be loaded")
@@ -66,6 +69,13 @@ def headlines(comparison: Comparison) -> tuple[str, str]:
         differences[0] = differences[0][:1].upper() + differences[0][1:]
     changed_text = ", ".join(differences) or ("No results changed" if comparison.settings else "No differences")
     return changed_text, f"Unchanged: {' and '.join(unchanged_texts)}" if unchanged_texts else ""
+
+
+def count_differences(differences: Iterable[Difference]) -> list[str]:
+    """Return `2 new findings`, `1 fixed finding`."""
+    counted = {(one.change, one.control if one.change == "newly not assessed" else one.key) for one in differences}
+    counts: Counter[str] = Counter(change for change, _ in counted)
+    return [_count_text(counts[change], name) for change, name in NAMES.items() if counts[change]]
 
 
 def _unread_files(comparison: Comparison) -> str:
@@ -155,11 +165,15 @@ def results_by_key(report: Report) -> dict[Key, Result]:
 
 
 def group_differences(report: Report, comparison: Comparison) -> list[Group]:
+    """Return all differences in the groups of `group_alike`."""
+    return group_alike(report, comparison.differences, results_by_key(report))
+
+
+def group_alike(report: Report, differences: Iterable[Difference], current: Mapping[Key, Result]) -> list[Group]:
     """Return the differences with their current results, grouped if only the resource differs. New and worse findings
     come first, by severity."""
-    current = results_by_key(report)
     groups: dict[object, Group] = {}
-    for difference in sorted(comparison.differences, key=lambda difference: _severity_order(report, difference)):
+    for difference in sorted(differences, key=lambda difference: _severity_order(report, difference)):
         result = current.get(difference.key)
         findings = (
             tuple((finding.message, finding.at, finding.whole_fix) for finding in result.findings)

@@ -3,14 +3,15 @@ and other differences are folded."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from textwrap import indent
 
 from msgspec.structs import replace
 
 from auditor.model.comparison import REGRESSIONS, Comparison, Difference, FactChange, SettingChange
+from auditor.model.control import Key
 from auditor.model.report import Report, Result
-from auditor.reports import changes
+from auditor.reports import causes, changes
 from auditor.reports.markdown_page import (
     LONGEST,
     MOST_NAMES,
@@ -19,8 +20,8 @@ from auditor.reports.markdown_page import (
     how_to_fix,
     linked_location,
 )
-from auditor.reports.markdown_text import code, text
-from auditor.reports.shared import fixes, short_reasons, shorten
+from auditor.reports.markdown_text import code, link, text
+from auditor.reports.shared import fixes, short_reasons, shorten, web_url
 from auditor.reports.words import plural, sentences, shorten_list
 
 SIGNS = {0: "✅", 1: "❌", 3: "❓"}
@@ -29,17 +30,26 @@ _MOST_FIXED = 5
 """Maximum number of fixed findings that are listed."""
 _MOST_DISABLED = 20
 """Maximum number of disabled checks that are listed for a changed setting."""
+_MOST_RESULTS = 20
+"""Maximum number of results that are listed for a cause."""
 _MOST_FINDINGS = 10
 """Maximum number of findings of a regression."""
 
 
 def page(report: Report, comparison: Comparison, audit_sections: list[Section]) -> str:
     """Return the page. `audit_sections` are the sections of an audit, which follow if all results were requested."""
-    groups = changes.group_differences(report, comparison)
-    wrong = [group for group in groups if group[0][0].change in REGRESSIONS]
-    regressions = [
-        _regression(report, merged[0]) if len(merged) == 1 else _format_unknown_results(report, merged)
-        for merged in changes.merge_unknown(report, wrong)
+    current = changes.results_by_key(report)
+    entries, ungrouped = causes.split(comparison)
+    regressions = []
+    for entry in entries:
+        wrong = [] if entry.is_summarized else _regressions(report, entry.differences, current)
+        regressions += [_cause(entry), *wrong] if wrong or entry.cause.fix else []
+    regressions += _regressions(report, ungrouped.differences, current)
+    rest = [
+        entry
+        for entry in entries
+        if not entry.cause.fix
+        and (entry.is_summarized or not any(difference.change in REGRESSIONS for difference in entry.differences))
     ]
     fixed = [difference for difference in comparison.differences if difference.change == "fixed"]
     others = [difference for difference in comparison.differences if difference.change not in REGRESSIONS | {"fixed"}]
@@ -48,6 +58,7 @@ def page(report: Report, comparison: Comparison, audit_sections: list[Section]) 
             "Regressions",
             [f"\n{regression}" if number else regression for number, regression in enumerate(regressions)],
         ),
+        Section("Changed rules and other causes", [f"- {_cause(entry)}" for entry in rest]),
         Section("Changes to the audit configuration", [_setting(setting) for setting in comparison.settings]),
         Section("Other differences", [_line(difference) for difference in others], folded=True),
         *audit_sections,
@@ -59,18 +70,41 @@ def page(report: Report, comparison: Comparison, audit_sections: list[Section]) 
 
 
 def since_previous_run(report: Report, comparison: Comparison) -> list[Section]:
-    """Return a section with the differences from the previous run, one on each line, for the page of an audit."""
+    """Return a section with the differences from the previous run by cause, for the page of an audit."""
     current = changes.results_by_key(report)
-    lines = [
-        _line(
-            replace(
-                difference,
-                why=shorten(changes.describe_change(report, difference, current.get(difference.key)), LONGEST),
-            )
-        )
-        for difference in comparison.differences
-    ]
+
+    def line(difference: Difference) -> str:
+        reason = changes.describe_change(report, difference, current.get(difference.key))
+        return _line(replace(difference, why=shorten(reason, LONGEST)))
+
+    entries, others = causes.split(comparison)
+    lines = []
+    for entry in entries:
+        listed = [] if entry.is_summarized else entry.differences
+        more = [f"  - and {len(listed) - _MOST_RESULTS} more"] if len(listed) > _MOST_RESULTS else []
+        lines.append("\n".join([f"- {_cause(entry)}", *(f"  {line(one)}" for one in listed[:_MOST_RESULTS]), *more]))
+    lines += map(line, others.differences)
     return [Section(f"New since {text(changes.previous_run(comparison))}", lines)] if lines else []
+
+
+def _cause(entry: causes.Explained) -> str:
+    """Return a cause with its link, its effect and its fix, on one line."""
+    cause = entry.cause
+    label = "" if cause.kind == "unknown" else f"**{causes.label(cause)}:** "
+    url = web_url(causes.url(cause))
+    page = f" ({link('commit' if cause.commit else 'details', url)})" if url else ""
+    counts = ", ".join(changes.count_differences(entry.differences)) or "No result changed"
+    fix = f" Fix: {text(shorten(cause.fix, LONGEST))}" if cause.fix else ""
+    return f"{label}{text(shorten(causes.describe(cause), LONGEST))}{page}. {counts}.{fix}"
+
+
+def _regressions(report: Report, differences: list[Difference], current: Mapping[Key, Result]) -> list[str]:
+    """Return the regressions among these differences, with all details."""
+    wrong = changes.group_alike(report, (one for one in differences if one.change in REGRESSIONS), current)
+    return [
+        _regression(report, merged[0]) if len(merged) == 1 else _format_unknown_results(report, merged)
+        for merged in changes.merge_unknown(report, wrong)
+    ]
 
 
 def _head(report: Report, comparison: Comparison, fixed: list[Difference]) -> str:
@@ -118,8 +152,8 @@ def _format_unknown_results(report: Report, groups: list[changes.Group]) -> str:
     controls = changes.count_by_control(groups)
     severity = report.controls[difference.control].severity.capitalize()
     summary = f"{plural(sum(controls.values()), 'new unknown result')} of {plural(len(controls), 'control')}"
-    causes = changes.causes(report, result) if result is not None else []
-    explanation = sentences(text for cause in causes for text in (cause.reason, cause.hint))
+    gaps = changes.causes(report, result) if result is not None else []
+    explanation = sentences(text for cause in gaps for text in (cause.reason, cause.hint))
     location = f"{linked_location(report, difference.at)}: " if difference.at is not None else ""
     names = [f"{code(name)} ({number})" if number > 1 else code(name) for name, number in controls.items()]
     return f"**{severity}: {summary}**\n\n- {location}{text(shorten(explanation, LONGEST))}\n  - Controls: {', '.join(names)}"

@@ -309,7 +309,8 @@ def _compare_evaluations(
         )
     )
     edits = lines.Edits(moves.files, sides.old.top, sides.new.top, sides.new.top / subfolder, after.report)
-    comparison = replace(comparison, unread=unread_changes.find(before.report, after.report, moves, subfolder))
+    unread = unread_changes.find(before.report, after.report, moves, subfolder)
+    comparison = replace(comparison, unread=unread, of_change=True)
     return add_locations(comparison, after.report, edits.in_source)
 
 

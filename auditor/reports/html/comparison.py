@@ -9,7 +9,7 @@ import msgspec
 from auditor.model.comparison import REGRESSIONS, Comparison, Difference
 from auditor.model.record import Record
 from auditor.model.report import Report, Result
-from auditor.reports import changes, shared
+from auditor.reports import causes, changes, shared
 from auditor.reports.html.pages import anchor
 from auditor.reports.words import plural, sentences
 
@@ -42,6 +42,18 @@ class Regression(Record, frozen=True, kw_only=True):
     """Changed facts that caused the regression."""
 
 
+class ShownCause(Record, frozen=True, kw_only=True):
+    """A cause at the top of the page, with the regressions that it explains."""
+
+    label: str
+    text: str
+    link: str
+    effect: str
+    """Number of differences by type, as text."""
+    fix: str
+    regressions: list[Regression]
+
+
 class ComparisonSummary(Record, frozen=True, kw_only=True):
     """The summary of a comparison at the top of the page."""
 
@@ -49,28 +61,57 @@ class ComparisonSummary(Record, frozen=True, kw_only=True):
     """Number of differences by type, as text."""
     basis: str
     """What did not change, and what the report is compared with."""
+    causes: list[ShownCause]
     regressions: list[Regression]
+    """Regressions that are not shown with a cause."""
     more_count: int
-    """Number of regressions that `regressions` does not contain."""
+    """Number of regressions and causes that are not shown."""
     fixed: list[Difference]
     others: list[Difference]
+
+    @property
+    def has_regressions(self) -> bool:
+        return bool(self.regressions) or any(cause.regressions for cause in self.causes)
 
 
 def summarize(report: Report, comparison: Comparison) -> ComparisonSummary:
     """Return the summary of a comparison."""
-    wrong = [group for group in changes.group_differences(report, comparison) if group[0][0].change in REGRESSIONS]
-    groups = changes.merge_unknown(report, wrong)
+    current = changes.results_by_key(report)
+    room = MOST_REGRESSIONS if comparison.decides else FEW_REGRESSIONS
+    hidden = 0
+
+    def regressions(differences: list[Difference]) -> list[Regression]:
+        nonlocal room, hidden
+        wrong = changes.group_alike(report, (one for one in differences if one.change in REGRESSIONS), current)
+        groups = changes.merge_unknown(report, wrong)
+        shown = groups[:room]
+        room, hidden = room - len(shown), hidden + len(groups) - len(shown)
+        return [
+            _regression(report, merged[0]) if len(merged) == 1 else _unknown_regression(report, merged)
+            for merged in shown
+        ]
+
+    entries, ungrouped = causes.split(comparison)
+    shown_causes = [
+        ShownCause(
+            label="" if entry.cause.kind == "unknown" else causes.label(entry.cause),
+            text=causes.describe(entry.cause),
+            link=shared.web_url(causes.url(entry.cause)),
+            effect=", ".join(changes.count_differences(entry.differences)) or "No result changed",
+            fix=entry.cause.fix,
+            regressions=[] if entry.is_summarized else regressions(entry.differences),
+        )
+        for entry in entries[:MOST_REGRESSIONS]
+    ]
+    other_regressions = regressions(ungrouped.differences)
     others = [difference for difference in comparison.differences if difference.change not in REGRESSIONS]
     differences, unchanged = changes.headlines(comparison)
-    most = MOST_REGRESSIONS if comparison.decides else FEW_REGRESSIONS
     return ComparisonSummary(
         differences=differences,
         basis=f"{unchanged}. {changes.basis(report, comparison)}" if unchanged else changes.basis(report, comparison),
-        regressions=[
-            _regression(report, merged[0]) if len(merged) == 1 else _unknown_regression(report, merged)
-            for merged in groups[:most]
-        ],
-        more_count=max(len(groups) - most, 0),
+        causes=shown_causes,
+        regressions=other_regressions,
+        more_count=hidden + len(entries) - len(shown_causes),
         fixed=[difference for difference in others if difference.change == "fixed"],
         others=[difference for difference in others if difference.change != "fixed"],
     )
@@ -100,13 +141,13 @@ def _unknown_regression(report: Report, groups: list[changes.Group]) -> Regressi
     """Return new unknown results of several controls that have the same reason."""
     _, result = groups[0][0]
     controls = len(changes.count_by_control(groups))
-    causes = changes.causes(report, result) if result is not None else []
+    gaps = changes.causes(report, result) if result is not None else []
     members = [pair for group in groups for pair in group]
     return msgspec.structs.replace(
         _regression(report, members),
         change="",
         title=f"{plural(len(members), 'new unknown result')} of {plural(controls, 'control')}",
-        message=sentences(text for cause in causes for text in (cause.reason, cause.hint)),
+        message=sentences(text for cause in gaps for text in (cause.reason, cause.hint)),
         facts=[],
     )
 

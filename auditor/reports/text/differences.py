@@ -10,9 +10,9 @@ from rich.text import Text
 
 from auditor.model.comparison import REGRESSIONS, SHOWN_WITH_FINDINGS, Comparison, Difference
 from auditor.model.report import Report, Result
-from auditor.reports import changes, shared
+from auditor.reports import causes, changes, shared
 from auditor.reports.text import finding
-from auditor.reports.text.lines import COLORS, EMPTY, Line
+from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
 from auditor.reports.words import one_line, plural
 
 MOST_RESULTS = 20
@@ -34,7 +34,50 @@ def lines(report: Report, comparison: Comparison, width: int, *, verbose: bool =
             yield Line(Text(f"and {len(setting.switches_off) - MOST_RESULTS} more"), 2, 2)
     shown_excerpts: finding.ShownExcerpts = set()
     counts: Counter[str] = Counter()
-    groups = changes.group_differences(report, comparison)
+    current = changes.results_by_key(report)
+    entries, others = causes.split(comparison)
+    for entry in entries:
+        yield EMPTY
+        yield from _cause_lines(entry)
+        if entry.is_summarized and not verbose:
+            yield _summary(entry)
+            continue
+        differences = entry.differences
+        if entry.cause.kind != "unknown" and len({fact for member in differences for fact in member.facts}) == 1:
+            differences = [msgspec.structs.replace(member, facts=[]) for member in differences]  # the cause states it
+        groups = changes.group_alike(report, differences, current)
+        yield from _groups(report, groups, width, shown_excerpts, counts, verbose=verbose)
+    groups = changes.group_alike(report, others.differences, current)
+    yield from _groups(report, groups, width, shown_excerpts, counts, verbose=verbose)
+
+
+def _cause_lines(entry: causes.Explained) -> Iterator[Line]:
+    """Yield a cause with its link and its fix."""
+    cause = entry.cause
+    label = "" if cause.kind == "unknown" else f"{causes.label(cause)}: "
+    yield Line(Text.assemble((label, "bold red" if cause.weakens else "bold"), causes.describe(cause)), 0, 2)
+    if link := shared.web_url(causes.url(cause)):
+        yield unbroken(link, 2)
+    if cause.fix:
+        yield Line(Text.assemble(("Fix: ", "dim"), one_line(cause.fix)), 2, 2)
+
+
+def _summary(entry: causes.Explained) -> Line:
+    counts = ", ".join(changes.count_differences(entry.differences))
+    return Line(Text(f"{counts}. To list them, add -v." if counts else "No result changed.", "dim"), 2, 2)
+
+
+def _groups(
+    report: Report,
+    groups: list[changes.Group],
+    width: int,
+    shown_excerpts: finding.ShownExcerpts,
+    counts: Counter[str],
+    *,
+    verbose: bool,
+) -> Iterator[Line]:
+    """Yield differences. `counts` contains how many of each type were shown before."""
+    seen: set[str] = set()
     for merged in [[group] for group in groups] if verbose else changes.merge_unknown(report, groups):
         group = merged[0]
         difference, result = group[0]
@@ -42,7 +85,8 @@ def lines(report: Report, comparison: Comparison, width: int, *, verbose: bool =
             yield EMPTY
             yield from _unknown_lines(report, result, merged)
             continue
-        is_first = not counts[difference.change]
+        is_first = difference.change not in seen
+        seen.add(difference.change)
         counts[difference.change] += 1
         if (
             difference.change in SHOWN_WITH_FINDINGS
@@ -58,22 +102,39 @@ def lines(report: Report, comparison: Comparison, width: int, *, verbose: bool =
 
 
 def since_previous_run(report: Report, comparison: Comparison, *, verbose: bool) -> Iterator[Line]:
-    """Yield the differences from the previous run, one line each. Without `verbose`, only the first ones are shown."""
+    """Yield the differences from the previous run by cause, one line each. Without `verbose`, only the first ones are shown."""
     since = changes.previous_run(comparison)
-    if not comparison.differences:
+    if not comparison.differences and not comparison.causes:
         yield Line(Text(f"Nothing is new since {since}.", "dim"), 0, 2)
         return
     yield Line(Text.assemble((f"New since {since}: ", "bold"), f"{changes.headlines(comparison)[0]}."), 0, 2)
-    groups = changes.group_differences(report, comparison)
-    most = len(groups) if verbose else FEW_RESULTS
+    current = changes.results_by_key(report)
+    entries, others = causes.split(comparison)
+    shown = entries if verbose else entries[:FEW_RESULTS]
+    for entry in shown:
+        yield from _cause_lines(entry)
+        if entry.is_summarized and not verbose:
+            yield _summary(entry)
+            continue
+        groups = changes.group_alike(report, entry.differences, current)
+        most = len(groups) if verbose else max(FEW_RESULTS // len(shown), 1)
+        yield from _short_lines(report, groups, most, 2)
+    if len(entries) > len(shown):
+        yield Line(Text(f"and {plural(len(entries) - len(shown), 'other cause')}. To list them, add -v.", "dim"), 0, 2)
+    groups = changes.group_alike(report, others.differences, current)
+    yield from _short_lines(report, groups, len(groups) if verbose else FEW_RESULTS, 0)
+
+
+def _short_lines(report: Report, groups: list[changes.Group], most: int, indent: int) -> Iterator[Line]:
+    """Yield one line for each of the first groups."""
     for group in groups[:most]:
         difference, result = group[0]
         others = f" and {len(group) - 1:,} more" if len(group) > 1 else ""
         reason = one_line(changes.describe_change(report, difference, result))
-        yield _line(msgspec.structs.replace(difference, subject=difference.subject + others, why=reason))
+        yield _line(msgspec.structs.replace(difference, subject=difference.subject + others, why=reason), indent)
     if len(groups) > most:
         remaining = sum(map(len, groups[most:]))
-        yield Line(Text(f"and {plural(remaining, 'other result')}. To list them, add -v.", "dim"), 0, 2)
+        yield Line(Text(f"and {plural(remaining, 'other result')}. To list them, add -v.", "dim"), indent, 2)
 
 
 def _unknown_lines(report: Report, result: Result, groups: list[changes.Group]) -> Iterator[Line]:
@@ -127,7 +188,7 @@ def _facts(report: Report, difference: Difference) -> Iterator[Line]:
         yield Line(Text.assemble(("Changed line: ", "dim"), shared.evidence_location(report, difference.at)), 2, 2)
 
 
-def _line(difference: Difference) -> Line:
+def _line(difference: Difference, indent: int = 0) -> Line:
     """Return one line with the type of change, the control and the resource."""
     color = "red" if difference.change in REGRESSIONS else "green" if difference.change == "fixed" else "dim"
     reason = f"   {difference.why}" if difference.why else ""
@@ -138,6 +199,6 @@ def _line(difference: Difference) -> Line:
             f"  {one_line(difference.subject)}",
             (reason, "dim"),
         ),
-        0,
+        indent,
         20,
     )

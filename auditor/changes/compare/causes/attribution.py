@@ -28,6 +28,8 @@ from auditor.reports.words import plural
 MOST_CANDIDATES = 3
 """Maximum number of possible causes that an unknown cause names."""
 UNKNOWN = Cause(kind="unknown", text="The cause is unknown")
+Facts = dict[Origin, list[FactChange]]
+"""Changed facts by their origin."""
 _WAIVERS = "organization/waiver/"
 
 
@@ -89,9 +91,8 @@ class Attribution(Struct, frozen=True, dict=True):
         skipped = old if is_evaluated else new
         reason = skipped.reason.get(aspect, "") if skipped is not None else ""
         if causes:
-            return next(
-                (cause for cause in causes if cause.text.split("`")[1:2] == [reason.partition("(")[2][:-1]]), causes[0]
-            )
+            setting = reason.partition("(")[2].removesuffix(")")
+            return next((cause for cause in causes if f"`{setting}`" in cause.text), causes[0])
         sources = [rule.cause for rule in self._general_rules if rule.source and f"sources.{rule.source}" in reason]
         return sources[0] if len(sources) == 1 else None
 
@@ -164,15 +165,10 @@ class Attribution(Struct, frozen=True, dict=True):
         gaps = (report.gaps[reason.gap] for reason in (result.reasons if result else ()) if reason.gap is not None)
         return [gap for gap in gaps if (gap.kind, gap.path) not in self._common_gaps]
 
-    def _unreadable(self, case: Case) -> Cause | None:
-        """Return the source that can no longer be read, or can be read again."""
-        if gaps := self._changed_gaps(case.now, self.audits.new):
-            gap = min(gaps, key=lambda gap: self._gap_order[gap.reason])
-            return self._gap_cause(gap, self.audits.new, gap.reason)
-        if gaps := self._changed_gaps(case.was, self.audits.old):
-            gap = min(gaps, key=lambda gap: self._gap_order[gap.reason])
-            return self._gap_cause(gap, self.audits.old, f"This gap no longer exists: {gap.reason}")
-        return None
+    def _unreadable(self, result: Result | None, report: Report, words: str = "") -> Cause | None:
+        """Return the gap of a result that only its own audit has. `words` introduce its reason."""
+        gap = min(self._changed_gaps(result, report), key=lambda gap: self._gap_order[gap.reason], default=None)
+        return self._gap_cause(gap, report, words + gap.reason) if gap is not None else None
 
     @cached_property
     def _gap_order(self) -> dict[str, tuple[int, str]]:
@@ -197,19 +193,17 @@ class Attribution(Struct, frozen=True, dict=True):
             return Explanation(self._origin_cause(Origin("time", ""), case, ()).cause)
         evaluating = [rule for rule in self._general_rules if difference.control in rule.evaluates]
         collecting = [rule for rule in self._general_rules if rule.collects and self._may_affect(rule, case)]
-        direct = self._direct_origins(case)
-        rules = evaluating
-        if any(rule.source or rule.cause.kind == "scope" for rule in collecting) and not self._has_edited_source(
-            case, direct
-        ):
-            # what is read or counts as production changed, so facts appear and disappear without an edit
-            direct, rules = {}, evaluating or collecting
-        elif (cause := self._unreadable(case)) is not None and not (collecting and not cause.file and not direct):
+        cause = self._unreadable(case.now, self.audits.new)
+        if cause is None and not collecting:
+            cause = self._unreadable(case.was, self.audits.old, "This gap no longer exists: ")
+        if cause is not None:
             return Explanation(cause)
-        if not direct and not rules:
-            if not collecting and not self._near_facts(case) and (cause := self._rename(difference.formerly)):
-                return Explanation(cause)
-            rules, direct = collecting, self._indirect_origins(case)
+        rules, direct = evaluating, self._certain(self._direct_origins(case), collecting)
+        if not direct:
+            rules = evaluating or collecting
+            direct = self._certain(self._group(difference.facts), collecting)
+        if not direct and not evaluating:
+            direct = self._certain(self._nearby_origins(case), collecting)
         candidates = [Explanation(rule.cause) for rule in rules]
         candidates += [self._origin_cause(origin, case, facts) for origin, facts in direct.items()]
         if len(candidates) == 1:
@@ -237,12 +231,17 @@ class Attribution(Struct, frozen=True, dict=True):
     def _readers(self) -> Mapping[str, list[str]]:
         return collectors.readers()
 
-    def _has_edited_source(self, case: Case, origins: dict[Origin, list[FactChange]]) -> bool:
-        """Return whether an origin is certainly a change of the systems, and not only read for the first or last time."""
-        return any(
-            all(self.origins.changed_files[origin.name]) if origin.kind == "file" else any(fact.field for fact in facts)
-            for origin, facts in origins.items()
-        )
+    def _certain(self, origins: Facts, collecting: list[RuleChange]) -> Facts:
+        """Return the origins that changed in the systems, and were not only read for the first or last time."""
+        if not any(rule.finds_files for rule in collecting):
+            return origins
+        return {origin: facts for origin, facts in origins.items() if self._was_edited(origin, facts)}
+
+    def _was_edited(self, origin: Origin, facts: list[FactChange]) -> bool:
+        if origin.kind != "file":
+            return any(fact.field for fact in facts)
+        hashes = self.origins.changed_files[origin.name]
+        return all(hashes) or self.audits.checkouts.find_edit(origin.name, *hashes)[1] is not None
 
     def _near_facts(self, case: Case) -> list[FactChange]:
         """Return the changed facts of the resource, and those at the lines of its findings."""
@@ -250,7 +249,7 @@ class Attribution(Struct, frozen=True, dict=True):
         changes = self.audits.changes
         return [fact for fact in case.difference.facts if changes and result and changes.is_near(fact, result)]
 
-    def _direct_origins(self, case: Case) -> dict[Origin, list[FactChange]]:
+    def _direct_origins(self, case: Case) -> Facts:
         """Return the origins of the changed facts of the resource. Those that a finding points to take precedence."""
         pointed = set(self._finding_origins(case))
         if self.audits.changes is None:
@@ -258,9 +257,9 @@ class Attribution(Struct, frozen=True, dict=True):
         origins = self._group(self._near_facts(case))
         return {origin: facts for origin, facts in origins.items() if origin in pointed} or origins
 
-    def _group(self, facts: Sequence[FactChange]) -> dict[Origin, list[FactChange]]:
+    def _group(self, facts: Sequence[FactChange]) -> Facts:
         """Return facts by their origin. Facts of a server that belong to another one have the same origin."""
-        origins: dict[Origin, list[FactChange]] = {}
+        origins: Facts = {}
         for fact in sorted(facts, key=lambda fact: len(fact.id)):
             if (origin := self.origins.of_fact(fact)) is not None:
                 parents = (Origin(origin.kind, name) for name in prefixes(origin.name) if origin.kind != "file")
@@ -273,12 +272,10 @@ class Attribution(Struct, frozen=True, dict=True):
                 if (origin := self.origins.of_source(report.sources.get(finding.at.source))) is not None:
                     yield origin
 
-    def _indirect_origins(self, case: Case) -> dict[Origin, list[FactChange]]:
-        """Return the origins of the other changed facts that the control reads. If these facts follow from something
-        else, return the files and settings that changed in the same repository or cluster."""
+    def _nearby_origins(self, case: Case) -> Facts:
+        """Return the files and settings that changed in the same repository or cluster, if the control reads changed
+        facts that follow from something other than their own source."""
         result = case.now or case.was
-        if origins := self._group(case.difference.facts):
-            return origins
         if result is None or not case.difference.facts:
             return {}
         nearby = islice(self.origins.in_container(result.container).items(), MOST_CANDIDATES + 1)

@@ -37,6 +37,8 @@ class RuleChange(Struct, frozen=True):
     """Controls that it switches on or off."""
     collects: bool = False
     """Whether the same files and systems may give other facts."""
+    finds_files: bool = False
+    """Whether other files or systems may be read."""
     source: str = ""
     """Name of the source whose options changed."""
     waivers: Collection[str] = ()
@@ -155,13 +157,15 @@ def format_names(names: Sequence[object]) -> str:
 
 
 def describe_entries(name: str, added: Sequence[object], removed: Sequence[object]) -> str:
-    """Return "`scope.releasers` now contains `a` and no longer contains `b`"."""
-    parts = [
-        f"{words} {format_names(entries)}"
-        for words, entries in (("now contains", added), ("no longer contains", removed))
-        if entries
-    ]
-    return f"`{name}` {' and '.join(parts) or 'changed'}"
+    """Return "`a` was added to `scope.releasers`"."""
+    if added and removed:
+        return (
+            f"{format_names(removed)} {'were' if removed[1:] else 'was'} replaced by {format_names(added)} in `{name}`"
+        )
+    if not added and not removed:
+        return f"`{name}` changed"
+    entries, verb = (added, "added to") if added else (removed, "removed from")
+    return f"{format_names(entries)} {'were' if entries[1:] else 'was'} {verb} `{name}`"
 
 
 def compare_lists(old: Sequence[Any], new: Sequence[Any]) -> tuple[list[Any], list[Any]]:

@@ -90,7 +90,7 @@ def selection_changes(audits: Audits) -> Iterator[RuleChange]:
         setting = (key,) if key == "allow_unknown" else ("controls", key)
         text = describe_entries(".".join(setting), *entries)
         if weakened:
-            text += f", so {plural(len(weakened), 'control is', 'controls are')} {effect}"
+            text = f"{plural(len(weakened), 'control is', 'controls are')} {effect}, because {text}"
         cause = audits.setting_cause("selection", text, setting, weakens=bool(weakened), controls=before ^ after)
         yield RuleChange(cause, selects=before ^ after if key in {"select", "ignore", "require"} else ())
     if old.only != new.only:
@@ -148,9 +148,9 @@ def _baseline_changes(audits: Audits) -> Iterator[RuleChange]:
         return
     controls = sorted({known.control for known in added})
     text = (
-        f"The baseline now accepts {plural(len(added), 'more finding')} of {format_names(controls)}"
+        f"{plural(len(added), 'finding')} of {format_names(controls)} {'were' if added[1:] else 'was'} added to the baseline"
         if added
-        else f"The baseline no longer accepts {plural(removed, 'finding')}"
+        else f"{plural(removed, 'finding was', 'findings were')} removed from the baseline"
     )
     file = str(value_of(audits.settings[1], ["baseline"]) or baseline.NAME)
     commit = audits.checkouts.find(file, lambda data: data.count(b" subject:"), len(before), len(after))

@@ -9,7 +9,7 @@ from msgspec import Struct
 
 from auditor.changes.compare.causes.checkouts import content_hash
 from auditor.changes.compare.causes.context import Audits
-from auditor.config.moved_paths import NewPaths, mentioned_paths
+from auditor.config.moved_paths import NewPaths, absent_paths, paths_of_gap
 from auditor.config.paths import ConfiguredPath, configured_paths
 from auditor.model.cause import Cause
 from auditor.model.gap import Gap
@@ -43,14 +43,8 @@ class MovedSources(Struct, frozen=True, dict=True):
         return next((self.causes[path] for path in prefixes(uri.partition(" (")[0]) if path in self.causes), None)
 
     def of_gap(self, gap: Gap) -> Cause | None:
-        """Return the move that a gap results from. Jobs name a chart by its path in their repository."""
-        if not self.causes:
-            return None
-        repository = self.audits.folders.get(next((p for p in prefixes(gap.path) if p in self.audits.folders), ""), ".")
-        paths = [path for name in mentioned_paths(gap.reason) for path in (name, f"{repository}/{name}")]
-        in_repository = next((gap.path[len(p) + 1 :] for p in prefixes(gap.path) if p in self.audits.folders), "")
-        paths += [gap.path, in_repository, f"{repository}/{in_repository}"]
-        return next(filter(None, map(self.of_file, paths)), None)
+        """Return the move that a gap results from."""
+        return next(filter(None, map(self.of_file, paths_of_gap(gap, self.audits.folders))), None)
 
     def _missing(self) -> Iterator[tuple[ConfiguredPath, dict[str, str]]]:
         """Yield each missing path with the hashes of the files that it contained."""
@@ -62,8 +56,7 @@ class MovedSources(Struct, frozen=True, dict=True):
         for uri in sorted(old.keys() - new.keys()):
             for prefix in prefixes(uri):
                 lost.setdefault(prefix, {})[uri] = old[uri]
-        reasons = {gap.reason for gap in self.audits.new.gaps}
-        absent = {path for reason in reasons if _states_absence(reason) for path in mentioned_paths(reason)}
+        absent = absent_paths(self.audits.new.gaps)
         for entry in configured_paths(self.audits.settings[1]):
             is_absent = not absent.isdisjoint(prefixes(entry.path)) or bool(
                 self.find_path and self.find_path(entry.path)
@@ -89,7 +82,3 @@ class MovedSources(Struct, frozen=True, dict=True):
         uri, digest = next(item for item in files.items() if " (" not in item[0] or len(files) == 1)
         commit = self.audits.checkouts.find(uri, content_hash, digest, "")
         return Cause(kind="move", text=text, file=file, line=entry.line, commit=commit, fix=fix)
-
-
-def _states_absence(reason: str) -> bool:
-    return any(words in reason.lower() for words in ("does not exist", "no such file", "no folder", "not a folder"))

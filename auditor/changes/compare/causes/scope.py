@@ -31,6 +31,8 @@ _CHECKED = frozenset(
     }
 )
 """Lists in which a removed entry weakens the rules. For lists in neither set, any change may do so."""
+_FINDS_FILES = frozenset({"organization", "production.repositories", "production.branches", "production.images"})
+"""Settings that determine which files, branches and images are read."""
 _DETECTED_IF_EMPTY = frozenset({"deployers", "production.repositories"})
 _LISTS = frozenset({"charts", "images", "repositories", *PATH_KEYS}) - {"values", "rendered"}
 """Options of sources in which an additional entry only adds something to read."""
@@ -62,7 +64,8 @@ def scope_changes(audits: Audits) -> Iterator[RuleChange]:
         renamed = [rename_id(entry, audits.renamed) if isinstance(entry, str) else entry for entry in before[name]]
         weakens = _weakens(name, before[name], new) and _weakens(name, renamed, new)
         cause = audits.setting_cause("scope", text, setting, weakens=weakens)
-        yield RuleChange(cause, evaluates=_readers(audits.new, ".".join(setting)), collects=True)
+        readers = _readers(audits.new, ".".join(setting))
+        yield RuleChange(cause, evaluates=readers, collects=True, finds_files=name in _FINDS_FILES)
     yield from _replaced_keys(audits)
     yield from _source_changes(audits)
 
@@ -141,7 +144,7 @@ def _source_changes(audits: Audits) -> Iterator[RuleChange]:
         else:
             continue
         cause = audits.setting_cause("scope", text, ["sources", name], weakens=weakens)
-        yield RuleChange(cause, collects=True, source=name)
+        yield RuleChange(cause, collects=True, finds_files=True, source=name)
 
 
 def _options(value: Any, path: str = "") -> Iterator[tuple[str, str]]:

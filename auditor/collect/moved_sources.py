@@ -1,0 +1,51 @@
+"""Give all gaps that result from one missing path in `auditor.yaml` the same reason and fix."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+
+from msgspec.structs import replace
+
+from auditor.config import Configuration
+from auditor.config.moved_paths import NewPaths, absent_paths, paths_of_gap
+from auditor.config.paths import ConfiguredPath, configured_paths, recorded_settings
+from auditor.model.facts.repository import Repository
+from auditor.model.gap import Gap
+from auditor.model.record import prefixes
+
+
+def explain_missing_paths(
+    gaps: list[Gap], configuration: Configuration, repositories: Mapping[str, Repository]
+) -> list[Gap]:
+    """Return the gaps. Those of a missing path point to its line, and name its new location if it can be found."""
+    absent = absent_paths(gaps)
+    if not absent or configuration.source is None:
+        return gaps
+    identity, source = configuration.source
+    configured = configured_paths(recorded_settings(source))
+    missing = [
+        entry for entry in configured if entry.path in absent and not os.path.lexists(configuration.root / entry.path)
+    ]
+    if not missing:
+        return gaps
+    new_paths = NewPaths(configuration.root, configured)
+    found = {entry.path: (entry, new_paths.find(entry, {})) for entry in missing}
+    folders = {name: repository.path or "." for name, repository in repositories.items()}
+    by_path = found | {new_path: (entry, new_path) for entry, new_path in found.values() if new_path}
+    explained = []
+    for gap in gaps:
+        paths = (prefix for path in paths_of_gap(gap, folders) for prefix in prefixes(path))
+        moved = next((by_path[path] for path in paths if path in by_path), None)
+        if moved is None or gap.unapplied or gap.unconfigured or gap.unsupported:
+            explained.append(gap)
+            continue
+        entry, new_path = moved
+        hint = entry.fix(source.uri, new_path)
+        explained.append(replace(gap, reason=_reason(entry, new_path), hint=hint, source=identity, line=entry.line))
+    return list(dict.fromkeys(explained))
+
+
+def _reason(entry: ConfiguredPath, new_path: str) -> str:
+    moved = f" It was probably moved to {new_path}." if new_path else ""
+    return f"{entry.text} does not exist.{moved}"
