@@ -52,7 +52,8 @@ def page(report: Report, comparison: Comparison, audit_sections: list[Section]) 
         and (entry.is_summarized or not any(difference.change in REGRESSIONS for difference in entry.differences))
     ]
     fixed = [difference for difference in comparison.differences if difference.change == "fixed"]
-    others = [difference for difference in comparison.differences if difference.change not in REGRESSIONS | {"fixed"}]
+    listed = [*(one for entry in entries if not entry.cause.fix for one in entry.differences), *ungrouped.differences]
+    others = [difference for difference in listed if difference.change not in REGRESSIONS | {"fixed"}]
     sections = [
         Section(
             "Regressions",

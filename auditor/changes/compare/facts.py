@@ -6,7 +6,7 @@ from bisect import bisect_left
 from collections import ChainMap, Counter
 from collections.abc import Iterator, Mapping
 from functools import cached_property
-from itertools import islice
+from itertools import islice, takewhile
 from typing import Any
 
 import msgspec
@@ -81,11 +81,12 @@ class Changes:
             for identity in sorted({*before, *new}):
                 was = old[before[identity]] if identity in before else None
                 now = new.get(identity)
-                if was == now:
+                latest = now or was
+                if was == now or latest is None:
                     continue
                 renamed = _with_short_names(self.renamed, before.get(identity, identity), identity)
                 for change in _changed_fields(kind, identity, was, now, renamed):
-                    self.former[change] = (was.at if was else None), (now or was).origin
+                    self.former[change] = (was.at if was else None), latest.origin
                     yield change
 
     def _live_facts(self, kind: str) -> tuple[Mapping[str, Fact], Mapping[str, Fact]]:
@@ -106,6 +107,11 @@ class Changes:
             others = (self.all_changes[number] for number in sorted(self._indices_within(container)))
             self._far[key] = list(islice((change for change in others if _is_read(reads, change)), MAX_FACTS))
         return changes or self._far[key]
+
+    def added_or_removed(self, identity: str) -> list[FactChange]:
+        """Return the facts with this ID that only one document has."""
+        changes = (self.all_changes[number] for number in self._indices_within(identity))
+        return [change for change in takewhile(lambda change: change.id == identity, changes) if not change.field]
 
     def is_near(self, change: FactChange, result: Result) -> bool:
         """Return whether a changed fact belongs to the resource of a result, or is at the line of a finding."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 
 from msgspec.structs import replace
@@ -9,6 +10,7 @@ from msgspec.structs import replace
 from auditor.changes.compare.causes.attribution import Attribution, Case, Explanation
 from auditor.changes.compare.causes.context import Audits
 from auditor.changes.compare.causes.controls import parameter_changes, selection_changes
+from auditor.changes.compare.causes.gaps import RESOLVED
 from auditor.changes.compare.causes.moves import FindPath, MovedSources
 from auditor.changes.compare.causes.policies import policy_changes
 from auditor.changes.compare.causes.scope import scope_changes
@@ -45,24 +47,36 @@ def find_causes(
 
 
 def _identity(cause: Cause) -> object:
+    """Return what causes have in common that are the same. One edit of a file can cause both findings and gaps."""
+    if cause.kind in {"file", "source"} and cause.file:
+        return cause.file, cause.commit
     return cause.kind, cause.text, cause.file, cause.commit, tuple(cause.controls[:1])
 
 
 def _complete(cause: Cause, members: list[tuple[Case, Explanation]], attribution: Attribution) -> Cause:
     """Return a cause with its results and its final text, without secrets."""
     facts = list(dict.fromkeys(fact for _, explanation in members for fact in explanation.facts))
+    if cause.kind in {"file", "source"} and cause.file:
+        counts = Counter((one.cause.kind, one.cause.text) for _, one in members)
+        cause = max((one.cause for _, one in members), key=lambda one: (_rank(one), counts[one.kind, one.text]))
     text = cause.text
     if cause.kind == "file":
+        line = next((explanation.line for _, explanation in members if explanation.line), 0)
         before, after = attribution.origins.changed_files[cause.file]
         text = f"`{cause.file}` {'changed' if before and after else 'was added' if after else 'was removed'}"
         text = _describe_facts(facts) if facts and before and after else text
-        cause = attribution.audits.checkouts.locate(cause, cause.file, members[0][1].line, cause.commit)
+        cause = attribution.audits.checkouts.locate(cause, cause.file, line, cause.commit)
     elif cause.kind in {"setting", "event"}:
         results = (case.now for case, _ in members if case.now is not None and case.now.subject == cause.text)
         about = next((result.about for result in results if result.about), "") if cause.kind == "event" else ""
         text = _describe_facts(facts) + (f": {about.removesuffix('.')}" if about else "")
     keys = [case.difference.key for case, _ in members]
     return replace(cause, text=remove_secrets(text), fix=remove_secrets(cause.fix), results=keys)
+
+
+def _rank(cause: Cause) -> int:
+    """Return how well a cause describes the edit of a file: a new gap best, a resolved one least."""
+    return 1 if cause.kind == "file" else 0 if cause.text.startswith(RESOLVED) else 2
 
 
 def _describe_facts(facts: list[FactChange]) -> str:

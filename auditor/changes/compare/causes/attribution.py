@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import islice
@@ -11,16 +10,16 @@ from msgspec import Struct
 
 from auditor import collectors
 from auditor.changes.compare.causes.context import Audits, RuleChange
+from auditor.changes.compare.causes.gaps import RESOLVED, ChangedGaps
 from auditor.changes.compare.causes.moves import MovedSources
 from auditor.changes.compare.causes.origins import Origin, Origins
 from auditor.changes.compare.causes.waivers import describe_waiver
-from auditor.changes.compare.facts import rename_id
 from auditor.model.cause import Cause
 from auditor.model.comparison import Difference, FactChange
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import prefixes
-from auditor.model.report import Report, Result, WaiverLine
+from auditor.model.report import Result, WaiverLine
 from auditor.policy import waivers
 from auditor.reports.shared import page_url
 from auditor.reports.words import plural
@@ -138,7 +137,7 @@ class Attribution(Struct, frozen=True, dict=True):
         """Return the move that made the result unknown, or removed it."""
         if not self.moves.causes:
             return None
-        causes = [self.moves.of_gap(gap) for gap in self._changed_gaps(case.now, self.audits.new)]
+        causes = [self.moves.of_gap(gap) for gap in self._gaps(self._new_gaps, case.now, case.was)]
         if case.was is not None and case.difference.after in {None, "not_applicable", "unknown"}:
             sources = [self.audits.old.sources.get(finding.at.source) for finding in case.was.findings]
             if self.audits.changes is not None:
@@ -149,42 +148,18 @@ class Attribution(Struct, frozen=True, dict=True):
         return next(filter(None, causes), None)
 
     @cached_property
-    def _common_gaps(self) -> set[tuple[str, str]]:
-        """Type and path of the gaps that both audits have for the same reason, under their older and newer path."""
-        current = {(gap.kind, gap.path, gap.reason) for gap in self.audits.new.gaps}
-        paths = {(gap.kind, gap.path) for gap in self.audits.new.gaps}
-        common = set()
-        for gap in self.audits.old.gaps:
-            path = rename_id(gap.path, self.audits.renamed)
-            if (gap.kind, gap.path, gap.reason) in current or (path != gap.path and (gap.kind, path) in paths):
-                common |= {(gap.kind, gap.path), (gap.kind, path)}
-        return common
-
-    def _changed_gaps(self, result: Result | None, report: Report) -> list[Gap]:
-        """Return the gaps of a result that only its own audit has."""
-        gaps = (report.gaps[reason.gap] for reason in (result.reasons if result else ()) if reason.gap is not None)
-        return [gap for gap in gaps if (gap.kind, gap.path) not in self._common_gaps]
-
-    def _unreadable(self, result: Result | None, report: Report, words: str = "") -> Cause | None:
-        """Return the gap of a result that only its own audit has. `words` introduce its reason."""
-        gap = min(self._changed_gaps(result, report), key=lambda gap: self._gap_order[gap.reason], default=None)
-        return self._gap_cause(gap, report, words + gap.reason) if gap is not None else None
+    def _new_gaps(self) -> ChangedGaps:
+        return ChangedGaps(self.origins, self.audits.new, self.audits.old)
 
     @cached_property
-    def _gap_order(self) -> dict[str, tuple[int, str]]:
-        """Reason -> sort key. A reason that many gaps share is more likely the root of the others."""
-        counts = Counter(gap.reason for report in (self.audits.old, self.audits.new) for gap in report.gaps)
-        return {reason: (-count, reason) for reason, count in counts.items()}
+    def _resolved_gaps(self) -> ChangedGaps:
+        return ChangedGaps(self.origins, self.audits.old, self.audits.new, RESOLVED)
 
-    def _gap_cause(self, gap: Gap, report: Report, text: str) -> Cause:
-        cause = Cause(kind="source", text=text.removesuffix("."))
-        origin = self.origins.of_source(report.sources.get(gap.source))
-        if origin is None:
-            return cause
-        line, commit = self.audits.checkouts.find_edit(
-            origin.name, *self.origins.changed_files[origin.name], [gap.line]
-        )
-        return self.audits.checkouts.locate(cause, origin.name, line or gap.line, commit)
+    def _gaps(self, gaps: ChangedGaps, result: Result | None, other: Result | None) -> list[Gap]:
+        """Return the changed gaps of one audit that make its result unknown, or explain why it has none."""
+        if result is None and other is not None:
+            return gaps.hiding(other, gaps.other.controls[other.control])
+        return gaps.of_result(result)
 
     def _evidence(self, case: Case) -> Explanation:
         """Return the changed evidence or rule that explains a result, if there is only one."""
@@ -193,9 +168,9 @@ class Attribution(Struct, frozen=True, dict=True):
             return Explanation(self._origin_cause(Origin("time", ""), case, ()).cause)
         evaluating = [rule for rule in self._general_rules if difference.control in rule.evaluates]
         collecting = [rule for rule in self._general_rules if rule.collects and self._may_affect(rule, case)]
-        cause = self._unreadable(case.now, self.audits.new)
+        cause = self._new_gaps.cause(self._gaps(self._new_gaps, case.now, case.was))
         if cause is None and not collecting:
-            cause = self._unreadable(case.was, self.audits.old, "This gap no longer exists: ")
+            cause = self._resolved_gaps.cause(self._gaps(self._resolved_gaps, case.was, case.now))
         if cause is not None:
             return Explanation(cause)
         rules, direct = evaluating, self._certain(self._direct_origins(case), collecting)
@@ -245,9 +220,11 @@ class Attribution(Struct, frozen=True, dict=True):
 
     def _near_facts(self, case: Case) -> list[FactChange]:
         """Return the changed facts of the resource, and those at the lines of its findings."""
-        result = case.now or case.was
-        changes = self.audits.changes
-        return [fact for fact in case.difference.facts if changes and result and changes.is_near(fact, result)]
+        result, changes = case.now or case.was, self.audits.changes
+        if result is None or changes is None:
+            return []
+        facts = [fact for fact in case.difference.facts if changes.is_near(fact, result)]
+        return facts if facts or (case.was and case.now) else changes.added_or_removed(case.difference.subject)
 
     def _direct_origins(self, case: Case) -> Facts:
         """Return the origins of the changed facts of the resource. Those that a finding points to take precedence."""

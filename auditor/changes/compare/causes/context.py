@@ -15,6 +15,7 @@ from auditor.config.paths import parse_settings, recorded_settings
 from auditor.model.cause import Cause, CauseKind
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
+from auditor.readers.text.redact import remove_secrets
 from auditor.readers.text.yaml import Node, TextError
 from auditor.reports.words import shorten_list
 
@@ -111,9 +112,17 @@ class Audits(Struct, frozen=True, dict=True):
             return cause  # a default, an option of the command line, or an assumption
         line = line or _line_of(self.settings[1], setting)
         commit = self.checkouts.find(
-            self.configuration_file, lambda data: select(value_of(parse_settings(data), setting)), before, after
+            self.configuration_file,
+            lambda data: select(value_of(parse_settings(_without_secrets(data)), setting)),
+            before,
+            after,
         )
         return self.checkouts.locate(cause, self.configuration_file, line, commit)
+
+
+def _without_secrets(data: bytes) -> str:
+    """Return a version of `auditor.yaml` as the evidence would contain it."""
+    return remove_secrets(data.decode("utf-8-sig", "replace"))
 
 
 def _folders(evidence: Evidence) -> dict[str, str]:

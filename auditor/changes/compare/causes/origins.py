@@ -57,7 +57,7 @@ class Origins(Struct, frozen=True, dict=True):
         now = self.audits.new.sources.get(change.at.source) if change.at is not None else None
         if origin == "file":
             return self.of_source(now, was)
-        if change.field == "recent" or change.field.endswith(("days", "age")) and change.field != "image":
+        if change.field == "recent" or (change.field.endswith(("days", "age")) and change.field != "image"):
             return Origin("time", "")
         source = now or was
         if source is not None and self._responses[0].get(source.uri) == self._responses[1].get(source.uri):

@@ -115,7 +115,8 @@ def _replaced_keys(audits: Audits) -> Iterator[RuleChange]:
         old = audits.changes.old.signer.get(identity)
         if old is not None and old.fingerprint and new.fingerprint and old.fingerprint != new.fingerprint:
             file = files.get(new.name, "")
-            _, commit = audits.checkouts.find_edit(file, *(hashes.get(file, "") for hashes in audits.file_hashes))
+            before, after = (hashes.get(file, "") for hashes in audits.file_hashes)
+            _, commit = audits.checkouts.find_edit(file, before, after)
             cause = Cause(kind="scope", text=f"The trusted signer `{new.name}` has another key", weakens=True)
             yield RuleChange(audits.checkouts.locate(cause, file, 0, commit), collects=True)
 
