@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import posixpath
 import re
+from collections import Counter
 from collections.abc import Iterable, Mapping
 from functools import cached_property
 from pathlib import Path
@@ -15,6 +16,8 @@ from auditor.model.record import container_of, prefixes
 from auditor.readers.folders import walk
 from auditor.readers.text import files
 
+MAX_COPIES = 20
+"""Maximum number of equal files with the same name. More of them do not identify a folder."""
 _ABSENT = re.compile("does not exist|no such file|no folder|not a folder")
 _WORD = re.compile(r"[^\s`,;:()]+")
 
@@ -46,7 +49,7 @@ class NewPaths:
     def __init__(self, root: Path, configured: Iterable[ConfiguredPath]) -> None:
         self._root = root
         self._configured = {entry.path for entry in configured}
-        self._hashes: dict[str, str] = {}
+        self._hashes: dict[str, dict[str, list[str]]] = {}
 
     @cached_property
     def _by_name(self) -> dict[str, set[str]]:
@@ -74,15 +77,18 @@ class NewPaths:
         """Return the new path, "" unless there is exactly one candidate. `former_files`: path -> SHA-256 of the files
         that the path contained. Without them, only a chart or a file with the same name is a candidate."""
         name = posixpath.basename(entry.path)
-        scores: dict[str, int] = {}
+        scores: Counter[str] = Counter()
+        distinctive = 0
         for path, digest in former_files.items():
             inner = path.removeprefix(entry.path)
-            for candidate in self._by_name.get(posixpath.basename(path), ()):
-                folder = candidate.removesuffix(inner)
-                if candidate.endswith(inner) and folder not in self._configured and self._hash(candidate) == digest:
-                    scores[folder] = scores.get(folder, 0) + 1
-        best = [folder for folder, score in scores.items() if score == max(scores.values())]
-        if best and 2 * scores[best[0]] >= len(former_files):
+            copies = self._by_hash(posixpath.basename(path)).get(digest, [])
+            if len(copies) <= MAX_COPIES:
+                distinctive += 1
+                folders = (copy.removesuffix(inner) for copy in copies if copy.endswith(inner))
+                scores.update(folder for folder in folders if folder not in self._configured)
+        highest = max(scores.values(), default=0)
+        best = [folder for folder, score in scores.items() if score == highest]
+        if best and 2 * highest >= distinctive:
             candidates = best
         else:
             paths = {*self._by_name.get(name, ()), *(self._charts.get(name, ()) if entry.is_chart else ())}
@@ -98,10 +104,13 @@ class NewPaths:
         )
         return not is_in_other_source and entry.setting != "sources.helm.charts.values"
 
-    def _hash(self, path: str) -> str:
-        if path not in self._hashes:
-            self._hashes[path] = hashlib.sha256(self._read(path)).hexdigest()
-        return self._hashes[path]
+    def _by_hash(self, name: str) -> dict[str, list[str]]:
+        """Return SHA-256 -> paths of the files with this name."""
+        if name not in self._hashes:
+            self._hashes[name] = {}
+            for path in self._by_name.get(name, ()):
+                self._hashes[name].setdefault(hashlib.sha256(self._read(path)).hexdigest(), []).append(path)
+        return self._hashes[name]
 
     def _read(self, path: str) -> bytes:
         try:

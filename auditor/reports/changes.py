@@ -55,7 +55,7 @@ def headlines(comparison: Comparison) -> tuple[str, str]:
     """Return what changed, and which findings and unknown results did not change. The second text is empty if there are
     none."""
     differences = count_differences(comparison.differences)
-    if rules := sum(map(changes_rules, comparison.causes)):
+    if not comparison.of_change and (rules := sum(map(changes_rules, comparison.causes))):
         differences.append(plural(rules, "change of the rules", "changes of the rules"))
     broken = [one_line(setting.file) for setting in comparison.settings if setting.breaks]
     if broken:

@@ -8,6 +8,7 @@ import msgspec
 import pytest
 
 from auditor.changes.compare import Changes, Sides, compare
+from auditor.cli import run
 from auditor.reports import causes, html, markdown, text
 from tests.auditing import FIXTURES, collect, judge, library
 from tests.repositories import git
@@ -278,6 +279,28 @@ def test_a_moved_source_is_one_entry_with_its_fix(repository, old, new, more):
     repository.old = repository.audit()
     repository.edit("auditor.yaml", f"path: {old}", f"path: {new}", "Follow")
     assert not any(cause.weakens for cause in repository.compare().causes)
+
+
+def test_audit_diff_and_check_show_a_moved_source_once(repository, tmp_path, monkeypatch, capfd):
+    def auditor(*arguments):
+        run(list(arguments))
+        return " ".join(capfd.readouterr().out.split())
+
+    store = ("--store", str(tmp_path / "runs"))
+    monkeypatch.chdir(repository.root)
+    auditor("audit", "--offline", *store)
+    git(repository.root, "switch", "-qc", "move")
+    git(repository.root, "mv", ".gocdnext", "pipelines")
+    repository.commit("Move")
+    fix = "Fix: In `auditor.yaml:12`, replace `.gocdnext` with `pipelines`."
+    assert auditor("audit", "--offline", *store).count(fix) == 1
+    page = auditor("check", "--offline", "--base", "main")
+    assert (page.count(fix), len(page) < 600) == (1, True)
+    repository.edit("auditor.yaml", "path: .gocdnext", "path: pipelines")
+    assert fix not in auditor("check", "--offline", "--base", "main")
+    monkeypatch.chdir(tmp_path / "runs")
+    page = auditor("diff", "1", "2", *store)
+    assert (page.count(fix), "by ana" in page, len(page) < 600) == (1, True, True)
 
 
 def test_secrets_reach_no_cause(repository):

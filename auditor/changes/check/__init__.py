@@ -258,7 +258,8 @@ def _compare_sides(change: Change, sides: _CheckedSides, evaluator: Evaluator) -
         replace(setting, line=lines.first_line(edits.in_file(setting.file))) for setting in setting_changes
     ]
     code = 1 if any(map(weakens, setting_changes)) else comparison.exit_code
-    return replace(report, comparison=replace(comparison, settings=setting_changes, exit_code=code))
+    causes = settings.without_applied_fixes(comparison.causes, before.configuration, after.configuration)
+    return replace(report, comparison=replace(comparison, causes=causes, settings=setting_changes, exit_code=code))
 
 
 def _evaluate_sides(

@@ -6,7 +6,12 @@ import json
 from collections.abc import Container, Iterator, Mapping
 from pathlib import Path
 
+from msgspec.structs import replace
+
 from auditor.changes.compare.causes.controls import changed_parameters, raises_fail_on
+from auditor.config import Configuration
+from auditor.config.paths import configured_paths, recorded_settings
+from auditor.model.cause import Cause
 from auditor.model.comparison import SettingChange
 from auditor.model.record import prefixes
 from auditor.model.report import Report, Result
@@ -45,6 +50,20 @@ def describe_changes(
             )
         )
     return entries
+
+
+def without_applied_fixes(causes: list[Cause], old: Configuration | None, new: Configuration | None) -> list[Cause]:
+    """Return the causes. If the change already corrects the path of a moved source, its fix says so."""
+    if old is None or new is None or old.source is None or new.source is None:
+        return causes
+    before, after = (configured_paths(recorded_settings(source)) for _, source in (old.source, new.source))
+    remaining = {entry.path for entry in after}
+    corrected = {entry.line for entry in before if entry.path not in remaining}
+    fix = (
+        f"The change already corrects `{new.source[1].uri}`. The new path applies after the merge, or at once if "
+        "CODEOWNERS has an owner for this file and only `sources` changes."
+    )
+    return [replace(cause, fix=fix) if cause.fix and cause.line in corrected else cause for cause in causes]
 
 
 def _disabled_controls(old_report: Report, new_report: Report) -> Iterator[str]:

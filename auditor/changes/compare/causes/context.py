@@ -93,6 +93,16 @@ class Audits(Struct, frozen=True, dict=True):
         """Repository -> its folder in the older audit."""
         return _folders(self.changes.old) if self.changes is not None else {}
 
+    @cached_property
+    def _versions(self) -> dict[bytes, Node | None]:
+        return {}
+
+    def _parse(self, data: bytes) -> Node | None:
+        """Return a version of `auditor.yaml` as the evidence would contain it, without secrets."""
+        if data not in self._versions:
+            self._versions[data] = parse_settings(remove_secrets(data.decode("utf-8-sig", "replace")))
+        return self._versions[data]
+
     def setting_cause(
         self,
         kind: CauseKind,
@@ -113,16 +123,11 @@ class Audits(Struct, frozen=True, dict=True):
         line = line or _line_of(self.settings[1], setting)
         commit = self.checkouts.find(
             self.configuration_file,
-            lambda data: select(value_of(parse_settings(_without_secrets(data)), setting)),
+            lambda data: select(value_of(self._parse(data), setting)),
             before,
             after,
         )
         return self.checkouts.locate(cause, self.configuration_file, line, commit)
-
-
-def _without_secrets(data: bytes) -> str:
-    """Return a version of `auditor.yaml` as the evidence would contain it."""
-    return remove_secrets(data.decode("utf-8-sig", "replace"))
 
 
 def _folders(evidence: Evidence) -> dict[str, str]:

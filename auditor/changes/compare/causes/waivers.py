@@ -7,9 +7,12 @@ from typing import Any
 
 from auditor.changes.compare.causes.context import Audits, RuleChange, format_names
 from auditor.changes.compare.facts import rename_id
+from auditor.model.cause import Cause
 from auditor.model.report import WaiverLine
 from auditor.policy import waivers
 
+MOST_WITH_COMMIT = 50
+"""Maximum number of changed waivers whose commit is searched. Each search reads all waivers."""
 _INVALID = frozenset({"expired", "approved by its requester", "incomplete", "too long"})
 """States in which a waiver accepts nothing."""
 _DETAILS = ("reason", "requested_by", "approved_by")
@@ -17,22 +20,18 @@ _DETAILS = ("reason", "requested_by", "approved_by")
 
 def waiver_changes(audits: Audits) -> Iterator[RuleChange]:
     """Yield a change for each added, removed or edited waiver."""
-    for old, new in _pairs(audits):
-        waiver = new or old
-        assert waiver is not None
-        verb, weakens = _describe(audits, old, new)
-        if not verb:
-            continue
+    changed = ((old, new, *_describe(audits, old, new)) for old, new in _pairs(audits))
+    for number, (old, new, verb, weakens) in enumerate(change for change in changed if change[2]):
         versions = [version for version in (old, new) if version is not None]
-        cause = audits.setting_cause(
-            "waiver",
-            f"{describe_waiver(waiver)} {verb}",
-            ["waivers"],
-            weakens=weakens,
-            controls=[waiver.control],
-            line=new.at.line if new is not None and new.at is not None else 0,
-            select=_entries_of(versions),
-        )
+        text, controls = f"{describe_waiver(versions[-1])} {verb}", [versions[-1].control]
+        line = new.at.line if new is not None and new.at is not None else 0
+        if number < MOST_WITH_COMMIT:
+            cause = audits.setting_cause(
+                "waiver", text, ["waivers"], weakens=weakens, controls=controls, line=line, select=_entries_of(versions)
+            )
+        else:
+            file = audits.configuration_file
+            cause = Cause(kind="waiver", text=text, weakens=weakens, controls=controls, file=file, line=line)
         yield RuleChange(cause, waivers=[waivers.name(version) for version in versions])
 
 
