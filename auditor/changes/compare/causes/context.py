@@ -15,6 +15,7 @@ from auditor.config.paths import parse_settings, recorded_settings
 from auditor.model.cause import Cause, CauseKind
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
+from auditor.readers.text.redact import remove_secrets
 from auditor.readers.text.yaml import Node, TextError
 from auditor.reports.words import shorten_list
 
@@ -37,6 +38,8 @@ class RuleChange(Struct, frozen=True):
     """Controls that it switches on or off."""
     collects: bool = False
     """Whether the same files and systems may give other facts."""
+    finds_files: bool = False
+    """Whether other files or systems may be read."""
     source: str = ""
     """Name of the source whose options changed."""
     waivers: Collection[str] = ()
@@ -90,6 +93,16 @@ class Audits(Struct, frozen=True, dict=True):
         """Repository -> its folder in the older audit."""
         return _folders(self.changes.old) if self.changes is not None else {}
 
+    @cached_property
+    def _versions(self) -> dict[bytes, Node | None]:
+        return {}
+
+    def _parse(self, data: bytes) -> Node | None:
+        """Return a version of `auditor.yaml` as the evidence would contain it, without secrets."""
+        if data not in self._versions:
+            self._versions[data] = parse_settings(remove_secrets(data.decode("utf-8-sig", "replace")))
+        return self._versions[data]
+
     def setting_cause(
         self,
         kind: CauseKind,
@@ -109,7 +122,10 @@ class Audits(Struct, frozen=True, dict=True):
             return cause  # a default, an option of the command line, or an assumption
         line = line or _line_of(self.settings[1], setting)
         commit = self.checkouts.find(
-            self.configuration_file, lambda data: select(value_of(parse_settings(data), setting)), before, after
+            self.configuration_file,
+            lambda data: select(value_of(self._parse(data), setting)),
+            before,
+            after,
         )
         return self.checkouts.locate(cause, self.configuration_file, line, commit)
 
@@ -155,13 +171,15 @@ def format_names(names: Sequence[object]) -> str:
 
 
 def describe_entries(name: str, added: Sequence[object], removed: Sequence[object]) -> str:
-    """Return "`scope.releasers` now contains `a` and no longer contains `b`"."""
-    parts = [
-        f"{words} {format_names(entries)}"
-        for words, entries in (("now contains", added), ("no longer contains", removed))
-        if entries
-    ]
-    return f"`{name}` {' and '.join(parts) or 'changed'}"
+    """Return "`a` was added to `scope.releasers`"."""
+    if added and removed:
+        return (
+            f"{format_names(removed)} {'were' if removed[1:] else 'was'} replaced by {format_names(added)} in `{name}`"
+        )
+    if not added and not removed:
+        return f"`{name}` changed"
+    entries, verb = (added, "added to") if added else (removed, "removed from")
+    return f"{format_names(entries)} {'were' if entries[1:] else 'was'} {verb} `{name}`"
 
 
 def compare_lists(old: Sequence[Any], new: Sequence[Any]) -> tuple[list[Any], list[Any]]:
