@@ -53,7 +53,7 @@ def test_quarter(organization: Organization):
     assert_origin(week("evidence lost"), "prod.yaml", commit, "ana")
     week()
     org.edit(".gocdnext/prod.yaml", "jobs: [", "jobs:", "ben")
-    week("resolved")
+    assert week("resolved")["text"] == "`.gocdnext/prod.yaml` can be evaluated again"
 
     org.edit("auditor.yaml", "controls:", "controls: [", "ana")
     assert "auditor.yaml:" in week("audit failed")["text"]

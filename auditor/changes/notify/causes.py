@@ -146,10 +146,12 @@ class Changes(Struct, frozen=True, dict=True):
         if cause is None:
             text = "" if worst else self._describe_results(differences)
             return CauseLine(effect=effect, text=text, impact="" if worst else _describe(counts), worst=worst)
+        is_about_file = bool(cause.file) and any(entry.subject.endswith(cause.file) for entry in differences)
+        is_recovery = is_about_file and effect == "resolved" and "fixed" not in counts
         return CauseLine(
             effect=effect,
             kind=cause.kind,
-            text=cause.text,
+            text=f"`{cause.file}` can be evaluated again" if is_recovery else cause.text,
             impact=_describe(counts),
             worst=worst,
             file=cause.file,
