@@ -152,6 +152,18 @@ def test_a_repository_in_a_subfolder_has_its_own_commits(repository, tmp_path):
     assert cause.link.endswith(f"/{PIPELINE}#L22")
 
 
+def test_one_commit_with_the_same_edit_in_several_files_is_one_cause(repository):
+    for name in ("a", "b"):
+        shutil.copytree(repository.root / ".gocdnext", repository.root / f"services/{name}/.gocdnext")
+    repository.edit("auditor.yaml", "path: .gocdnext", "path: services/*/.gocdnext", "Add services")
+    repository.old = repository.audit()
+    for name in ("a", "b"):
+        repository.edit(f"services/{name}/{PIPELINE}", "required: 2", "required: 1")
+    repository.commit("Lower all")
+    (cause,) = repository.compare().causes
+    assert cause.text.endswith("changed from 2 to 1, and likewise in 1 other file")
+
+
 def test_a_waiver_is_a_cause_when_it_is_added_with_its_finding_extended_or_widened(repository):
     repository.edit(PIPELINE, "required: 2", "required: 1")
     repository.edit("auditor.yaml", "", WAIVER.format(subject="my-org/app#prod/*", expires="2027-01-01"), "Waive")

@@ -42,8 +42,22 @@ def find_causes(
         differences.append(replace(case.difference, facts=list(explanation.facts)))
     for cause in [*attribution.moves.causes.values(), *(rule.cause for rule in rules)]:
         groups.setdefault(_identity(cause), (cause, []))
-    causes = [_complete(cause, members, attribution) for cause, members in groups.values()]
+    edits: dict[object, list[Cause]] = {}
+    for identity, (cause, members) in groups.items():
+        completed = _complete(cause, members, attribution)
+        values = {(fact.kind, fact.field, fact.before, fact.after) for _, one in members for fact in one.facts}
+        is_edit = completed.kind == "file" and completed.commit is not None and bool(values)
+        edits.setdefault((completed.commit, frozenset(values)) if is_edit else identity, []).append(completed)
+    causes = [_merge(same) for same in edits.values()]
     return sorted(causes, key=lambda cause: not cause.weakens), differences
+
+
+def _merge(causes: list[Cause]) -> Cause:
+    """Return one cause for a commit that makes the same edit in several files."""
+    if len(causes) == 1:
+        return causes[0]
+    text = f"{causes[0].text}, and likewise in {plural(len(causes) - 1, 'other file')}"
+    return replace(causes[0], text=text, results=[key for cause in causes for key in cause.results])
 
 
 def _identity(cause: Cause) -> object:
