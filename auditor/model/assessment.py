@@ -8,18 +8,27 @@ from __future__ import annotations
 
 from typing import Any, Literal, get_args
 
+from auditor.model.cause import Cause
 from auditor.model.control import Aspect, Severity, Status
 from auditor.model.framework import Relationship
 from auditor.model.history import Days, Irregular, Redefined, Seen
 from auditor.model.record import Record
+from auditor.model.run import RunOrigin
 
 Outcome = Literal["deviated", "not determined", "partly determined", "waived", "conformed"]
 """Outcome for one item of a population over the period. `partly determined`: there is no deviation in the runs that
 could evaluate the item, but others could not. `waived`: the item deviated only while a waiver covered it."""
 OUTCOMES: tuple[Outcome, ...] = get_args(Outcome)
 """The most severe first."""
-End = Literal["lasts", "in order", "not determined", "not there"]
+End = Literal["lasts", "in order", "not determined", "not evaluated", "not there"]
 """State in the run after a deviation. `lasts`: there is no later run in the period."""
+CorrectionKind = Literal["corrected", "not corrected", "rules changed", "removed", "unknown", "past event"]
+"""How a deviation ended. Only `corrected` means that the resource passes under the same rules. `rules changed`: a
+change of the rules can explain why it no longer fails; `removed`: the resource no longer exists, or the control no
+longer applies to it; `unknown`: no later run could evaluate it; `past event`: it cannot be undone."""
+DeployedState = Literal["yes", "possibly", "unknown", "no"]
+"""Whether something was deployed to production during a deviation. `possibly`: only between two runs, when the
+deviation may have existed, or it is unknown whether the deployments concern the resource."""
 
 
 class Event(Record, frozen=True, kw_only=True):
@@ -61,8 +70,8 @@ class Item(Record, frozen=True, kw_only=True):
     """File and line, or the request to a server."""
     page: str = ""
     """URL where a person can see the same."""
-    deviation: int = 0
-    """Number of its deviation, counted from 1 over all controls. 0 if there is none."""
+    deviations: list[int] = []
+    """Numbers of its deviations, the oldest first. They are counted from 1 over all controls."""
     sampled: bool = False
     """Whether the item is part of the sample."""
 
@@ -72,6 +81,8 @@ class ResourceLocation(Record, frozen=True, kw_only=True):
 
     subject: str
     """ID of the resource."""
+    container: str = ""
+    """Current ID of its repository or cluster, or `organization`."""
     place: str = ""
     """File and line, or the request to a server."""
     page: str = ""
@@ -95,6 +106,75 @@ class Exemption(Record, frozen=True, kw_only=True):
     """Last run in which the waiver was effective."""
 
 
+class Correction(Record, frozen=True, kw_only=True):
+    """How a deviation ended."""
+
+    kind: CorrectionKind
+    """Type of ending."""
+    run: Seen | None = None
+    """First run in which the resource passed, or no longer existed. null if there is none."""
+    causes: list[Cause] = []
+    """Changes that ended it. Empty if none are recorded."""
+
+
+class DeploymentEvent(Record, frozen=True, kw_only=True):
+    """A deployment to production during a deviation."""
+
+    repository: str
+    """Repository that was deployed."""
+    when: str
+    """Time when it started (RFC 3339)."""
+    environment: str
+    """Name of the environment."""
+    commit: str = ""
+    """Deployed commit. Empty if unknown."""
+    outcome: Literal["succeeded", "failed", "running"] = "succeeded"
+    """Result of the deployment."""
+    page: str = ""
+    """URL of the deployment."""
+    certain: bool = True
+    """Whether it started between the first and the last run that found the deviation."""
+
+
+class Deployed(Record, frozen=True, kw_only=True):
+    """Whether something was deployed during a deviation, for one of its repositories or clusters."""
+
+    container: str
+    """ID of the repository or cluster, or `organization`."""
+    state: DeployedState
+    """Whether something was deployed."""
+    during: tuple[str, str] | None = None
+    """First and last moment that was searched (RFC 3339). null for an event, whose own deployments are listed."""
+    deployments: list[DeploymentEvent] = []
+    """Deployments, the oldest first."""
+    why: str = ""
+    """Why deployments can be missing, as a sentence. Empty if none can."""
+
+
+class Response(Record, frozen=True, kw_only=True):
+    """Management's response to a deviation."""
+
+    text: str
+    """What management states. Empty if names are replaced."""
+    by: str
+    """Person who responds, according to `auditor.yaml`. Empty if names are replaced."""
+    date: str
+    """Date of the response (YYYY-MM-DD)."""
+    line: int
+    """Line in `auditor.yaml`."""
+    subjects: list[str]
+    """Resources of the deviation that it is about."""
+
+
+class RuleChange(Record, frozen=True, kw_only=True):
+    """A change of the rules in the period."""
+
+    cause: Cause
+    """What changed. If `weakens` is `false`, the run did not record whether it weakens the rules."""
+    run: Seen
+    """First run with the changed rule."""
+
+
 class Deviation(Record, frozen=True, kw_only=True):
     """A deviation from a control. It is listed once, even if several runs found it. Resources with the same deviation
     are grouped."""
@@ -112,8 +192,9 @@ class Deviation(Record, frozen=True, kw_only=True):
     last: Seen
     """Last run in the period that found it."""
     earlier: Seen | None = None
-    """Run before `first` that evaluated the resource without a deviation. null if the deviation existed from the
-    beginning."""
+    """Last run before `first` that evaluated the resource without a deviation. null if there is none."""
+    preceding: Seen | None = None
+    """Run directly before `first`. null if there is none in the period."""
     later: Seen | None = None
     """Run after `last`. null if there is none in the period."""
     end: End
@@ -122,6 +203,16 @@ class Deviation(Record, frozen=True, kw_only=True):
     """Number of runs in which no waiver covered it."""
     waivers: list[Exemption] = []
     """Waivers that covered it."""
+    unconfirmed: int = 0
+    """Number of runs between `first` and `last` that could not evaluate the resource."""
+    causes: list[Cause] = []
+    """Changes that began it. Empty if none are recorded."""
+    correction: Correction
+    """How it ended."""
+    deployed: list[Deployed] = []
+    """Deployments during the deviation."""
+    responses: list[Response] = []
+    """Management's responses."""
 
 
 class UndeterminedPart(Record, frozen=True, kw_only=True):
@@ -250,6 +341,12 @@ class Assessment(Record, frozen=True, kw_only=True):
     """First and last day of all runs in the store."""
     runs: list[Seen] = []
     """Runs in the period, in their order."""
+    origins: dict[int, RunOrigin] = {}
+    """Number of a run -> when, by whom and from what it was written."""
+    late: list[Days] = []
+    """Days whose state is known from a run that was not written at its date."""
+    rule_changes: list[RuleChange] = []
+    """Changes that weakened the rules of these controls, or may have done so."""
     bare: list[int] = []
     """Numbers of the runs whose contents the store has removed. Only their records are left."""
     covered: list[CoveredPeriod] = []

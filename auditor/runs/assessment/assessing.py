@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Container, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
+from functools import partial
 from itertools import count
 from typing import Any
 
@@ -11,7 +12,8 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor import __version__
-from auditor.model.assessment import AspectTest, Assessment, ControlEvidence, Criterion, Sample
+from auditor.model.assessment import AspectTest, Assessment, ControlEvidence, Criterion, Deployed, Deviation, Sample
+from auditor.model.configuration import ManagementResponse
 from auditor.model.control import Aspect, Key, family_order
 from auditor.model.framework import Framework
 from auditor.model.history import Redefined
@@ -23,11 +25,15 @@ from auditor.policy.frameworks import frameworks
 from auditor.readers.text.times import parse_time
 from auditor.reports import view
 from auditor.reports.register import summary as register_summary
+from auditor.runs import provenance
 from auditor.runs.assessment import sampling
+from auditor.runs.assessment.causes import StoredCauses
+from auditor.runs.assessment.deployments import DeploymentLog
 from auditor.runs.assessment.details import LoadedReport, load_details, load_report
 from auditor.runs.assessment.period import Period, PeriodCalendar, covered_periods
 from auditor.runs.assessment.population import RunResults, summarize_aspect
-from auditor.runs.assessment.spans import Span, find_spans
+from auditor.runs.assessment.responses import find_responses, without_names
+from auditor.runs.assessment.spans import Span, find_skipped_runs, find_spans
 from auditor.runs.history import NO_RENAMES, Names, days
 from auditor.runs.history.reading import Reader, RunEntry, StoredResult, load_runs, resolve_renames
 from auditor.runs.history.timeline import Timeline, create_timeline, run_reference
@@ -47,6 +53,7 @@ class Options(Struct, frozen=True, kw_only=True):
     register: Register | None = None
     """The register of changes in the bundle. Its sample applies to all populations of changes."""
     register_omitted: bool = False
+    responses: Sequence[ManagementResponse] = ()
 
 
 def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
@@ -61,8 +68,11 @@ def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
     controls = _load_controls(store, timeline, reader, last)
     relevant = {name: control for name, control in controls.items() if options.framework in control.frameworks}
     results = _group_results(timeline, relevant)
-    run_results = RunResults(timeline, reader, load_details(_details_to_load(results), timeline, store, last))
-    builder = _EvidenceBuilder(options, entries, run_results, results)
+    details = load_details(_details_to_load(results), timeline, store, last)
+    causes = StoredCauses(store, timeline, reader.aliases)
+    run_results = RunResults(timeline, reader, details, causes, find_skipped_runs(timeline))
+    log = DeploymentLog(store, [entry.run for entry in timeline.runs], reader.names, options.register)
+    builder = _EvidenceBuilder(options, entries, run_results, results, partial(log.find, containers=last.report.containers))
     order = sorted(relevant.items(), key=lambda entry: (family_order(entry[1].family), entry[0]))
     evidence = {name: builder.control_evidence(name, control) for name, control in order}
     return replace(
@@ -70,6 +80,7 @@ def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
         redefined=[change for change in timeline.redefined if not _concerns_only(change, timeline.controls)],
         criteria=_criteria(frameworks()[options.framework], evidence, relevant),
         controls=evidence,
+        rule_changes=list(causes.rule_changes(relevant)),
         others=len(controls) - len(relevant),
         **_describe_scope(last.report),
     )
@@ -82,6 +93,8 @@ def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options)
     requested = Period.parse(options.period)
     period = requested.with_runs(runs)
     all_days = sorted(run.as_of[:10] for run in store.runs())
+    origins = {run.number: provenance.describe(store, run) for run in runs}
+    doubtful = {number for number, origin in origins.items() if origin.warning}
     return Assessment(
         organization=store.organization,
         tool=f"auditor {__version__}",
@@ -94,6 +107,8 @@ def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options)
         last=period.last,
         kept=(all_days[0], all_days[-1]) if all_days else None,
         runs=[run_reference(entry) for entry in entries],
+        origins=origins,
+        late=PeriodCalendar(entries, requested).days_of(doubtful) if doubtful else [],
         bare=[entry.run.number for entry in entries if entry.pieces is None],
         covered=covered_periods(runs),
         unobserved=PeriodCalendar(entries, requested).days_without_run() if entries else [],
@@ -139,7 +154,12 @@ class _EvidenceBuilder:
         runs: list[RunEntry],
         run_results: RunResults,
         results: Mapping[tuple[str, Aspect], Mapping[Key, list[Span]]],
+        find_deployments: Callable[[Deviation], list[Deployed]],
     ) -> None:
+        self.find_deployments = find_deployments
+        aliases = run_results.reader.aliases
+        responses = without_names(options.responses) if options.pseudonyms else options.responses
+        self.responses = [replace(entry, control=aliases.get(entry.control, entry.control)) for entry in responses]
         requested = Period.parse(options.period)
         self.options, self.runs, self.run_results, self.results = options, runs, run_results, results
         self.calendar = PeriodCalendar(runs, requested)
@@ -174,9 +194,16 @@ class _EvidenceBuilder:
         result = summarize_aspect(aspect, self.results.get((name, aspect), {}), self.run_results, self.period.contains)
         if aspect not in control.assessed:
             result = replace(result, why_not=control.reason.get(aspect, "requires another source"))
-        deviations = [replace(deviation, number=next(self.number)) for deviation in result.deviations]
-        numbers = {where.subject: deviation.number for deviation in deviations for where in deviation.subjects}
-        items = [replace(item, deviation=numbers.get(item.subject, 0)) for item in result.items]
+        responses = find_responses(name, result.deviations, result.items, self.responses)
+        deviations = [
+            replace(deviation, number=next(self.number), deployed=self.find_deployments(deviation), responses=matching)
+            for deviation, matching in zip(result.deviations, responses, strict=True)
+        ]
+        numbers: dict[str, list[int]] = defaultdict(list)
+        for deviation in deviations:
+            for where in deviation.subjects:
+                numbers[where.subject].append(deviation.number)
+        items = [replace(item, deviations=numbers.get(item.subject, [])) for item in result.items]
         result = replace(result, deviations=deviations, items=items)
         sample = self.options.sample
         if sample is None:

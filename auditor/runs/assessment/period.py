@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Container, Iterable, Sequence
 from datetime import UTC, date, datetime, time, timedelta
 from itertools import groupby
 
@@ -98,3 +98,8 @@ class PeriodCalendar:
         """Return the days without a run."""
         states: list[State] = ["pass"] * len(self.runs.runs)
         return [period for period in self.days(states) if period.state == "not observed"]
+
+    def days_of(self, numbers: Container[int]) -> list[Days]:
+        """Return the days whose state is known from one of the runs with these numbers."""
+        states: list[State] = ["unknown" if entry.run.number in numbers else "pass" for entry in self.runs.runs]
+        return [period for period in self.days(states) if period.state == "unknown"]

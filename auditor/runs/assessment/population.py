@@ -4,14 +4,17 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import partial
 
 import msgspec
 from msgspec import Struct
 
+from auditor.changes.compare.facts import rename_id
 from auditor.model.assessment import (
     DEVIATING,
     OPEN,
     AspectTest,
+    Correction,
     Deviation,
     End,
     Exemption,
@@ -24,6 +27,8 @@ from auditor.model.control import Aspect, Key
 from auditor.model.history import IN_FORCE
 from auditor.model.record import ORGANIZATION, is_within
 from auditor.reports.shared import WHOLE_CONTROL
+from auditor.runs.assessment import lapses
+from auditor.runs.assessment.causes import StoredCauses
 from auditor.runs.assessment.details import Detail
 from auditor.runs.assessment.spans import Span
 from auditor.runs.history.reading import Reader
@@ -40,6 +45,9 @@ class RunResults(Struct, frozen=True):
     timeline: Timeline
     reader: Reader
     details: Details
+    causes: StoredCauses
+    skipped: Mapping[tuple[str, str], list[Span]]
+    """Control and aspect -> runs that did not evaluate it."""
 
     def messages(self, spans: Sequence[Span]) -> list[str]:
         """Return the messages in these runs without duplicates."""
@@ -159,32 +167,57 @@ class _Population:
         """Yield the findings. Equal findings in the same runs are grouped."""
         groups: dict[bytes, list[Deviation]] = defaultdict(list)
         for key, spans in self.listed.items():
-            for first, last in _deviation_ranges(spans):
-                deviation = self._deviation(key, spans, first, last)
+            for lapse in lapses.find_lapses(spans, partial(self._explain_absence, key)):
+                deviation = self._deviation(key, lapse)
                 without_subjects = msgspec.structs.replace(deviation, subjects=[])
                 groups[msgspec.json.encode(without_subjects)].append(deviation)
-        for group in groups.values():
+        for group in sorted(groups.values(), key=lambda group: group[0].first.run):
             subjects = [where for deviation in group for where in deviation.subjects]
             yield msgspec.structs.replace(group[0], subjects=subjects)
 
-    def _deviation(self, key: Key, spans: list[Span], first: int, last: int) -> Deviation:
-        reference = self.run_results.timeline.reference
-        group = spans[first : last + 1]
-        failed = [span for span in group if span.status in DEVIATING]
+    def _explain_absence(self, key: Key, span: Span) -> End:
+        """Return why runs have no result for a resource. It no longer exists only if a run listed all resources."""
+        skipped = self.run_results.skipped.get(key[:2], [])
+        unlisted = [
+            part for container, part, _ in self.unlisted if container == ORGANIZATION or is_within(key[2], container)
+        ]
+        is_event = key[1] == "operation" and any(self.run_results.detail(key, own).event for own in self.listed[key])
+        if any(part.start <= span.start < part.end for part in skipped):
+            return "not evaluated"
+        if is_event or any(part.start <= span.start < part.end for part in unlisted):
+            return "not determined"
+        return "not there"
+
+    def _deviation(self, key: Key, lapse: lapses.Lapse) -> Deviation:
+        reference, causes = self.run_results.timeline.reference, self.run_results.causes
+        failed = lapse.failed
         detail = self.run_results.detail(key, failed[-1])
-        next_span = spans[last + 1] if last + 1 < len(spans) else None
+        container = rename_id(detail.container, self.run_results.reader.names)
         return Deviation(
             number=0,
-            subjects=[ResourceLocation(subject=key[2], place=detail.place, page=detail.page)],
+            subjects=[
+                ResourceLocation(
+                    subject=key[2],
+                    container=container if is_within(key[2], container) else detail.container,
+                    place=detail.place,
+                    page=detail.page,
+                )
+            ],
             event=detail.event,
             found=self.run_results.messages(failed),
             first=reference(failed[0].start),
             last=reference(failed[-1].last),
-            earlier=reference(spans[first - 1].last) if first and spans[first - 1].status in IN_FORCE else None,
-            later=reference(next_span.start) if next_span is not None else None,
-            end=_state_after(next_span),
+            earlier=reference(lapse.before.last) if lapse.before is not None else None,
+            preceding=reference(failed[0].start - 1) if failed[0].start else None,
+            later=reference(lapse.following.start) if lapse.following is not None else None,
+            end=lapses.state_after(lapse, partial(self._explain_absence, key)),
             unwaived=sum(span.end - span.start for span in failed if span.status == "fail"),
             waivers=self._waivers(key, failed),
+            unconfirmed=lapse.unconfirmed,
+            causes=lapses.find_causes(lapse, key, causes),
+            correction=Correction(kind="past event")
+            if detail.event is not None
+            else lapses.find_correction(lapse, key, causes, reference),
         )
 
     def _waivers(self, key: Key, failed: list[Span]) -> list[Exemption]:
@@ -233,24 +266,3 @@ def _event_outcome(spans: list[Span]) -> Outcome:
     if known_statuses[-1] == "waived":
         return "waived"
     return "deviated" if "fail" in known_statuses else "waived" if "waived" in known_statuses else "conformed"
-
-
-def _deviation_ranges(spans: list[Span]) -> Iterator[tuple[int, int]]:
-    """Yield the indices of the first and last span of each finding. A finding ends when a run passes."""
-    first = last = -1
-    for number, span in enumerate(spans):
-        if span.status in DEVIATING:
-            first, last = (number if first < 0 else first), number
-        elif span.status in IN_FORCE and first >= 0:
-            yield first, last
-            first = -1
-    if first >= 0:
-        yield first, last
-
-
-def _state_after(next_span: Span | None) -> End:
-    if next_span is None:
-        return "lasts"
-    if next_span.status in IN_FORCE:
-        return "in order"
-    return "not determined" if next_span.status in OPEN else "not there"

@@ -8,7 +8,7 @@ from msgspec import Struct
 
 from auditor.model.control import Status
 from auditor.runs.history.reading import StoredResult, Waiver
-from auditor.runs.history.timeline import ResultChange
+from auditor.runs.history.timeline import ResultChange, Timeline
 
 
 class Span(Struct):
@@ -56,6 +56,20 @@ def find_spans(changes: Sequence[ResultChange], runs: int) -> list[Span]:
     for span in spans:
         span.detail_run = span.last if span.end == runs else pick_common_run(span.last_change, span.end)
     return spans
+
+
+def find_skipped_runs(timeline: Timeline) -> dict[tuple[str, str], list[Span]]:
+    """Return for each control and aspect the runs that did not evaluate it, after an earlier run did."""
+    indexes = {entry.run.number: index for index, entry in enumerate(timeline.runs)}
+    skipped: dict[tuple[str, str], list[Span]] = {}
+    for change in (change for change in timeline.redefined if change.what == "asked"):
+        before, after = set(change.before.split(", ")), set(change.after.split(", "))
+        for aspect in before - after:
+            skipped.setdefault((change.name, aspect), []).append(Span(indexes[change.run.run], len(timeline.runs)))
+        for aspect in after - before:
+            if spans := skipped.get((change.name, aspect)):
+                spans[-1].end = indexes[change.run.run]
+    return skipped
 
 
 def pick_common_run(start: int, end: int) -> int:

@@ -1,0 +1,104 @@
+"""Find what began and what ended a deviation, and which rules were weakened, from the causes that the runs store."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator, Mapping, Sequence
+
+from msgspec.structs import replace
+
+from auditor.model.assessment import RuleChange
+from auditor.model.cause import RULE_KINDS, Cause, CauseKind
+from auditor.model.control import Key
+from auditor.model.history import Redefined
+from auditor.runs.history.timeline import Timeline
+from auditor.runs.history.wording import describe_change
+from auditor.runs.store import Store
+
+_NO_EXPLANATION: frozenset[CauseKind] = frozenset({"source", "waiver", "unknown"})
+"""Causes that explain why the status of a result changed, but not why a resource began or ceased to deviate."""
+_CRITERIA: frozenset[CauseKind] = frozenset({"parameter", "policy", "scope"})
+"""Causes that can make a result pass although the resource is unchanged."""
+_KINDS: Mapping[str, CauseKind] = {
+    "parameter": "parameter",
+    "policy": "policy",
+    "scope": "scope",
+    "container": "scope",
+    "asked": "selection",
+    "enforced": "selection",
+}
+"""Type of a change in the timeline -> type of its cause."""
+
+
+class StoredCauses:
+    """The causes of all runs of a timeline. Runs are identified by their index in it."""
+
+    def __init__(self, store: Store, timeline: Timeline, aliases: Mapping[str, str]) -> None:
+        """Load the causes. `aliases` contains the former IDs of controls. Raises StoreError."""
+        self._timeline = timeline
+        self._explaining: dict[tuple[int, Key], list[Cause]] = {}
+        self._rules: list[list[Cause]] = []
+        self._redefined: dict[int, list[Redefined]] = {}
+        for change in timeline.redefined:
+            self._redefined.setdefault(change.run.run, []).append(change)
+        for index, entry in enumerate(timeline.runs):
+            self._rules.append([])
+            for stored in store.causes(entry.run):
+                cause = replace(stored, results=[], controls=[aliases.get(name, name) for name in stored.controls])
+                self._rules[index] += [cause] if cause.weakens or cause.kind in RULE_KINDS else []
+                for key in stored.results if cause.kind not in _NO_EXPLANATION else ():
+                    self._explaining.setdefault((index, key), []).append(cause)
+
+    def explaining(self, keys: Sequence[Key], runs: range) -> list[Cause]:
+        """Return the causes in these runs that explain a result. `keys` are its current and its former keys."""
+        return [cause for index in runs for key in keys for cause in self._explaining.get((index, key), ())]
+
+    def changed_criteria(self, control: str, runs: range, *, is_explained: bool) -> list[Cause]:
+        """Return the changes in these runs that may have made a control accept more.
+
+        `is_explained` means that stored causes explain the result. If not, every change of the parameters, the policies
+        and the scope counts, because its effect is unknown.
+        """
+        causes = []
+        for index in runs:
+            stored = [
+                cause
+                for cause in self._rules[index]
+                if cause.kind in _CRITERIA
+                and (cause.weakens or not is_explained)
+                and (not cause.controls or control in cause.controls)
+            ]
+            derived = [] if is_explained else [cause for cause in self._derive(index) if cause.kind in _CRITERIA]
+            causes += stored or [cause for cause in derived if not cause.controls or control in cause.controls]
+        return causes
+
+    def rule_changes(self, controls: Container[str]) -> Iterator[RuleChange]:
+        """Yield the changes that weakened these controls. For runs without stored changes of the rules, yield the
+        changes that may have done so."""
+        for index, stored in enumerate(self._rules):
+            causes = [cause for cause in stored if cause.weakens] if stored else self._derive(index)
+            for cause in causes:
+                if not cause.controls or any(name in controls for name in cause.controls):
+                    yield RuleChange(cause=cause, run=self._timeline.reference(index))
+
+    def _derive(self, index: int) -> list[Cause]:
+        """Return the changes of the rules that a comparison of two reports shows, except for additions."""
+        causes = []
+        for change in self._redefined.get(self._timeline.runs[index].run.number, ()):
+            if not _only_adds(change):
+                control = change.name.partition(":")[0]
+                controls = [control] if control in self._timeline.controls else []
+                causes.append(Cause(kind=_KINDS[change.what], text=describe_change(change), controls=controls))
+        return causes
+
+
+def _only_adds(change: Redefined) -> bool:
+    """Return whether a change cannot weaken the rules, because everything is still evaluated and enforced."""
+    match change.what:
+        case "asked":
+            return set(change.before.split(", ")) - {""} <= set(change.after.split(", "))
+        case "enforced":
+            return change.after == "enforced"
+        case "container":
+            return bool(change.after)
+        case _:
+            return change.what == "policy" and not change.before

@@ -1,0 +1,88 @@
+"""Match management's responses with deviations."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from msgspec.structs import replace
+
+from auditor.model.assessment import Assessment, Deviation, Item, Response
+from auditor.model.configuration import ManagementResponse
+from auditor.policy.waivers import matches_any
+
+
+def find_responses(
+    control: str, deviations: Sequence[Deviation], items: Sequence[Item], responses: Sequence[ManagementResponse]
+) -> list[list[Response]]:
+    """Return the responses to each deviation of a control.
+
+    A day between two runs can belong to two deviations of a resource. The response then belongs to the one that a run
+    found on this day, or to both if there is none.
+    """
+    formerly = {item.subject: item.formerly for item in items}
+    found: list[list[Response]] = [[] for _ in deviations]
+    for response in (response for response in responses if response.control == control):
+        day = response.deviation
+        subjects = [_matching_subjects(response, deviation, formerly) for deviation in deviations]
+        taken = {
+            name
+            for deviation, names in zip(deviations, subjects, strict=True)
+            if _was_found_on(deviation, day)
+            for name in names
+        }
+        for deviation, names, matching in zip(deviations, subjects, found, strict=True):
+            covered = names if _was_found_on(deviation, day) else [name for name in names if name not in taken]
+            if covered and _may_include(deviation, day):
+                entry = Response(
+                    text=response.response, by=response.by, date=response.date, line=response.line, subjects=covered
+                )
+                matching.append(entry)
+    return found
+
+
+def _matching_subjects(
+    response: ManagementResponse, deviation: Deviation, formerly: Mapping[str, list[str]]
+) -> list[str]:
+    """Return the resources of a deviation that a response names by a current or a former ID."""
+    return [
+        where.subject
+        for where in deviation.subjects
+        if any(
+            name == response.subject or matches_any(response.subjects, name)
+            for name in (where.subject, *formerly.get(where.subject, ()))
+        )
+    ]
+
+
+def _was_found_on(deviation: Deviation, day: str) -> bool:
+    if deviation.event is not None and deviation.event.when:
+        return deviation.event.when[:10] == day
+    return deviation.first.as_of[:10] <= day <= deviation.last.as_of[:10]
+
+
+def _may_include(deviation: Deviation, day: str) -> bool:
+    """Return whether a deviation can have existed on a day."""
+    if deviation.event is not None:
+        return _was_found_on(deviation, day)
+    first = deviation.earlier or deviation.preceding
+    last = deviation.correction.run
+    return (first is None or first.as_of[:10] <= day) and (last is None or day <= last.as_of[:10])
+
+
+def without_names(responses: Sequence[ManagementResponse]) -> list[ManagementResponse]:
+    """Return the responses without their authors and texts, for a bundle with pseudonyms."""
+    return [replace(response, response="", by="") for response in responses]
+
+
+def unmatched(assessment: Assessment, responses: Sequence[ManagementResponse]) -> Iterator[ManagementResponse]:
+    """Yield the responses that name a day of the period, but match no deviation."""
+    lines = {
+        response.line
+        for control in assessment.controls.values()
+        for test in control.tests
+        for deviation in test.deviations
+        for response in deviation.responses
+    }
+    for response in responses:
+        if response.line not in lines and assessment.first <= response.deviation <= assessment.last:
+            yield response
