@@ -54,6 +54,8 @@ class Options(Struct, frozen=True, kw_only=True):
     """The register of changes in the bundle. Its sample applies to all populations of changes."""
     register_omitted: bool = False
     responses: Sequence[ManagementResponse] = ()
+    version: str = __version__
+    """Version of `auditor` that the page names as its author."""
 
 
 def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
@@ -97,7 +99,7 @@ def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options)
     doubtful = {number for number, origin in origins.items() if origin.warning}
     return Assessment(
         organization=store.organization,
-        tool=f"auditor {__version__}",
+        tool=f"auditor {options.version}",
         framework=options.framework,
         title=framework.title,
         edition=framework.edition,
@@ -113,6 +115,7 @@ def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options)
         covered=covered_periods(runs),
         unobserved=PeriodCalendar(entries, requested).days_without_run() if entries else [],
         irregular=days.run_problems(entries, parse_time(runs[-1].as_of)) if entries else [],
+        renamed={**options.names.renamed, **options.names.controls()},
         pseudonyms=options.pseudonyms,
         register=_describe_register(options.register) if options.register is not None else [],
         register_omitted=options.register_omitted,
