@@ -114,7 +114,7 @@ def test_pruned_runs_are_reported(auditor, tmp_path):
         (["--period", "2026-11"], "not a valid period"),
         (["--period", "2026-11-31.."], "not a valid period"),
         (["--period", "2026-12-01..2026-11-01"], "the end is before the start"),
-        (["--framework", "iso"], "There is no framework `iso`."),
+        (["--framework", "hipaa"], "There is no framework `hipaa`."),
         (["--demo", "--store", "runs"], "--demo, EVIDENCE and --store cannot be combined."),
         (["--sign-key", "key", "--sign-command", "sign"], "cannot be combined"),
         (["--sign-command", "sign"], "requires --key"),
