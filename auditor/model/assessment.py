@@ -192,7 +192,8 @@ class Deviation(Record, frozen=True, kw_only=True):
     last: Seen
     """Last run in the period that found it."""
     earlier: Seen | None = None
-    """Last run before `first` that evaluated the resource without a deviation. null if there is none."""
+    """Last run before `first` that evaluated the resource without a deviation. null if there is none, or if it
+    passed only under other rules."""
     preceding: Seen | None = None
     """Run directly before `first`. null if there is none in the period."""
     later: Seen | None = None

@@ -32,7 +32,7 @@ from auditor.runs.assessment.deployments import DeploymentLog
 from auditor.runs.assessment.details import LoadedReport, load_details, load_report
 from auditor.runs.assessment.period import Period, PeriodCalendar, covered_periods
 from auditor.runs.assessment.population import RunResults, summarize_aspect
-from auditor.runs.assessment.responses import find_responses, without_names
+from auditor.runs.assessment.responses import find_responses
 from auditor.runs.assessment.spans import Span, find_skipped_runs, find_spans
 from auditor.runs.history import NO_RENAMES, Names, days
 from auditor.runs.history.reading import Reader, RunEntry, StoredResult, load_runs, resolve_renames
@@ -160,14 +160,16 @@ class _EvidenceBuilder:
         find_deployments: Callable[[Deviation], list[Deployed]],
     ) -> None:
         self.find_deployments = find_deployments
-        aliases = run_results.reader.aliases
-        responses = without_names(options.responses) if options.pseudonyms else options.responses
-        self.responses = [replace(entry, control=aliases.get(entry.control, entry.control)) for entry in responses]
         requested = Period.parse(options.period)
         self.options, self.runs, self.run_results, self.results = options, runs, run_results, results
         self.calendar = PeriodCalendar(runs, requested)
         self.period = requested.with_runs([entry.run for entry in runs])
         self.number = count(1)
+        self.responses = [
+            replace(response, control=run_results.reader.aliases.get(response.control, response.control))
+            for response in options.responses
+            if self.period.contains(response.deviation)
+        ]
         self.sampled_changes = {row.id for row in options.register.rows if row.sampled} if options.register else set()
 
     def control_evidence(self, name: str, control: AskedControl) -> ControlEvidence:

@@ -14,7 +14,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.changes.compare.facts import rename_id
-from auditor.model.assessment import Deployed, DeploymentEvent, Deviation, Event
+from auditor.model.assessment import Deployed, DeployedState, DeploymentEvent, Deviation, Event
 from auditor.model.evidence import Evidence
 from auditor.model.facts.deployments import Deployment
 from auditor.model.readings import DeploymentRecord
@@ -92,8 +92,8 @@ class DeploymentLog:
         events = _during([records for records, _ in read], deviation, window)
         why = _explain_missing(read, window)
         if events:
-            state = "possibly" if not any(event.certain for event in events) else "yes"
-            return Deployed(container=name, state=state, during=window, deployments=events, why=why)  # type: ignore[arg-type]
+            state: DeployedState = "yes" if any(event.certain for event in events) else "possibly"
+            return Deployed(container=name, state=state, during=window, deployments=events, why=why)
         why = why or _explain_open_end(deviation)
         return Deployed(container=name, state="unknown" if why else "no", during=window, why=why)
 

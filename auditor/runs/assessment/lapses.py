@@ -64,7 +64,15 @@ def find_causes(lapse: Lapse, key: Key, causes: StoredCauses) -> list[Cause]:
     """Return the changes that began a deviation."""
     first = lapse.failed[0].start
     runs = range(lapse.before.end if lapse.before is not None else first, first + 1)
-    return causes.explaining(_all_keys(lapse, key), runs)
+    explaining = causes.explaining(_all_keys(lapse, key), runs)
+    if explaining or lapse.before is None:
+        return explaining
+    return causes.changed_criteria(key[0], runs, is_explained=False)
+
+
+def changes_rules(cause: Cause) -> bool:
+    """Return whether a cause can change a result although the resource is unchanged."""
+    return cause.kind in RULE_KINDS or cause.kind == "build"
 
 
 def find_correction(lapse: Lapse, key: Key, causes: StoredCauses, reference: Callable[[int], Seen]) -> Correction:
@@ -74,7 +82,7 @@ def find_correction(lapse: Lapse, key: Key, causes: StoredCauses, reference: Cal
         return Correction(kind="not corrected" if lapse.following is None else "unknown")
     runs = range(lapse.failed[-1].end, lapse.closing.start + 1)
     explaining = causes.explaining(_all_keys(lapse, key), runs)
-    rules = [cause for cause in explaining if cause.kind in RULE_KINDS or cause.kind == "build"]
+    rules = [cause for cause in explaining if changes_rules(cause)]
     kind: CorrectionKind = "removed"
     if lapse.closing.status == "pass":
         changed = causes.changed_criteria(key[0], runs, is_explained=bool(explaining))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
+from datetime import date
 from importlib.resources import files
 from typing import Any
 
@@ -16,8 +17,9 @@ from auditor.model.history import IN_FORCE, State
 from auditor.reports.html import templates
 from auditor.reports.html.pages import mark_code
 from auditor.reports.register.wording import ORIGIN_MEANINGS
+from auditor.reports.shared import web_url
 from auditor.reports.words import ORIGIN_SIGNS, format_time, one_line, plural
-from auditor.runs.assessment import tables, wording
+from auditor.runs.assessment import deviation_text, observation, tables, wording
 
 MAX_EVENTS = 25
 """Maximum number of events of a control on the page, if there is no sample. The table of the control contains all."""
@@ -77,6 +79,14 @@ def render(assessment: Assessment) -> str:
             criteria=[_summarize_criterion(assessment, name) for name in assessment.criteria],
             results={name: wording.result(control) for name, control in assessment.controls.items()},
             causes=_causes(assessment),
+            deviations=[
+                (control, deviation)
+                for control in assessment.controls.values()
+                for test in control.tests
+                for deviation in test.deviations
+            ],
+            late_marks=_mark_late_days(assessment),
+            unobserved=observation.unobserved(assessment),
             not_tested=not_tested,
             anchor={
                 name: reason for reason, controls in reversed(not_tested) for name, _ in controls if name in untested
@@ -108,6 +118,8 @@ def _environment() -> Any:
     environment = templates.environment(__package__)
     environment.globals.update(
         wording=wording,
+        deviation_text=deviation_text,
+        observation=observation,
         COLUMNS=COLUMNS,
         IN_FORCE=IN_FORCE,
         ORIGIN_MEANINGS=ORIGIN_MEANINGS,
@@ -118,7 +130,7 @@ def _environment() -> Any:
         shown=_events_to_show,
     )
     environment.filters.update(
-        moment=format_time, plural=plural, one_line=one_line, names=wording.format_names, code=mark_code
+        moment=format_time, plural=plural, web_url=web_url, one_line=one_line, names=wording.format_names, code=mark_code
     )
     return environment
 
@@ -147,6 +159,19 @@ def _events_to_show(test: AspectTest) -> list[Item]:
     if test.sample is not None:
         return [item for item in events if item.sampled]
     return events if len(events) <= MAX_EVENTS else []
+
+
+def _mark_late_days(assessment: Assessment) -> list[tuple[int, bool]]:
+    """Return the days of the bar of a control: the number of consecutive days, and whether their runs are late."""
+    days = next((control.days for control in assessment.controls.values()), [])
+    if not days:
+        return []
+    marks, position = [], 0
+    for late in assessment.late:
+        start = (date.fromisoformat(late.first) - date.fromisoformat(days[0].first)).days
+        marks += [(start - position, False), (late.count, True)]
+        position = start + late.count
+    return [*marks, (sum(part.count for part in days) - position, False)]
 
 
 def _causes(assessment: Assessment) -> list[Cause]:

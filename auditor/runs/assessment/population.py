@@ -193,6 +193,8 @@ class _Population:
         failed = lapse.failed
         detail = self.run_results.detail(key, failed[-1])
         container = rename_id(detail.container, self.run_results.reader.names)
+        began = lapses.find_causes(lapse, key, causes)
+        before = None if any(map(lapses.changes_rules, began)) else lapse.before
         return Deviation(
             number=0,
             subjects=[
@@ -207,14 +209,14 @@ class _Population:
             found=self.run_results.messages(failed),
             first=reference(failed[0].start),
             last=reference(failed[-1].last),
-            earlier=reference(lapse.before.last) if lapse.before is not None else None,
+            earlier=reference(before.last) if before is not None else None,
             preceding=reference(failed[0].start - 1) if failed[0].start else None,
             later=reference(lapse.following.start) if lapse.following is not None else None,
             end=lapses.state_after(lapse, partial(self._explain_absence, key)),
             unwaived=sum(span.end - span.start for span in failed if span.status == "fail"),
             waivers=self._waivers(key, failed),
             unconfirmed=lapse.unconfirmed,
-            causes=lapses.find_causes(lapse, key, causes),
+            causes=began,
             correction=Correction(kind="past event")
             if detail.event is not None
             else lapses.find_correction(lapse, key, causes, reference),

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from auditor.model.assessment import Assessment, Deviation, Item, Response
 from auditor.model.configuration import ManagementResponse
 from auditor.policy.waivers import matches_any
+from auditor.runs.assessment.period import Period
 
 
 def find_responses(
@@ -69,13 +70,14 @@ def _may_include(deviation: Deviation, day: str) -> bool:
     return (first is None or first.as_of[:10] <= day) and (last is None or day <= last.as_of[:10])
 
 
-def without_names(responses: Sequence[ManagementResponse]) -> list[ManagementResponse]:
-    """Return the responses without their authors and texts, for a bundle with pseudonyms."""
-    return [replace(response, response="", by="") for response in responses]
+def select(responses: Sequence[ManagementResponse], period: Period, *, pseudonyms: bool) -> list[ManagementResponse]:
+    """Return the responses that a bundle contains: those of its period, with `pseudonyms` without authors and texts."""
+    selected = [response for response in responses if period.contains(response.deviation)]
+    return [replace(response, response="", by="") for response in selected] if pseudonyms else selected
 
 
 def unmatched(assessment: Assessment, responses: Sequence[ManagementResponse]) -> Iterator[ManagementResponse]:
-    """Yield the responses that name a day of the period, but match no deviation."""
+    """Yield the responses that match no deviation."""
     lines = {
         response.line
         for control in assessment.controls.values()
@@ -83,6 +85,4 @@ def unmatched(assessment: Assessment, responses: Sequence[ManagementResponse]) -
         for deviation in test.deviations
         for response in deviation.responses
     }
-    for response in responses:
-        if response.line not in lines and assessment.first <= response.deviation <= assessment.last:
-            yield response
+    return (response for response in responses if response.line not in lines)

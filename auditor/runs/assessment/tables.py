@@ -2,72 +2,45 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
-from auditor.model.assessment import AspectTest, Assessment, ControlEvidence, Deviation, Item, UndeterminedPart
+from msgspec.structs import replace
+
+from auditor.model.assessment import AspectTest, Assessment, ControlEvidence, Deviation, Item, ResourceLocation, UndeterminedPart
 from auditor.reports import csv, xlsx
 from auditor.reports.words import format_time, one_line
-from auditor.runs.assessment import wording
+from auditor.runs.assessment import columns, deviation_text, observation, wording
 
 Row = Sequence[str | int]
 
-ITEMS = (
-    ("Result", 26), ("Tested", 15), ("Item", 44), ("Formerly", 20), ("What happened", 34), ("When", 20),
-    ("Written by", 16), ("Approved by", 16), ("Brought in by", 16), ("What was found, or why it is not known", 50),
-    ("Where", 44), ("Page", 44), ("Deviation", 10), ("Waiver", 44), ("Waiver requested by", 16),
-    ("Waiver said to be approved by", 18), ("Waiver until", 12), ("First run", 9), ("First seen", 20), ("Last run", 9),
-    ("Last seen", 20), ("In the sample", 9),
-)  # fmt: skip
-"""Columns of a population, with their widths. Programs read the CSV files, so these names do not change."""
-_HEADINGS = {
-    "Tested": "Aspect", "Item": "Resource", "What happened": "Event", "Brought in by": "Merged or pushed by",
-    "What was found, or why it is not known": "Finding, or reason for an unknown result", "Where": "Location",
-    "Deviation": "Finding no.", "Waiver said to be approved by": "Waiver approved by", "Waiver until": "Waiver expires",
-    "First seen": "First run at", "Last seen": "Last run at",
-}  # fmt: skip
-"""Column -> heading in the workbook, if it is different."""
-_REQUIRED_COLUMNS = 3
-"""Number of columns that every sheet contains, even if they are empty."""
-_DEVIATIONS = (
-    ("Finding no.", 10), ("Control", 34), ("Requirement", 44), ("Aspect", 15), ("Resource", 44), ("Finding", 50),
-    ("Location", 44), ("Page", 44), ("History", 60), ("Waivers", 60), ("First run", 9), ("First run at", 20),
-    ("Last run", 9), ("Last run at", 20),
-)  # fmt: skip
-_CONTROLS = (
-    ("Control", 34), ("Requirement", 50), ("Criteria", 24), ("Severity", 10), ("Result", 26), ("Details", 44),
-    ("Resources", 10), ("Population", 50), ("Runs", 34), ("Days", 50), ("Reason if not evaluated", 44), ("Sheet", 32),
-    ("Policy", 50),
-)  # fmt: skip
-_UNDETERMINED = (
-    ("Control", 34), ("Aspect", 15), ("Resource", 44), ("Part of the population", 14), ("Reason", 70), ("First run", 9),
-    ("Last run", 9), ("Runs", 8),
-)  # fmt: skip
-_CRITERIA = (
-    ("Criterion", 12),
-    ("Summary", 60),
-    ("Control", 34),
-    ("Requirement", 50),
-    ("Relation", 20),
-    ("Result", 26),
-)
+_MAX_DEPLOYMENTS = 200
+"""Maximum number of deployments that a cell lists."""
 _FORBIDDEN = str.maketrans("[]:*?/\\'", "--------")
 
 
 def csv_path(control: str) -> str:
     """Return the path of the CSV file of a control in the bundle."""
-    return f"csv/{control}.csv"
+    return columns.POPULATION_PATH.replace("CONTROL", control)
 
 
 def csv_files(assessment: Assessment) -> dict[str, bytes]:
-    """Return the CSV files: path -> the population of each evaluated control."""
-    head = [title for title, _ in ITEMS]
+    """Return the CSV files, path -> content: the population of each evaluated control, deviations, unobserved times
+    and runs."""
+    summaries = {
+        "tables/deviations.csv": _finding_rows(assessment, each_resource=True),
+        "tables/not-observed.csv": _unobserved_rows(assessment),
+        "tables/runs.csv": _run_rows(assessment),
+    }
     return {
-        csv_path(name): csv.table([head, *([str(cell) for cell in row] for row in _population_rows(control))]).encode(
-            "utf-8", "replace"
-        )
+        csv_path(name): _csv_file(columns.POPULATION_PATH, _population_rows(assessment, control))
         for name, control in assessment.controls.items()
         if wording.result(control) != "not tested"
-    }
+    } | {path: _csv_file(path, rows) for path, rows in summaries.items()}
+
+
+def _csv_file(path: str, rows: Iterable[Row]) -> bytes:
+    head = [column.name for column in columns.FILES[path]]
+    return csv.table([head, *([*map(str, row), columns.TABLES_VERSION] for row in rows)]).encode("utf-8", "replace")
 
 
 def workbook(assessment: Assessment) -> bytes:
@@ -75,12 +48,14 @@ def workbook(assessment: Assessment) -> bytes:
     evaluated = [name for name, control in assessment.controls.items() if wording.result(control) != "not tested"]
     names = sheet_names(evaluated)
     sheets = [
-        xlsx.Sheet(name="Overview", columns=(("What", 24), ("", 120)), rows=_overview_rows(assessment)),
-        xlsx.Sheet(name="Criteria", columns=_CRITERIA, rows=_criteria_rows(assessment)),
-        xlsx.Sheet(name="Controls", columns=_CONTROLS, rows=_control_rows(assessment, names)),
-        xlsx.Sheet(name="Findings", columns=_DEVIATIONS, rows=_finding_rows(assessment)),
-        xlsx.Sheet(name="Unknown", columns=_UNDETERMINED, rows=_unknown_rows(assessment)),
+        _sheet("Overview", _overview_rows(assessment)),
+        _sheet("Criteria", _criteria_rows(assessment)),
+        _sheet("Controls", _control_rows(assessment, names)),
+        _sheet("Findings", _finding_rows(assessment, each_resource=False), frozen_columns=2),
+        _sheet("Unknown", _unknown_rows(assessment)),
         *(_population_sheet(assessment, name, names[name]) for name in evaluated),
+        _sheet("Not observed", _unobserved_rows(assessment)),
+        _sheet("Runs", _run_rows(assessment), frozen_columns=2),
     ]
     created = assessment.runs[-1].as_of if assessment.runs else f"{assessment.last or '1980-01-01'}T00:00:00Z"
     return xlsx.workbook(
@@ -88,16 +63,23 @@ def workbook(assessment: Assessment) -> bytes:
     )
 
 
+def _sheet(name: str, rows: Iterable[Row], frozen_columns: int = 0) -> xlsx.Sheet:
+    headings = [(column.title, column.width) for column in columns.SHEETS[name]]
+    return xlsx.Sheet(name=name, columns=headings, rows=rows, frozen_columns=frozen_columns)
+
+
 def _population_sheet(assessment: Assessment, control: str, name: str) -> xlsx.Sheet:
     """Return the sheet of a control without its empty columns."""
-    rows = list(_population_rows(assessment.controls[control]))
-    used_columns = [
-        number for number in range(len(ITEMS)) if number < _REQUIRED_COLUMNS or any(row[number] != "" for row in rows)
-    ]
+    rows = list(_population_rows(assessment, assessment.controls[control]))
+    used = {
+        number: column
+        for number, column in enumerate(columns.POPULATION)
+        if number < columns.REQUIRED_COLUMNS or any(row[number] != "" for row in rows)
+    }
     return xlsx.Sheet(
         name=name,
-        columns=[(_HEADINGS.get(ITEMS[number][0], ITEMS[number][0]), ITEMS[number][1]) for number in used_columns],
-        rows=([row[number] for number in used_columns] for row in rows),
+        columns=[(column.title, column.width) for column in used.values()],
+        rows=([row[number] for number in used] for row in rows),
         notes=_intro_lines(assessment, control),
     )
 
@@ -105,7 +87,7 @@ def _population_sheet(assessment: Assessment, control: str, name: str) -> xlsx.S
 def sheet_names(controls: Sequence[str]) -> dict[str, str]:
     """Return a name for each sheet: unique regardless of case, and at most 31 characters long."""
     names: dict[str, str] = {}
-    taken = {"overview", "criteria", "controls", "findings", "unknown", "history"}
+    taken = {"history", *(name.lower() for name in columns.SHEETS)}  # Excel reserves "History"
     for control in controls:
         cleaned = control.translate(_FORBIDDEN)
         name, number = cleaned[:31], 2
@@ -145,8 +127,17 @@ def _overview_rows(assessment: Assessment) -> Iterator[Row]:
     yield "Framework", f"{assessment.title}, {assessment.edition}"
     yield "Period", f"{assessment.first} to {assessment.last}"
     yield "Runs", str(len(assessment.runs))
+    yield from observation.summarize_runs(assessment) if assessment.runs else ()
     for note in wording.limits(assessment):
         yield "Limit", note
+    yield "Terms", wording.ASSURANCE
+    yield (
+        "Where to look",
+        "The sheet Findings lists each deviation. Its duration, cause, correction, deployments and management's response "
+        "start in column O. The last two sheets, Not observed and Runs, list the times without reliable evidence and "
+        "the origin of each run.",
+    )
+    yield "Format version", columns.TABLES_VERSION
     if assessment.register:
         yield "Register of changes", "register/register.xlsx"
         yield from ((f"Register: {label.lower()}", one_line(statement)) for label, statement in assessment.register)
@@ -156,8 +147,10 @@ def _overview_rows(assessment: Assessment) -> Iterator[Row]:
         yield "Excluded or assumed", assumption
     for change in assessment.redefined:
         yield "Change", wording.format_change(change)
-    for run in assessment.runs:
-        yield f"Run {run.run}", format_time(run.as_of)
+    for rule_change in assessment.rule_changes:
+        yield "Changed rule", wording.format_rule_change(rule_change)
+    for origin in assessment.origins.values():
+        yield f"Run {origin.number}", format_time(origin.as_of) + (f" ({origin.warning})" if origin.warning else "")
 
 
 def _criteria_rows(assessment: Assessment) -> Iterator[Row]:
@@ -191,43 +184,97 @@ def _control_rows(assessment: Assessment, names: Mapping[str, str]) -> Iterator[
             sum(len(test.items) for test in control.tests),
             one_line(control.population),
             wording.describe_completeness(assessment, control) if is_evaluated else "",
-            wording.describe_days(control) if is_evaluated and not wording.evaluates_events(control) else "",
+            wording.describe_days(assessment, control) if is_evaluated and not wording.evaluates_events(control) else "",
             "; ".join(
                 f"{test.aspect}: {wording.explain_not_evaluated(test)}" for test in control.tests if test.why_not
             ),
             names.get(name, ""),
             control.file,
+            wording.describe_relevance(control),
         )
 
 
-def _finding_rows(assessment: Assessment) -> Iterator[Row]:
+def _finding_rows(assessment: Assessment, *, each_resource: bool) -> Iterator[Row]:
+    """Yield a row for each deviation, or for each of its resources."""
     for name, control, test in _all_aspects(assessment):
-        for finding in test.deviations:
-            yield (
-                finding.number,
-                name,
-                one_line(control.title),
-                test.aspect,
-                "\n".join(where.subject for where in finding.subjects),
-                "\n".join(map(one_line, finding.found)),
-                "\n".join(dict.fromkeys(where.place for where in finding.subjects)),
-                "\n".join(dict.fromkeys(where.page for where in finding.subjects)),
-                wording.describe_history(finding),
-                "\n".join(
-                    [*map(wording.describe_waiver, finding.waivers), wording.describe_unwaived_runs(finding)]
-                ).strip(),
-                finding.first.run,
-                finding.first.as_of,
-                finding.last.run,
-                finding.last.as_of,
-            )
+        for deviation in test.deviations:
+            parts = [_for_resource(deviation, where) for where in deviation.subjects] if each_resource else [deviation]
+            for part in parts:
+                yield (part.number, name, one_line(control.title), test.aspect, *_finding_cells(assessment, part))
+
+
+def _for_resource(deviation: Deviation, where: ResourceLocation) -> Deviation:
+    """Return the part of a deviation that is about one of its resources."""
+    return replace(
+        deviation,
+        subjects=[where],
+        deployed=[entry for entry in deviation.deployed if entry.container == where.container],
+        responses=[response for response in deviation.responses if where.subject in response.subjects],
+    )
+
+
+def _finding_cells(assessment: Assessment, finding: Deviation) -> Row:
+    shortest, longest = deviation_text.shortest_hours(finding), deviation_text.longest_hours(finding)
+    ended = finding.correction.run if finding.correction.kind == "corrected" else None
+    return (
+        "\n".join(where.subject for where in finding.subjects),
+        "\n".join(map(one_line, finding.found)),
+        "\n".join(dict.fromkeys(where.place for where in finding.subjects)),
+        "\n".join(dict.fromkeys(where.page for where in finding.subjects)),
+        wording.describe_event_history(finding)
+        if finding.event is not None
+        else deviation_text.describe_duration(assessment, finding),
+        "\n".join([*map(wording.describe_waiver, finding.waivers), wording.describe_unwaived_runs(finding)]).strip(),
+        finding.first.run,
+        finding.first.as_of,
+        finding.last.run,
+        finding.last.as_of,
+        deviation_text.format_dates(finding),
+        deviation_text.format_duration(finding),
+        finding.earlier.as_of if finding.earlier is not None and finding.event is None else "",
+        ended.as_of if ended is not None else "",
+        "" if shortest is None else shortest,
+        "" if longest is None else longest,
+        deviation_text.describe_cause(assessment, finding),
+        finding.correction.kind,
+        deviation_text.describe_correction(assessment, finding),
+        deviation_text.deployed_state(finding.deployed),
+        "\n".join(deviation_text.describe_deployed(entry, _MAX_DEPLOYMENTS) for entry in finding.deployed),
+        "\n".join(deviation_text.describe_responses(finding)),
+    )
+
+
+def _unobserved_rows(assessment: Assessment) -> Iterator[Row]:
+    for part in observation.unobserved(assessment):
+        yield part.first, part.last, part.days, part.reason, observation.REASONS[part.reason], ", ".join(part.controls)
+
+
+def _run_rows(assessment: Assessment) -> Iterator[Row]:
+    for origin in assessment.origins.values():
+        yield (
+            origin.number,
+            origin.as_of,
+            origin.written_at,
+            origin.timing,
+            origin.warning,
+            origin.timestamp,
+            one_line(origin.written_by),
+            one_line(origin.url),
+            one_line(origin.commit),
+            "yes" if origin.uncommitted else "",
+            one_line(origin.version),
+            origin.build,
+            origin.policies,
+            "no" if origin.number in assessment.bare else "yes",
+        )
 
 
 def _unknown_rows(assessment: Assessment) -> Iterator[Row]:
     for name, _, test in _all_aspects(assessment):
         for part in test.undetermined:
             listed = "yes" if part.listed else "no"
-            yield name, test.aspect, part.path, listed, "\n".join(part.why), part.first.run, part.last.run, part.runs
+            runs = (part.first.run, part.last.run, part.runs, part.first.as_of, part.last.as_of)
+            yield name, test.aspect, part.path, listed, "\n".join(part.why), *runs
 
 
 def _all_aspects(assessment: Assessment) -> Iterator[tuple[str, ControlEvidence, AspectTest]]:
@@ -237,15 +284,34 @@ def _all_aspects(assessment: Assessment) -> Iterator[tuple[str, ControlEvidence,
             yield name, control, test
 
 
-def _population_rows(control: ControlEvidence) -> Iterator[Row]:
+def _population_rows(assessment: Assessment, control: ControlEvidence) -> Iterator[Row]:
     """Yield the population, and the parts of it that could not be listed."""
     for test in control.tests:
         deviations = {part.number: part for part in test.deviations}
+        locations = {(part.number, where.subject): where for part in test.deviations for where in part.subjects}
         for item in test.items:
-            yield _item_row(test, item, deviations.get(item.deviation))
+            own = [
+                _for_resource(deviations[number], locations[number, item.subject]) for number in item.deviations
+            ]
+            yield (*_item_row(test, item, own[-1] if own else None), *_lapse_cells(assessment, own))
         for deviation in test.undetermined:
             if not deviation.listed:
-                yield _unlisted_row(test, deviation)
+                yield (*_unlisted_row(test, deviation), *_lapse_cells(assessment, []))
+
+
+def _lapse_cells(assessment: Assessment, deviations: Sequence[Deviation]) -> Row:
+    """Return the cells about the deviations of one resource. Each deviation has its own line."""
+
+    def lines(describe: Callable[[Deviation], str]) -> str:
+        return "\n".join(f"{part.number}: {text}" for part in deviations if (text := describe(part)))
+
+    return (
+        lines(lambda part: f"{deviation_text.format_dates(part)} ({deviation_text.format_duration(part)})"),
+        lines(lambda part: deviation_text.describe_cause(assessment, part)),
+        lines(lambda part: deviation_text.describe_correction(assessment, part)),
+        lines(lambda part: " ".join(map(deviation_text.describe_deployed, part.deployed))),
+        lines(lambda part: " ".join(deviation_text.describe_responses(part))),
+    )
 
 
 def _item_row(test: AspectTest, item: Item, deviation: Deviation | None) -> Row:
@@ -264,7 +330,7 @@ def _item_row(test: AspectTest, item: Item, deviation: Deviation | None) -> Row:
         "\n".join(map(one_line, item.found)),
         item.place,
         item.page,
-        item.deviation or "",
+        deviation.number if deviation is not None else "",
         *((waiver.reason, waiver.requested_by, waiver.approved_by, waiver.expires) if waiver else ("",) * 4),
         item.first.run,
         item.first.as_of,

@@ -22,10 +22,12 @@ from auditor.model.assessment import (
     Exemption,
     Item,
     Outcome,
+    RuleChange,
 )
 from auditor.model.control import Aspect
 from auditor.model.history import IN_FORCE, Days, Redefined, Seen, State
 from auditor.reports.words import format_time, one_line, plural, shorten_list
+from auditor.runs.assessment import deviation_text, observation
 from auditor.runs.history.wording import describe_change, describe_problem, format_run
 
 Result = Literal[Outcome, "nothing in scope", "not tested"]
@@ -46,6 +48,12 @@ ASPECTS: dict[Aspect, str] = {
     "implementation": "settings of live systems",
     "operation": "past activity",
 }
+ASSURANCE = (
+    "Suitability of design is whether a control, as it is set up, can achieve its objective. The results for "
+    "configuration files (design) and live settings (implementation) are evidence relevant to it. Operating "
+    "effectiveness is whether the control worked as designed throughout the period. The results of repeated runs and "
+    "for past activity (operation) are evidence relevant to it. The opinion on both is the assessor's."
+)
 DAY_NAMES: dict[State, str] = {
     "fail": "failed",
     "error": "unknown",
@@ -136,6 +144,16 @@ def describe_completeness(assessment: Assessment, control: ControlEvidence) -> s
     return f"evaluated in {plural(control.runs, 'run')}, {completeness}{limit}"
 
 
+def describe_relevance(control: ControlEvidence) -> str:
+    """Return whether the evidence is relevant to the suitability of design, to operating effectiveness, or to both. One
+    run shows only how a control is set up at one moment."""
+    aspects = {test.aspect for test in control.tests if test.asked}
+    is_state = bool(aspects - {"operation"})
+    topics = ["suitability of design"] if is_state else []
+    topics += ["operating effectiveness"] if "operation" in aspects or (is_state and control.runs > 1) else []
+    return " and ".join(topics)
+
+
 def evaluates_events(control: ControlEvidence) -> bool:
     """Return whether the control evaluates past activity, and not a state."""
     evaluated = [test for test in control.tests if test.asked]
@@ -169,7 +187,7 @@ def format_days(days: Days) -> str:
     return days.first if days.count == 1 else f"{days.first} to {last.isoformat()}"
 
 
-def describe_days(control: ControlEvidence) -> str:
+def describe_days(assessment: Assessment, control: ControlEvidence) -> str:
     """Return the days on which the control passed, failed or was not evaluated."""
     days_by_state: dict[str, list[str]] = {}
     for period in control.days:
@@ -178,32 +196,21 @@ def describe_days(control: ControlEvidence) -> str:
     passed = sum(period.count for period in control.days if period.state in IN_FORCE)
     total = plural(sum(period.count for period in control.days), "day")
     parts = [f"passed on {passed} of {total}"] if passed else []
-    text = "; ".join([*parts, *(f"{state} {', '.join(dates)}" for state, dates in days_by_state.items())])
+    parts += [f"{state} {', '.join(dates)}" for state, dates in days_by_state.items()]
+    if assessment.late:
+        late = shorten_list([format_days(period) for period in assessment.late])
+        parts.append(f"known from runs that were not written at their date: {late}")
+    text = "; ".join(parts)
     return text[:1].upper() + text[1:]
 
 
-def describe_history(finding: Deviation) -> str:
-    """Return when a finding began and ended, according to the runs."""
-    if finding.event is not None:
-        return (
-            f"On {format_time(finding.event.when)}: {describe_event(finding.event)}. Found in "
-            f"{format_runs(finding.first, finding.last)}."
-        )
-    sentences = [f"Found in {format_runs(finding.first, finding.last)}."]
-    if finding.earlier is not None:
-        sentences.append(f"Run {finding.earlier.run} of {finding.earlier.as_of[:10]} did not have this finding.")
-    else:
-        sentences.append("No earlier run of the period passed.")
-    later = f"run {finding.later.run} of {finding.later.as_of[:10]}" if finding.later is not None else ""
-    sentences.append(
-        {
-            "lasts": "It was not fixed by the end of the period.",
-            "in order": f"It was fixed in {later}.",
-            "not determined": f"It is unknown whether it was fixed, because {later} could not evaluate it.",
-            "not there": f"The resource no longer existed in {later}.",
-        }[finding.end]
+def describe_event_history(finding: Deviation) -> str:
+    """Return when the event of a finding happened, and which runs found it."""
+    assert finding.event is not None
+    return (
+        f"On {format_time(finding.event.when)}: {describe_event(finding.event)}. Found in "
+        f"{format_runs(finding.first, finding.last)}."
     )
-    return " ".join(sentences)
 
 
 def describe_event(event: Event) -> str:
@@ -248,13 +255,33 @@ def format_change(change: Redefined) -> str:
     return f"{describe_change(change)} (run {change.run.run} of {change.run.as_of[:10]})"
 
 
+MAX_RULE_CHANGES = 8
+"""Maximum number of changed rules among the limits. All are listed under Scope."""
+
+
+def format_rule_change(change: RuleChange) -> str:
+    """Return a change of the rules with its date, and whether it is known to weaken them."""
+    label = "Rules weakened" if change.cause.weakens else "Rules changed, possibly weakened"
+    return f"{label} in {format_run(change.run)}: {deviation_text.format_cause(change.cause)}"
+
+
+def _rule_limits(assessment: Assessment) -> Iterator[str]:
+    changes = sorted(assessment.rule_changes, key=lambda change: not change.cause.weakens)
+    yield from (f"{format_rule_change(change)}." for change in changes[:MAX_RULE_CHANGES])
+    if (more := len(changes) - MAX_RULE_CHANGES) > 0:
+        yield f"The list of changed rules contains {more:,} more."
+
+
 REGISTER_OMITTED = (
     "The register of changes is not included, because it contains names and free text that pseudonyms cannot replace."
 )
 
 
 def limits(assessment: Assessment) -> Iterator[str]:
-    """Yield the limits of the evidence: missing runs, missing data and pseudonyms."""
+    """Yield the limits of the evidence: late and missing runs, weakened rules, missing data and pseudonyms."""
+    if late := observation.describe_late_runs(assessment):
+        yield late
+    yield from _rule_limits(assessment)
     yield from _run_limits(assessment)
     if assessment.register_omitted:
         yield REGISTER_OMITTED
@@ -296,7 +323,7 @@ def _run_limits(assessment: Assessment) -> Iterator[str]:
     if assessment.pseudonyms:
         yield (
             "Names of people are replaced by pseudonyms, except for those in the configuration. Each person has the same "
-            "pseudonym everywhere. Quotes from files, server responses and the texts of waivers are omitted. "
+            "pseudonym everywhere. Quotes from files, server responses and the texts of waivers and of management's responses are omitted. "
             "original-records.txt contains the hash of each original record."
         )
 

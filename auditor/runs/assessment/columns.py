@@ -1,0 +1,243 @@
+"""The columns of the CSV files and of the workbook, and their JSON Schemas.
+
+Programs read these tables. Within a version, columns and sheets are only appended.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, Literal, NamedTuple, get_args
+
+from auditor.model.assessment import CorrectionKind, DeployedState
+from auditor.model.control import SEVERITIES, Aspect
+from auditor.model.run import Timing
+from auditor.runs.assessment.observation import REASONS
+from auditor.runs.assessment.wording import RESULT_NAMES
+
+TABLES_VERSION = "1"
+Kind = Literal["text", "number", "time", "date"]
+
+
+class Column(NamedTuple):
+    """A column of a table. Its cells can be empty."""
+
+    name: str
+    width: int
+    description: str
+    kind: Kind | tuple[str, ...] = "text"
+    """Type of the cells, or all their values."""
+    heading: str = ""
+    """Heading in the workbook, if it differs from the name."""
+
+    @property
+    def title(self) -> str:
+        """Return the heading in the workbook."""
+        return self.heading or self.name
+
+
+_RESULTS = tuple(RESULT_NAMES.values())
+_YES_NO = ("yes", "no")
+_VERSION = Column("Format version", 9, "Version of this format.", (TABLES_VERSION,))
+_NUMBER = Column("Finding no.", 10, "Number of the deviation, counted from 1 over all controls.", "number")
+_CONTROL = Column("Control", 34, "ID of the control.")
+_REQUIREMENT = Column("Requirement", 50, "What is true if the control passes.")
+_ASPECT = Column("Aspect", 15, "Evidence that was evaluated.", get_args(Aspect))
+_RESOURCE = Column("Resource", 44, "ID of the resource.")
+_LOCATION = Column("Location", 44, "File and line, or the request to a server.")
+_PAGE = Column("Page", 44, "URL of the location.")
+_RESULT = Column("Result", 26, "Worst result of the control in the period.", _RESULTS)
+_FOUND = (
+    Column("First run", 9, "Number of the first run that found the deviation.", "number"),
+    Column("First run at", 20, "Time of this run.", "time"),
+    Column("Last run", 9, "Number of the last run that found the deviation.", "number"),
+    Column("Last run at", 20, "Time of this run.", "time"),
+)
+_LAPSE = (
+    Column("Dates", 24, "Days on which runs found the deviation, or the day of the event."),
+    Column("Duration", 30, "How long it lasted, in words."),
+    Column("Began after", 20, "Time of the last passing run before it. Empty if its start is unknown.", "time"),
+    Column("Ended before", 20, "Time of the first passing run after it. Empty unless it was corrected.", "time"),
+    Column("Hours at least", 9, "Full hours from the first to the last run that found it. Empty for an event.", "number"),
+    Column("Hours at most", 9, "Hours between the passing runs around it. Empty if one is missing.", "number"),
+    Column("Cause", 60, "What began it, with file, commit and author if they are known."),
+    Column("Ending", 16, "How it ended. Only `corrected` means that it passes under the same rules.", get_args(CorrectionKind)),
+    Column("Correction", 60, "What ended it, with file, commit and author if they are known."),
+    Column("Deployed", 10, "Whether something was deployed to production during it.", get_args(DeployedState)),
+    Column("Deployments", 60, "The deployments, or why they are unknown."),
+    Column("Management's response", 60, "Responses from `auditor.yaml`, one in each line."),
+)  # fmt: skip
+
+POPULATION = (
+    Column("Result", 26, "Worst result of the resource in the period.", (*_RESULTS, "could not be listed")),
+    _ASPECT._replace(name="Tested", heading="Aspect"),
+    _RESOURCE._replace(name="Item", heading="Resource"),
+    Column("Formerly", 20, "Former IDs, one in each line."),
+    Column("What happened", 34, "Description of the event.", heading="Event"),
+    Column("When", 20, "Time of the event.", "time"),
+    Column("Written by", 16, "Authors of the change."),
+    Column("Approved by", 16, "People who approved the change or the deployment."),
+    Column("Brought in by", 16, "Account that merged, pushed or used a bypass.", heading="Merged or pushed by"),
+    Column("What was found, or why it is not known", 50, "Messages, one in each line.", heading="Finding, or reason for an unknown result"),
+    _LOCATION._replace(name="Where", heading="Location"),
+    _PAGE,
+    Column("Deviation", 10, "Number of the last deviation of the resource.", "number", "Finding no."),
+    Column("Waiver", 44, "Reason in the last waiver of this deviation."),
+    Column("Waiver requested by", 16, "Person who requested the waiver."),
+    Column("Waiver said to be approved by", 18, "Approver according to `auditor.yaml`.", heading="Waiver approved by"),
+    Column("Waiver until", 12, "Expiry date of the waiver.", "date", "Waiver expires"),
+    Column("First run", 9, "First run that contains the resource, with any result.", "number"),
+    Column("First seen", 20, "Time of this run. It is not the start of a deviation.", "time", "First run at"),
+    Column("Last run", 9, "Last run that contains the resource, with any result.", "number"),
+    Column("Last seen", 20, "Time of this run. It is not the end of a deviation.", "time", "Last run at"),
+    Column("In the sample", 9, "Whether the event is part of the sample.", ("yes",)),
+    Column("Deviated on", 40, "Dates and duration of each deviation, one in each line, after its number."),
+    Column("Cause", 60, "Cause of each deviation, in the same form."),
+    Column("Correction", 60, "Correction of each deviation, in the same form."),
+    Column("Deployments", 60, "Deployments during each deviation, in the same form."),
+    Column("Management's response", 60, "Responses to each deviation, in the same form."),
+)  # fmt: skip
+REQUIRED_COLUMNS = 3
+"""Number of columns that the sheet of a population contains even if they are empty."""
+DEVIATIONS = (
+    _NUMBER,
+    _CONTROL,
+    _REQUIREMENT._replace(width=44),
+    _ASPECT,
+    _RESOURCE._replace(description="ID of the resource. In the workbook, all resources, one in each line."),
+    Column("Finding", 50, "Messages, one in each line."),
+    _LOCATION,
+    _PAGE,
+    Column("History", 60, "When the deviation began and ended, in sentences."),
+    Column("Waivers", 60, "Waivers that covered it, one in each line."),
+    *_FOUND,
+    *_LAPSE,
+)
+RUNS = (
+    Column("Run", 7, "Number of the run.", "number"),
+    Column("Date", 21, "Time of the audit.", "time"),
+    Column("Written at", 21, "Time when the run was stored, according to its writer.", "time"),
+    Column("Timing", 12, "Whether the run was written at its date.", get_args(Timing)),
+    Column("Warning", 32, "Why the run may not show the state at its date."),
+    Column("Independent timestamp", 21, "Time in the timestamp of the run. `auditor verify` checks its issuer.", "time"),
+    Column("Written by", 40, "Job or person."),
+    Column("Job", 44, "URL of the job."),
+    Column("Commit", 42, "Commit of the repository that contains `auditor.yaml`."),
+    Column("Uncommitted changes", 13, "`yes` if the run recorded that files differed from this commit.", ("yes",)),
+    Column("Version", 18, "Version of `auditor`."),
+    Column("Build", 34, "Hash of the code and the built-in policies of `auditor`."),
+    Column("Policies", 66, "SHA-256 of the policies."),
+    Column("Evidence kept", 9, "Whether the store still had the contents of the run.", _YES_NO),
+)  # fmt: skip
+UNOBSERVED = (
+    Column("First day", 12, "First day, in UTC.", "date"),
+    Column("Last day", 12, "Last day, in UTC.", "date"),
+    Column("Days", 7, "Number of days that are affected completely or in part.", "number"),
+    Column("Reason", 28, "Type of the missing evidence.", tuple(REASONS)),
+    Column("Meaning", 70, "The reason as a sentence."),
+    Column("Controls", 70, "IDs of the affected controls, separated by commas. Empty if it is not limited to some."),
+)
+SHEETS: dict[str, Sequence[Column]] = {
+    "Overview": (Column("What", 24, "Label, such as `Format version`."), Column("", 120, "Statement.")),
+    "Criteria": (
+        Column("Criterion", 12, "ID of the clause."),
+        Column("Summary", 60, "Content of the clause, in our own words."),
+        _CONTROL,
+        _REQUIREMENT,
+        Column("Relation", 20, "Relationship between the control and the clause."),
+        _RESULT._replace(kind=(*_RESULTS, "no control has evidence relevant to this criterion")),
+    ),
+    "Controls": (
+        _CONTROL,
+        _REQUIREMENT,
+        Column("Criteria", 24, "IDs of the related clauses, separated by commas."),
+        Column("Severity", 10, "Severity of a finding.", tuple(SEVERITIES)),
+        _RESULT,
+        Column("Details", 44, "The result in words."),
+        Column("Resources", 10, "Size of the population.", "number"),
+        Column("Population", 50, "How the population is determined."),
+        Column("Runs", 34, "How many runs evaluated the control, in words."),
+        Column("Days", 50, "The state on the days of the period, in words."),
+        Column("Reason if not evaluated", 44, "Why the last run did not evaluate an aspect."),
+        Column("Sheet", 32, "Name of the sheet with the population."),
+        Column("Policy", 50, "Path of the policy."),
+        Column("Evidence relevant to", 30, "`suitability of design`, `operating effectiveness`, or both."),
+    ),
+    "Findings": DEVIATIONS,
+    "Unknown": (
+        _CONTROL,
+        _ASPECT,
+        _RESOURCE,
+        Column("Part of the population", 14, "Whether the resource itself is known.", _YES_NO),
+        Column("Reason", 70, "Reasons, one in each line."),
+        Column("First run", 9, "First run with this problem.", "number"),
+        Column("Last run", 9, "Last run with this problem.", "number"),
+        Column("Runs", 8, "Number of runs with this problem.", "number"),
+        Column("First run at", 20, "Time of the first run.", "time"),
+        Column("Last run at", 20, "Time of the last run.", "time"),
+    ),
+    "Not observed": UNOBSERVED,
+    "Runs": RUNS,
+}
+"""Sheets with a fixed name. The populations follow `Unknown`."""
+POPULATION_PATH = "csv/CONTROL.csv"
+FILES: dict[str, Sequence[Column]] = {
+    POPULATION_PATH: (*POPULATION, _VERSION),
+    "tables/deviations.csv": (*DEVIATIONS, _VERSION),
+    "tables/not-observed.csv": (*UNOBSERVED, _VERSION),
+    "tables/runs.csv": (*RUNS, _VERSION),
+}
+"""Path in the bundle -> columns."""
+_PATTERNS = {"number": r"\d+", "date": r"\d{4}-\d\d-\d\d", "time": r"\d{4}-\d\d-\d\dT.+"}
+
+
+def tables_schema() -> dict[str, Any]:
+    """Return the JSON Schema of the CSV files."""
+    return {
+        "description": (
+            f"Version {TABLES_VERSION} of the CSV files in an evidence bundle: path -> rows. A row maps the names in "
+            "the first line to its cells, which are texts and can be empty. `required` lists the columns in their "
+            "order. Times are RFC 3339 in UTC. `tables/deviations.csv` has a row for each deviation and resource."
+        ),
+        "type": "object",
+        "properties": {
+            path: _table_schema({column.name: column for column in columns}, len(columns), numbers=False)
+            for path, columns in FILES.items()
+        },
+    }
+
+
+def workbook_schema() -> dict[str, Any]:
+    """Return the JSON Schema of the workbook."""
+    return {
+        "description": (
+            f"Version {TABLES_VERSION} of `evidence.xlsx`: name of a sheet -> rows. A row maps the headings to its "
+            "cells, with an empty text for an empty cell. `required` lists the columns in their order. The other "
+            "sheets are populations: their headings follow the first empty row, and they omit empty columns."
+        ),
+        "type": "object",
+        "required": list(SHEETS),
+        "properties": {
+            name: _table_schema({column.title: column for column in columns}, len(columns), numbers=True)
+            for name, columns in SHEETS.items()
+        },
+        "additionalProperties": _table_schema(
+            {column.title: column for column in POPULATION}, REQUIRED_COLUMNS, numbers=True
+        ),
+    }
+
+
+def _table_schema(columns: dict[str, Column], required: int, *, numbers: bool) -> dict[str, Any]:
+    """Return the schema of a list of rows. `numbers` means that the format has cells of this type."""
+    cells = {
+        name: {"description": column.description, **_cell_schema(column, numbers=numbers)}
+        for name, column in columns.items()
+    }
+    return {"type": "array", "items": {"type": "object", "properties": cells, "required": list(columns)[:required]}}
+
+
+def _cell_schema(column: Column, *, numbers: bool) -> dict[str, Any]:
+    if isinstance(column.kind, tuple):
+        return {"enum": [*column.kind, ""]}
+    if column.kind == "number" and numbers:
+        return {"anyOf": [{"type": "integer"}, {"const": ""}]}
+    return {"type": "string", **({"pattern": f"^({_PATTERNS[column.kind]})?$"} if column.kind != "text" else {})}

@@ -1,0 +1,115 @@
+"""Describe how the period was observed: who wrote the runs, and which times have no reliable evidence."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from datetime import date, timedelta
+from typing import Literal
+
+from msgspec import Struct
+
+from auditor.model.assessment import Assessment
+from auditor.model.history import Days, State
+from auditor.model.run import RunOrigin
+from auditor.reports.words import format_time, one_line, plural, shorten_list
+from auditor.runs.register import intervals
+
+Reason = Literal["no run", "run not written at its date", "evidence deleted", "not evaluated", "unknown", "activity not read"]
+REASONS: dict[Reason, str] = {
+    "no run": "No run took place. The state of files, settings and clusters is unknown.",
+    "run not written at its date": "The state is known from a run that was not written at its date.",
+    "evidence deleted": "A run took place, but only its record is left.",
+    "not evaluated": "A run took place, but did not evaluate these controls.",
+    "unknown": "A run took place, but could not read all evidence for these controls.",
+    "activity not read": "Merges, bypasses and deployments were not read by any run.",
+}
+_BY_STATE: dict[State, Reason] = {
+    "no longer kept": "evidence deleted",
+    "not asked": "not evaluated",
+    "unknown": "unknown",
+    "error": "unknown",
+}
+
+
+class Unobserved(Struct, frozen=True):
+    """Consecutive days with missing or doubtful evidence."""
+
+    first: str
+    last: str
+    reason: Reason
+    controls: list[str] = []
+    """Affected controls. Empty for all."""
+
+    @property
+    def days(self) -> int:
+        """Return the number of days."""
+        return (date.fromisoformat(self.last) - date.fromisoformat(self.first)).days + 1
+
+
+def unobserved(assessment: Assessment) -> list[Unobserved]:
+    """Return the parts of the period with missing or doubtful evidence, those that affect all controls first."""
+    if not assessment.runs:
+        return [Unobserved(assessment.first, assessment.last, "no run")] if assessment.first else []
+    parts = [Unobserved(*_dates(days), "no run") for days in assessment.unobserved]
+    parts += [Unobserved(*_dates(days), "run not written at its date") for days in assessment.late]
+    affected: dict[tuple[str, str, Reason], dict[str, None]] = {}
+    for name, control in assessment.controls.items():
+        for days in control.days if control.runs else ():
+            if reason := _BY_STATE.get(days.state):
+                affected.setdefault((*_dates(days), reason), {})[name] = None
+        for part in (part for test in control.tests for part in test.undetermined):  # also on days with a finding
+            first, last = part.first.as_of[:10], part.last.as_of[:10]
+            if not any(name in names and key[0] <= first and last <= key[1] for key, names in affected.items()):
+                affected.setdefault((first, last, "unknown"), {})[name] = None
+    deleted = [run.as_of[:10] for run in assessment.runs if run.run in assessment.bare]
+    if deleted and not assessment.controls:
+        parts.append(Unobserved(min(deleted), max(deleted), "evidence deleted"))
+    parts += _unread_activity(assessment)
+    return parts + [
+        Unobserved(first, last, reason, [] if reason == "evidence deleted" else list(names))
+        for (first, last, reason), names in sorted(affected.items())
+    ]
+
+
+def _dates(days: Days) -> tuple[str, str]:
+    return days.first, (date.fromisoformat(days.first) + timedelta(days=days.count - 1)).isoformat()
+
+
+def _unread_activity(assessment: Assessment) -> Iterator[Unobserved]:
+    """Yield the days of which the runs did not read all activity."""
+    read = [(period.start, intervals.shift(period.end, 1)) for period in assessment.covered]
+    for start, end in intervals.subtract(intervals.of_dates(assessment.first, assessment.last), read):
+        yield Unobserved(start[:10], intervals.shift(end, -1)[:10], "activity not read")
+
+
+def summarize_runs(assessment: Assessment) -> Iterator[tuple[str, str]]:
+    """Yield the statements about the origin of all runs, each with its label."""
+    origins = list(assessment.origins.values())
+    writers = Counter(one_line(origin.written_by.partition(", ")[0]) for origin in origins)
+    yield "Written by", shorten_list([f"{name} ({plural(count, 'run')})" for name, count in writers.most_common()], 4)
+    stamped = sum(bool(origin.timestamp) for origin in origins)
+    unproven = "" if stamped == len(origins) else ". Without one, the time of writing is the organization's own statement"
+    yield "Independent timestamps", f"{stamped:,} of {plural(len(origins), 'run')}{unproven}"
+
+
+def describe_late_runs(assessment: Assessment) -> str:
+    """Return a sentence about the runs that were not written at their date. Empty if there are none."""
+    late = [origin for origin in assessment.origins.values() if origin.warning]
+    if not late:
+        return ""
+    listed = [f"run {origin.number} of {origin.as_of[:10]} ({origin.warning})" for origin in late]
+    return (
+        f"{len(late):,} of {plural(len(assessment.runs), 'run')} may not show the state at "
+        f"{'its' if len(late) == 1 else 'their'} date: {shorten_list(listed, most=5)}. The list of runs marks each."
+    )
+
+
+def format_commit(origin: RunOrigin) -> str:
+    """Return the short commit of a run."""
+    return (one_line(origin.commit)[:12] or "unknown") + (", with uncommitted changes" if origin.uncommitted else "")
+
+
+def format_timestamp(origin: RunOrigin) -> str:
+    """Return the time in the independent timestamp of a run."""
+    return format_time(origin.timestamp) if origin.timestamp else "none"
