@@ -69,7 +69,7 @@ class Runs(Struct, frozen=True):
 
         names = Names(self.settings.renamed, lambda: aliases(library.controls))
         try:
-            comparison = self._compare_with(self.last, report, evidence)
+            comparison = self._compare_with(self.last, report, evidence, library)
             days = past(self.store, self.store.runs(), report, parse_duration(self.settings.every), names)
         except (EvidenceError, StoreError) as error:
             common.print_error(f"The report does not include earlier runs: {error}", *filter(None, [error.hint]))
@@ -90,14 +90,16 @@ class Runs(Struct, frozen=True):
             )
             return report
 
-    def _compare_with(self, previous: Run, report: Report, evidence: Evidence) -> Comparison:
+    def _compare_with(self, previous: Run, report: Report, evidence: Evidence, library: Library) -> Comparison:
         """Return the comparison with the previous run."""
         from auditor.changes.compare import Changes, Sides, compare
         from auditor.policy.former_subjects import current_ids
 
         old, old_evidence = self.store.report(previous, report), self.store.evidence(previous)
         renamed = {**self.settings.renamed, **current_ids(evidence)}
-        sides = Sides(old, report, f"run {previous.number}", renamed, Changes(old_evidence, evidence, renamed))
+        changes, policies = Changes(old_evidence, evidence, renamed), (self.store.policies(previous), library.modules)
+        name = f"run {previous.number}"
+        sides = Sides(old, report, name, renamed, changes, policies=policies, root=self.root, current=True)
         return msgspec.structs.replace(compare(sides), whole=True, decides=False)
 
     def try_save(self, report: Report, evidence: Evidence, library: Library) -> Run | StoreError:
