@@ -8,10 +8,9 @@ from auditor.model.assessment import Assessment, CorrectionKind, Deployed, Deplo
 from auditor.model.cause import Cause
 from auditor.model.history import Seen
 from auditor.readers.text.times import seconds_between
-from auditor.reports.causes import describe as describe_change
+from auditor.reports.causes import changes_rules, describe
 from auditor.reports.shared import web_url
 from auditor.reports.words import format_time, one_line, plural, sentences, shorten_list
-from auditor.runs.assessment.lapses import changes_rules
 
 CORRECTION_NAMES: dict[CorrectionKind, str] = {
     "corrected": "corrected",
@@ -140,12 +139,7 @@ def _describe_open_end(deviation: Deviation) -> str:
 
 
 def _list_causes(causes: Sequence[Cause]) -> str:
-    return sentences([shorten_list(list(dict.fromkeys(map(format_cause, causes))), most=5, between="; ")])
-
-
-def format_cause(cause: Cause) -> str:
-    """Return a change with its file, commit and author."""
-    return one_line(describe_change(cause))
+    return sentences([shorten_list(list(dict.fromkeys(map(describe, causes))), most=5, between="; ")])
 
 
 def _describe_commits(assessment: Assessment, before: Seen | None, after: Seen) -> str:

@@ -7,9 +7,10 @@ from collections.abc import Callable, Iterator, Sequence
 from msgspec import Struct
 
 from auditor.model.assessment import DEVIATING, OPEN, Correction, CorrectionKind, End
-from auditor.model.cause import RULE_KINDS, Cause
+from auditor.model.cause import Cause
 from auditor.model.control import Key
 from auditor.model.history import IN_FORCE, Seen
+from auditor.reports.causes import changes_rules
 from auditor.runs.assessment.causes import StoredCauses
 from auditor.runs.assessment.spans import Span
 
@@ -68,11 +69,6 @@ def find_causes(lapse: Lapse, key: Key, causes: StoredCauses) -> list[Cause]:
     if explaining or lapse.before is None:
         return explaining
     return causes.changed_criteria(key[0], runs, is_explained=False)
-
-
-def changes_rules(cause: Cause) -> bool:
-    """Return whether a cause can change a result although the resource is unchanged."""
-    return cause.kind in RULE_KINDS or cause.kind == "build"
 
 
 def find_correction(lapse: Lapse, key: Key, causes: StoredCauses, reference: Callable[[int], Seen]) -> Correction:

@@ -26,6 +26,7 @@ from auditor.model.assessment import (
 from auditor.model.control import Aspect, Key
 from auditor.model.history import IN_FORCE
 from auditor.model.record import ORGANIZATION, is_within
+from auditor.reports.causes import changes_rules
 from auditor.reports.shared import WHOLE_CONTROL
 from auditor.runs.assessment import lapses
 from auditor.runs.assessment.causes import StoredCauses
@@ -194,7 +195,7 @@ class _Population:
         detail = self.run_results.detail(key, failed[-1])
         container = rename_id(detail.container, self.run_results.reader.names)
         began = lapses.find_causes(lapse, key, causes)
-        before = None if any(map(lapses.changes_rules, began)) else lapse.before
+        before = None if any(map(changes_rules, began)) else lapse.before
         return Deviation(
             number=0,
             subjects=[

@@ -26,8 +26,9 @@ from auditor.model.assessment import (
 )
 from auditor.model.control import Aspect
 from auditor.model.history import IN_FORCE, Days, Redefined, Seen, State
+from auditor.reports import causes
 from auditor.reports.words import format_time, one_line, plural, shorten_list
-from auditor.runs.assessment import deviation_text, observation
+from auditor.runs.assessment import observation
 from auditor.runs.history.wording import describe_change, describe_problem, format_run
 
 Result = Literal[Outcome, "nothing in scope", "not tested"]
@@ -261,8 +262,8 @@ MAX_RULE_CHANGES = 8
 
 def format_rule_change(change: RuleChange) -> str:
     """Return a change of the rules with its date, and whether it is known to weaken them."""
-    label = "Rules weakened" if change.cause.weakens else "Rules changed, possibly weakened"
-    return f"{label} in {format_run(change.run)}: {deviation_text.format_cause(change.cause)}"
+    label = causes.label(change.cause) if change.cause.weakens else "Rules may be weaker"
+    return f"{label} since {format_run(change.run)}: {causes.describe(change.cause)}"
 
 
 def _rule_limits(assessment: Assessment) -> Iterator[str]:
