@@ -74,7 +74,9 @@ def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
     causes = StoredCauses(store, timeline, reader.aliases)
     run_results = RunResults(timeline, reader, details, causes, find_skipped_runs(timeline))
     log = DeploymentLog(store, [entry.run for entry in timeline.runs], reader.names, options.register)
-    builder = _EvidenceBuilder(options, entries, run_results, results, partial(log.find, containers=last.report.containers))
+    builder = _EvidenceBuilder(
+        options, entries, run_results, results, partial(log.find, containers=last.report.containers)
+    )
     order = sorted(relevant.items(), key=lambda entry: (family_order(entry[1].family), entry[0]))
     evidence = {name: builder.control_evidence(name, control) for name, control in order}
     return replace(

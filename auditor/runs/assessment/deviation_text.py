@@ -4,7 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from auditor.model.assessment import Assessment, CorrectionKind, Deployed, DeployedState, DeploymentEvent, Deviation, Response
+from auditor.model.assessment import (
+    Assessment,
+    CorrectionKind,
+    Deployed,
+    DeployedState,
+    DeploymentEvent,
+    Deviation,
+    Response,
+)
 from auditor.model.cause import Cause
 from auditor.model.history import Seen
 from auditor.readers.text.times import seconds_between
@@ -125,7 +133,9 @@ def describe_correction(assessment: Assessment, deviation: Deviation) -> str:
     }[correction.kind]
     if correction.causes:
         return f"{opening}: {_list_causes(correction.causes)}"
-    return sentences([opening, "The change is not recorded", _describe_commits(assessment, deviation.last, correction.run)])
+    return sentences(
+        [opening, "The change is not recorded", _describe_commits(assessment, deviation.last, correction.run)]
+    )
 
 
 def _describe_open_end(deviation: Deviation) -> str:
@@ -206,7 +216,9 @@ def explain(assessment: Assessment, deviation: Deviation) -> Iterator[tuple[str,
 
 def _links(causes: Sequence[Cause]) -> list[tuple[str, str]]:
     links = [
-        (f"commit {cause.commit.id[:7]}", cause.commit.link) if cause.commit and cause.commit.link else ("change", cause.link)
+        (f"commit {cause.commit.id[:7]}", cause.commit.link)
+        if cause.commit and cause.commit.link
+        else ("change", cause.link)
         for cause in causes[:5]
     ]
     return [(one_line(text), web_url(url)) for text, url in dict.fromkeys(links) if web_url(url)]

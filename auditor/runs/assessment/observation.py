@@ -15,7 +15,9 @@ from auditor.model.run import RunOrigin
 from auditor.reports.words import format_time, one_line, plural, shorten_list
 from auditor.runs.register import intervals
 
-Reason = Literal["no run", "run not written at its date", "evidence deleted", "not evaluated", "unknown", "activity not read"]
+Reason = Literal[
+    "no run", "run not written at its date", "evidence deleted", "not evaluated", "unknown", "activity not read"
+]
 REASONS: dict[Reason, str] = {
     "no run": "No run took place. The state of files, settings and clusters is unknown.",
     "run not written at its date": "The state is known from a run that was not written at its date.",
@@ -89,7 +91,9 @@ def summarize_runs(assessment: Assessment) -> Iterator[tuple[str, str]]:
     writers = Counter(one_line(origin.written_by.partition(", ")[0]) for origin in origins)
     yield "Written by", shorten_list([f"{name} ({plural(count, 'run')})" for name, count in writers.most_common()], 4)
     stamped = sum(bool(origin.timestamp) for origin in origins)
-    unproven = "" if stamped == len(origins) else ". Without one, the time of writing is the organization's own statement"
+    unproven = (
+        "" if stamped == len(origins) else ". Without one, the time of writing is the organization's own statement"
+    )
     yield "Independent timestamps", f"{stamped:,} of {plural(len(origins), 'run')}{unproven}"
 
 

@@ -130,7 +130,12 @@ def _environment() -> Any:
         shown=_events_to_show,
     )
     environment.filters.update(
-        moment=format_time, plural=plural, web_url=web_url, one_line=one_line, names=wording.format_names, code=mark_code
+        moment=format_time,
+        plural=plural,
+        web_url=web_url,
+        one_line=one_line,
+        names=wording.format_names,
+        code=mark_code,
     )
     return environment
 

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from auditor.model.assessment import Assessment, Deviation, Item, Response
 from auditor.model.configuration import ManagementResponse
 from auditor.policy.waivers import matches_any
+from auditor.reports.words import one_line
 from auditor.runs.assessment.period import Period
 
 
@@ -86,3 +87,11 @@ def unmatched(assessment: Assessment, responses: Sequence[ManagementResponse]) -
         for response in deviation.responses
     }
     return (response for response in responses if response.line not in lines)
+
+
+def describe_unmatched(response: ManagementResponse) -> str:
+    """Return the note about a response that matches no deviation."""
+    return (
+        f"the response for `{one_line(response.control)}` matches no deviation on {response.deviation}, so the pages do "
+        "not show it. Compare its control, resource and date with tables/deviations.csv in the bundle."
+    )

@@ -6,7 +6,15 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from msgspec.structs import replace
 
-from auditor.model.assessment import AspectTest, Assessment, ControlEvidence, Deviation, Item, ResourceLocation, UndeterminedPart
+from auditor.model.assessment import (
+    AspectTest,
+    Assessment,
+    ControlEvidence,
+    Deviation,
+    Item,
+    ResourceLocation,
+    UndeterminedPart,
+)
 from auditor.reports import csv, xlsx
 from auditor.reports.words import format_time, one_line
 from auditor.runs.assessment import columns, deviation_text, observation, wording
@@ -15,6 +23,11 @@ Row = Sequence[str | int]
 
 _MAX_DEPLOYMENTS = 200
 """Maximum number of deployments that a cell lists."""
+_GUIDE = (
+    "The sheet Findings lists each deviation. Its duration, cause, correction, deployments and management's response "
+    "start in column O. The last two sheets, Not observed and Runs, list the times without reliable evidence and the "
+    "origin of each run."
+)
 _FORBIDDEN = str.maketrans("[]:*?/\\'", "--------")
 
 
@@ -131,12 +144,7 @@ def _overview_rows(assessment: Assessment) -> Iterator[Row]:
     for note in wording.limits(assessment):
         yield "Limit", note
     yield "Terms", wording.ASSURANCE
-    yield (
-        "Where to look",
-        "The sheet Findings lists each deviation. Its duration, cause, correction, deployments and management's response "
-        "start in column O. The last two sheets, Not observed and Runs, list the times without reliable evidence and "
-        "the origin of each run.",
-    )
+    yield "Where to look", _GUIDE
     yield "Format version", columns.TABLES_VERSION
     if assessment.register:
         yield "Register of changes", "register/register.xlsx"
@@ -184,7 +192,9 @@ def _control_rows(assessment: Assessment, names: Mapping[str, str]) -> Iterator[
             sum(len(test.items) for test in control.tests),
             one_line(control.population),
             wording.describe_completeness(assessment, control) if is_evaluated else "",
-            wording.describe_days(assessment, control) if is_evaluated and not wording.evaluates_events(control) else "",
+            wording.describe_days(assessment, control)
+            if is_evaluated and not wording.evaluates_events(control)
+            else "",
             "; ".join(
                 f"{test.aspect}: {wording.explain_not_evaluated(test)}" for test in control.tests if test.why_not
             ),
@@ -290,9 +300,7 @@ def _population_rows(assessment: Assessment, control: ControlEvidence) -> Iterat
         deviations = {part.number: part for part in test.deviations}
         locations = {(part.number, where.subject): where for part in test.deviations for where in part.subjects}
         for item in test.items:
-            own = [
-                _for_resource(deviations[number], locations[number, item.subject]) for number in item.deviations
-            ]
+            own = [_for_resource(deviations[number], locations[number, item.subject]) for number in item.deviations]
             yield (*_item_row(test, item, own[-1] if own else None), *_lapse_cells(assessment, own))
         for deviation in test.undetermined:
             if not deviation.listed:
