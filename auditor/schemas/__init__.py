@@ -28,7 +28,12 @@ RECORDS = {
     "config": "auditor.config:_Root",
 }
 """Name of each schema -> its record, which is imported only when the schema is generated."""
-NAMES = tuple(RECORDS)
+TABLES = {
+    "tables": "auditor.runs.assessment.columns:tables_schema",
+    "workbook": "auditor.runs.assessment.columns:workbook_schema",
+}
+"""Name of each schema of tables -> the function that returns it."""
+NAMES = (*RECORDS, *TABLES)
 
 
 def text(name: str) -> str:
@@ -40,13 +45,18 @@ def generate(name: str) -> str:
     """Return a new schema from the current records."""
     import msgspec
 
+    if name in TABLES:
+        return _encode(name, pkgutil.resolve_name(TABLES[name])())
     kind = pkgutil.resolve_name(RECORDS[name])
     generated = msgspec.json.schema(kind)
     for record in records(kind):
         _describe(generated["$defs"][record.__name__]["properties"], descriptions(record))
     if name == "config":
         generated["$defs"]["_Root"]["properties"]["sources"] = _sources(generated["$defs"])
-    schema = _normalize(generated)
+    return _encode(name, _normalize(generated))
+
+
+def _encode(name: str, schema: dict[str, Any]) -> str:
     title = "auditor.yaml" if name == "config" else f"auditor {name}"
     document = {"$schema": "https://json-schema.org/draft/2020-12/schema", "title": title, **schema}
     return json.dumps(document, indent=1, sort_keys=True, ensure_ascii=False) + "\n"
