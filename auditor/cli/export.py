@@ -14,6 +14,7 @@ from auditor.cli import common, runs
 from auditor.errors import UsageError
 
 if TYPE_CHECKING:
+    from auditor.model.configuration import ManagementResponse
     from auditor.model.run import Run
     from auditor.runs.bundle.writing import Sign
     from auditor.runs.store import Store
@@ -76,6 +77,7 @@ def command(
     from auditor.model.bundle import ExportInputs
     from auditor.policy import frameworks
     from auditor.reports.words import plural
+    from auditor.runs.assessment import responses
     from auditor.runs.assessment.wording import REGISTER_OMITTED
     from auditor.runs.bundle import deriving, register, selection, timestamp, writing
     from auditor.runs.history import NO_RENAMES
@@ -87,6 +89,8 @@ def command(
     if sum(map(bool, (demo, evidence, store))) > 1:
         raise UsageError("--demo, EVIDENCE and --store cannot be combined.", "Specify only one of them.")
     requested_sample = Sample(size=sample, seed=seed) if sample else None
+    path, declared = runs.declared_responses() if not (demo or evidence) else (None, [])
+    unmatched: list[ManagementResponse] = []
     with common.Progress() as progress, tempfile.TemporaryFile() as file:
         with (
             _open_store(evidence, demo, store) as original,
@@ -112,7 +116,7 @@ def command(
             progress("Writing the report for the assessor")
             # a record can name a person
             records = 0 if pseudonyms and not complete else selection.count_records(exported.runs(), selected)
-            included = selection.select(exported, complete, records)
+            included = selection.select(exported, complete, records, packed.objects if packed else ())
             names = runs.names(runs.settings(store)) if not (demo or evidence) else NO_RENAMES
             inputs = ExportInputs(
                 version=__version__,
@@ -125,8 +129,9 @@ def command(
                 pseudonyms=pseudonyms and bool(complete),
                 pruned=[run.number for run in selected if run.month in pruned and not pseudonyms],
                 register_omitted=omitted,
+                responses=responses.select(declared, days, pseudonyms=pseudonyms),
             )
-            files |= deriving.pack(included, inputs, packed.register if packed else None)
+            files |= deriving.pack(included, inputs, packed.register if packed else None, unmatched.append)
             writing.write(
                 file,
                 exported,
@@ -143,6 +148,7 @@ def command(
             )
         _copy(file, target)
     _report_missing_runs(period, all_runs, selected, complete)
+    _report_unmatched(path, unmatched)
     if omitted:
         common.print_note(REGISTER_OMITTED)
     if target != "-":
@@ -181,6 +187,14 @@ def _report_missing_runs(period: str | None, all_runs: list[Run], selected: list
             f"{plural(gone, 'run')} of this period {'was' if gone == 1 else 'were'} pruned. The bundle contains only "
             f"the record of {'this run' if gone == 1 else 'these runs'}."
         )
+
+
+def _report_unmatched(path: Path | None, unmatched: list[ManagementResponse]) -> None:
+    """Print a note for each of management's responses that matches no deviation."""
+    from auditor.runs.assessment.responses import describe_unmatched
+
+    for response in unmatched:
+        common.print_note(f"{path}:{response.line}: {describe_unmatched(response)}")
 
 
 def _signer(

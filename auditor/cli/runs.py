@@ -15,7 +15,7 @@ from msgspec.structs import replace
 from auditor import config
 from auditor.cli import common
 from auditor.errors import UsageError
-from auditor.model.configuration import StoreSettings
+from auditor.model.configuration import ManagementResponse, StoreSettings
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.model.run import Run
@@ -71,6 +71,12 @@ def register_settings() -> RegisterSettings:
 
     path = config.find(common.current_folder(), common.setting("config"))
     return register.register_settings(config.load(path) if path is not None else None)
+
+
+def declared_responses() -> tuple[Path | None, list[ManagementResponse]]:
+    """Return the path of auditor.yaml and management's responses in it. Raises ConfigurationError."""
+    path = config.find(common.current_folder(), common.setting("config"))
+    return path, config.load(path, alone=True).responses if path is not None else []
 
 
 def names(store_settings: StoreSettings) -> Names:

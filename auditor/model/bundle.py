@@ -8,6 +8,7 @@ from typing import Annotated, Any, Literal
 from msgspec import Meta
 
 from auditor.model.assessment import Sample
+from auditor.model.configuration import ManagementResponse
 from auditor.model.record import Record
 from auditor.model.register import RegisterSettings
 
@@ -60,6 +61,8 @@ class ExportInputs(Record, frozen=True, kw_only=True):
     """Runs in the period whose contents the store has removed."""
     register_omitted: bool = False
     """Whether the store has a register that the bundle does not contain, because it contains names."""
+    responses: list[ManagementResponse] = []
+    """Management's responses to deviations in the period, from `auditor.yaml` at the time of the export."""
 
 
 class RegisterInputs(Record, frozen=True, kw_only=True):

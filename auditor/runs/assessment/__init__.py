@@ -3,6 +3,7 @@
     index.html        scope, period, method, limits, criteria, controls, and how to verify the evidence
     evidence.xlsx     the same as tables, with the population of each control
     csv/CONTROL.csv   population of one control
+    tables/*.csv      deviations, times that were not observed, and runs
     oscal.json        the last run as OSCAL assessment results
 
 `assessing` creates the record (auditor/model/assessment.py) that all files are generated from.
@@ -10,10 +11,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 
 from auditor import __version__
 from auditor.model.assessment import Sample
+from auditor.model.configuration import ManagementResponse
 from auditor.model.register import Register
 from auditor.model.run import Run
 from auditor.runs.history import NO_RENAMES, Names
@@ -34,6 +36,8 @@ def files(
     register: Register | None = None,
     register_omitted: bool = False,
     version: str = __version__,
+    responses: Sequence[ManagementResponse] = (),
+    on_unmatched: Callable[[ManagementResponse], None] = lambda _: None,
 ) -> Mapping[str, bytes]:
     """Return the files: path in the bundle -> content. The same runs always give the same files. Raises StoreError.
 
@@ -45,11 +49,13 @@ def files(
     - `register`: the register of changes in the bundle, whose sample applies to all populations of changes
     - `register_omitted`: whether the register was left out, because it contains names
     - `version`: version of `auditor` that the page names
+    - `responses`: management's responses; `on_unmatched` is called with each one that matches no deviation
 
     In a bundle, each option comes from `ExportInputs`, so that `auditor verify` can derive the files again.
     """
     from auditor.runs.assessment import page, tables
     from auditor.runs.assessment.assessing import Options, assess
+    from auditor.runs.assessment.responses import unmatched
 
     options = Options(
         framework=framework,
@@ -60,8 +66,11 @@ def files(
         register=register,
         register_omitted=register_omitted,
         version=version,
+        responses=responses,
     )
     assessment = assess(store, runs, options)
+    for response in unmatched(assessment, responses):
+        on_unmatched(response)
     contents = {
         "index.html": page.render(assessment).encode("utf-8", "replace"),
         "evidence.xlsx": tables.workbook(assessment),

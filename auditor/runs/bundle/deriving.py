@@ -6,11 +6,12 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 
 import msgspec
 
 from auditor.model.bundle import ExportInputs
+from auditor.model.configuration import ManagementResponse
 from auditor.model.register import Register
 from auditor.model.run import Run
 from auditor.reports.json import encode_value
@@ -21,8 +22,13 @@ from auditor.runs.history import Names
 from auditor.runs.history.reading import controls_in, load_runs
 from auditor.runs.store import Store
 
+OnUnmatched = Callable[[ManagementResponse], None]
+"""Receives each of management's responses that matches no deviation."""
 
-def assessment_files(store: Store, inputs: ExportInputs, register: Register | None) -> Mapping[str, bytes]:
+
+def assessment_files(
+    store: Store, inputs: ExportInputs, register: Register | None, on_unmatched: OnUnmatched = lambda _: None
+) -> Mapping[str, bytes]:
     """Return the files for the assessor: path -> content. Raises StoreError.
 
     `store` must contain exactly what the bundle contains, so that both commands get the same files.
@@ -38,14 +44,21 @@ def assessment_files(store: Store, inputs: ExportInputs, register: Register | No
         register=register,
         register_omitted=inputs.register_omitted,
         version=inputs.version,
+        responses=inputs.responses,
+        on_unmatched=on_unmatched,
     )
 
 
-def pack(store: Store, inputs: ExportInputs, register: Register | None) -> dict[str, bytes]:
+def pack(
+    store: Store, inputs: ExportInputs, register: Register | None, on_unmatched: OnUnmatched = lambda _: None
+) -> dict[str, bytes]:
     """Return the files for the assessor and `inputs.json`. Raises StoreError."""
     data = f"{encode_value(inputs)}\n".encode()
     # decoding gives mappings the order that `auditor verify` gets
-    return {**assessment_files(store, msgspec.json.decode(data, type=ExportInputs), register), INPUTS: data}
+    return {
+        **assessment_files(store, msgspec.json.decode(data, type=ExportInputs), register, on_unmatched),
+        INPUTS: data,
+    }
 
 
 def describe_request(inputs: ExportInputs) -> dict[str, str]:

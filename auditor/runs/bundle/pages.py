@@ -19,7 +19,9 @@ from auditor.runs.store.timestamps import timestamp_path
 
 WHAT = "pages"
 READ_DERIVED = "To read the files that follow from the runs instead, add --write-pages FOLDER."
-_PAGES = re.compile(r"index\.html|evidence\.xlsx|oscal\.json|csv/[\w.-]+\.csv|register/register\.(html|xlsx|json)")
+_PAGES = re.compile(
+    r"index\.html|evidence\.xlsx|oscal\.json|(csv|tables)/[\w.-]+\.csv|register/register\.(html|xlsx|json)"
+)
 """Files that an export derives."""
 _CHECKED_FOLDERS = (f"{STORE}contents/", f"{STORE}register/")
 """Folders in which other checks reject additional files."""

@@ -20,10 +20,11 @@ def count_records(all_runs: Sequence[Run], selected: Sequence[Run]) -> int:
     return min(selected[-1].number + 1, len(all_runs)) if selected else len(all_runs)
 
 
-def select(store: Store, runs: Iterable[Run], records: int) -> Store:
-    """Return a read-only store with the first `records` records, their timestamps, and the contents of `runs`. Raises
-    StoreError."""
+def select(store: Store, runs: Iterable[Run], records: int, readings: Iterable[str] = ()) -> Store:
+    """Return a read-only store with the first `records` records, their timestamps, the contents of `runs`, and
+    the objects of the register in `readings`. Raises StoreError."""
     paths = {FILE, *(path(number) for number in range(1, records + 1) for path in (record_path, timestamp_path))}
+    paths.update(readings)
     for run in runs:
         paths |= referenced_paths(store, run)
     return Store(_Selection(store.objects, paths))
