@@ -18,14 +18,14 @@ def formats() -> dict[str, tuple[str, str]]:
     """Return the version field and the version of each schema in the first table."""
     lines = PAGE.partition("\n## ")[0].splitlines()
     rows = [[cell.strip() for cell in line.strip("|").split("|")] for line in lines if line.startswith("| ")][1:]
-    return {schema.strip("`"): (field, version) for _, _, schema, field, version in rows if schema != "none"}
+    return {schema.strip("`"): (field, version) for _, _, schema, field, version in rows}
 
 
 def test_the_page_lists_every_schema():
     assert sorted(formats()) == sorted(schemas.NAMES)
 
 
-@pytest.mark.parametrize("name", schemas.NAMES)
+@pytest.mark.parametrize("name", schemas.RECORDS)
 def test_the_page_names_the_version_in_the_schema(name):
     schema = json.loads(schemas.text(name))
     reference = schema.get("$ref") or schema["additionalProperties"]["$ref"]
@@ -35,6 +35,13 @@ def test_the_page_names_the_version_in_the_schema(name):
         assert not {"schema_version", "format", "version"} & properties.keys()
     else:
         assert properties[field.split("`")[1]]["default"] == json.loads(version.strip("`"))
+
+
+@pytest.mark.parametrize("name", schemas.TABLES)
+def test_the_page_names_the_version_of_tables(name):
+    field, version = formats()[name]
+    assert "`Format version`" in field
+    assert json.loads(schemas.text(name))["description"].startswith(f"Version {json.loads(version.strip('`'))} of ")
 
 
 def test_the_page_names_the_versions_of_standard_formats():
