@@ -25,7 +25,8 @@ End = Literal["lasts", "in order", "not determined", "not evaluated", "not there
 CorrectionKind = Literal["corrected", "not corrected", "rules changed", "removed", "unknown", "past event"]
 """How a deviation ended. Only `corrected` means that the resource passes under the same rules. `rules changed`: a
 change of the rules can explain why it no longer fails; `removed`: the resource no longer exists, or the control no
-longer applies to it; `unknown`: no later run could evaluate it; `past event`: it cannot be undone."""
+longer applies to it; `unknown`: no later run could evaluate it; `past event`: it is about past activity, which
+cannot be undone."""
 DeployedState = Literal["yes", "possibly", "unknown", "no"]
 """Whether something was deployed to production during a deviation. `possibly`: only between two runs, when the
 deviation may have existed, or it is unknown whether the deployments concern the resource."""
@@ -185,6 +186,8 @@ class Deviation(Record, frozen=True, kw_only=True):
     """Resources with their locations."""
     event: Event | None = None
     """Event. null for deviations that existed for some time."""
+    requirement: str = ""
+    """Title of the control in the runs that found it. It contains the parameters of that time."""
     found: list[str]
     """Messages of the findings."""
     first: Seen

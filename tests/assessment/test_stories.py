@@ -65,7 +65,7 @@ def test_findings_of_the_month(month):
 def test_population_of_a_finding(month):
     """For one day, the results of a repository were unknown."""
     [test] = month.controls["duties.gate_quorum"].tests
-    assert {item.subject: (item.outcome, item.deviation > 0) for item in test.items} == {
+    assert {item.subject: (item.outcome, bool(item.deviations)) for item in test.items} == {
         "my-org/pay#prod/deploy-prod": ("partly determined", False),
         "my-org/pay#prod/smoke-prod": ("partly determined", False),
         "my-org/store#prod/deploy-prod": ("deviated", True),

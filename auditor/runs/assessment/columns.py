@@ -196,7 +196,8 @@ def tables_schema() -> dict[str, Any]:
         "description": (
             f"Version {TABLES_VERSION} of the CSV files in an evidence bundle: path -> rows. A row maps the names in "
             "the first line to its cells, which are texts and can be empty. `required` lists the columns in their "
-            "order. Times are RFC 3339 in UTC. `tables/deviations.csv` has a row for each deviation and resource."
+            "order. Times are RFC 3339 in UTC. A line break in a cell is written as `\\n`. "
+            "`tables/deviations.csv` has a row for each deviation and resource."
         ),
         "type": "object",
         "properties": {

@@ -43,6 +43,8 @@ class Detail(Struct, frozen=True):
     listed."""
     event: Event | None = None
     waiver: WaiverLine | None = None
+    requirement: str = ""
+    """Title of the control in this run."""
 
 
 class LoadedReport(Struct, dict=True):
@@ -123,6 +125,7 @@ def _detail(run_report: LoadedReport, result: Result) -> Detail:
         listed=listed,
         event=event,
         waiver=shared.waiver_of(report, result),
+        requirement=report.controls[result.control].title,
     )
 
 

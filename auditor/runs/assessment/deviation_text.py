@@ -72,7 +72,9 @@ def format_duration(deviation: Deviation) -> str:
         return f"{least}, at most {_format_hours(longest)}"
     unknown = [
         *(["start unknown"] if deviation.earlier is None else []),
-        *{"corrected": [], "not corrected": ["not ended"]}.get(deviation.correction.kind, ["end unknown"]),
+        *{"corrected": [], "past event": [], "not corrected": ["not ended"]}.get(
+            deviation.correction.kind, ["end unknown"]
+        ),
     ]
     return ", ".join([least, *unknown])
 
@@ -105,11 +107,12 @@ def describe_cause(assessment: Assessment, deviation: Deviation) -> str:
     """Return what began a deviation. Without a stored cause, return its location and the commits of the runs."""
     if deviation.event is not None:
         return "The event itself."
+    before = deviation.earlier or deviation.preceding
     if deviation.causes:
         is_rule = any(map(changes_rules, deviation.causes))
-        return f"{'The rules changed: ' if is_rule else ''}{_list_causes(deviation.causes)}"
+        commits = "" if _names_commits(deviation.causes) else _describe_commits(assessment, before, deviation.first)
+        return sentences([f"{'The rules changed: ' if is_rule else ''}{_list_causes(deviation.causes)}", commits])
     places = list(dict.fromkeys(one_line(where.place) for where in deviation.subjects if where.place))
-    before = deviation.earlier or deviation.preceding
     return sentences(
         [
             "Not recorded" if before else "Unknown, because the first run of the period already found it",
@@ -128,11 +131,17 @@ def describe_correction(assessment: Assessment, deviation: Deviation) -> str:
     run = _format_run(correction.run)
     opening = {
         "corrected": f"Corrected. The control passed again on {run}",
-        "rules changed": f"No correction is shown. The finding is missing since {run}, but the rules changed",
+        "rules changed": f"No correction is shown. The finding no longer appears on {run}, but the rules changed",
+        "past event": f"A past event cannot be corrected. The control passed again on {run}",
         "removed": f"No correction is shown. On {run}, the resource no longer existed or was no longer in scope",
     }[correction.kind]
     if correction.causes:
-        return f"{opening}: {_list_causes(correction.causes)}"
+        commits = (
+            "" if _names_commits(correction.causes) else _describe_commits(assessment, deviation.last, correction.run)
+        )
+        return sentences([f"{opening}: {_list_causes(correction.causes)}", commits])
+    if correction.kind == "past event":
+        return f"{opening}."
     return sentences(
         [opening, "The change is not recorded", _describe_commits(assessment, deviation.last, correction.run)]
     )
@@ -146,6 +155,11 @@ def _describe_open_end(deviation: Deviation) -> str:
     if deviation.end == "not evaluated":
         return f"Unknown. The control was no longer evaluated on {_format_run(deviation.later)}, which is no correction"
     return f"Unknown. No run since {_format_run(deviation.later)} could evaluate the resource"
+
+
+def _names_commits(causes: Sequence[Cause]) -> bool:
+    """Return whether each cause in a file has its commit."""
+    return all(cause.commit is not None for cause in causes if cause.file)
 
 
 def _list_causes(causes: Sequence[Cause]) -> str:
@@ -169,7 +183,7 @@ def describe_deployed(deployed: Deployed, most: int = 10) -> str:
     name = one_line(deployed.container)
     during = " from {} to {}".format(*map(format_time, deployed.during)) if deployed.during else ""
     if deployed.state == "no":
-        return f"No. The deployments of {name} were read, and there was none{during}."
+        return f"No. The recorded deployments of {name} were read, and there was none{during}."
     if deployed.state == "unknown":
         return sentences([f"Unknown for {name}{during}", deployed.why])
     listed = shorten_list([_format_deployment(event) for event in deployed.deployments], most=most, between="; ")

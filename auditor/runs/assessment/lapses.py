@@ -83,7 +83,8 @@ def find_correction(lapse: Lapse, key: Key, causes: StoredCauses, reference: Cal
     if lapse.closing.status == "pass":
         changed = causes.changed_criteria(key[0], runs, is_explained=bool(explaining))
         rules += [cause for cause in changed if cause not in rules]
-        kind = "corrected"
+        is_past = key[1] == "operation" or (bool(explaining) and all(cause.kind == "time" for cause in explaining))
+        kind = "past event" if is_past else "corrected"
     return Correction(
         kind="rules changed" if rules else kind,
         run=reference(lapse.closing.start),

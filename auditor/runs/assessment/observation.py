@@ -88,13 +88,19 @@ def _unread_activity(assessment: Assessment) -> Iterator[Unobserved]:
 def summarize_runs(assessment: Assessment) -> Iterator[tuple[str, str]]:
     """Yield the statements about the origin of all runs, each with its label."""
     origins = list(assessment.origins.values())
-    writers = Counter(one_line(origin.written_by.partition(", ")[0]) for origin in origins)
+    writers = Counter(map(_name_writer, origins))
     yield "Written by", shorten_list([f"{name} ({plural(count, 'run')})" for name, count in writers.most_common()], 4)
     stamped = sum(bool(origin.timestamp) for origin in origins)
     unproven = (
         "" if stamped == len(origins) else ". Without one, the time of writing is the organization's own statement"
     )
     yield "Independent timestamps", f"{stamped:,} of {plural(len(origins), 'run')}{unproven}"
+
+
+def _name_writer(origin: RunOrigin) -> str:
+    """Return the CI system without the job, or the person."""
+    writer = one_line(origin.written_by)
+    return writer if writer.endswith(", outside CI") else writer.partition(", ")[0]
 
 
 def describe_late_runs(assessment: Assessment) -> str:
@@ -105,7 +111,7 @@ def describe_late_runs(assessment: Assessment) -> str:
     listed = [f"run {origin.number} of {origin.as_of[:10]} ({origin.warning})" for origin in late]
     return (
         f"{len(late):,} of {plural(len(assessment.runs), 'run')} may not show the state at "
-        f"{'its' if len(late) == 1 else 'their'} date: {shorten_list(listed, most=5)}. The list of runs marks each."
+        f"{'its' if len(late) == 1 else 'their'} date: {shorten_list(listed, most=5)}."
     )
 
 

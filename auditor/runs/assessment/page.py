@@ -80,7 +80,7 @@ def render(assessment: Assessment) -> str:
             results={name: wording.result(control) for name, control in assessment.controls.items()},
             causes=_causes(assessment),
             deviations=[
-                (control, deviation)
+                deviation
                 for control in assessment.controls.values()
                 for test in control.tests
                 for deviation in test.deviations

@@ -207,6 +207,7 @@ class _Population:
                 )
             ],
             event=detail.event,
+            requirement=detail.requirement,
             found=self.run_results.messages(failed),
             first=reference(failed[0].start),
             last=reference(failed[-1].last),

@@ -206,11 +206,11 @@ def _control_rows(assessment: Assessment, names: Mapping[str, str]) -> Iterator[
 
 def _finding_rows(assessment: Assessment, *, each_resource: bool) -> Iterator[Row]:
     """Yield a row for each deviation, or for each of its resources."""
-    for name, control, test in _all_aspects(assessment):
+    for name, _, test in _all_aspects(assessment):
         for deviation in test.deviations:
             parts = [_for_resource(deviation, where) for where in deviation.subjects] if each_resource else [deviation]
             for part in parts:
-                yield (part.number, name, one_line(control.title), test.aspect, *_finding_cells(assessment, part))
+                yield (part.number, name, one_line(part.requirement), test.aspect, *_finding_cells(assessment, part))
 
 
 def _for_resource(deviation: Deviation, where: ResourceLocation) -> Deviation:

@@ -257,7 +257,7 @@ def format_change(change: Redefined) -> str:
 
 
 MAX_RULE_CHANGES = 8
-"""Maximum number of changed rules among the limits. All are listed under Scope."""
+"""Maximum number of changed rules among the limits. A separate list contains all."""
 
 
 def format_rule_change(change: RuleChange) -> str:
@@ -267,7 +267,9 @@ def format_rule_change(change: RuleChange) -> str:
 
 
 def _rule_limits(assessment: Assessment) -> Iterator[str]:
-    changes = sorted(assessment.rule_changes, key=lambda change: not change.cause.weakens)
+    changes = sorted(
+        assessment.rule_changes, key=lambda change: (not change.cause.weakens, change.cause.kind == "waiver")
+    )
     yield from (f"{format_rule_change(change)}." for change in changes[:MAX_RULE_CHANGES])
     if (more := len(changes) - MAX_RULE_CHANGES) > 0:
         yield f"The list of changed rules contains {more:,} more."
