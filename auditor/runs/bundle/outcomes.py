@@ -85,7 +85,7 @@ def _csv_rows(data: bytes) -> list[list[str]]:
 def _read_workbook(book: workbook.Workbook) -> Outcomes:
     return _populations(
         {
-            name: [[book.text(cell) for cell in row[:3]] for row in book.rows(part)]
+            name: [[workbook.cell_text(cell) for cell in row[:3]] for row in book.rows(part)]
             for name, part in book.sheets.items()
             if "." in name and "~" not in name  # the number in a shortened ID depends on the other sheets
         }

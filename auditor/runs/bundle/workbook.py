@@ -23,12 +23,11 @@ MAX_GROWTH = 4
 MALFORMED = (InvalidBundle, BundleError, ParseError, LookupError, ValueError, OverflowError, RecursionError)
 """Errors that a damaged workbook can cause."""
 _PART = re.compile(r"[\w.\[\]-]+(/[\w.-]+)*", re.ASCII)
-_STYLES, _STRINGS, _THEME = "xl/styles.xml", "xl/sharedStrings.xml", "xl/theme/theme1.xml"
+_STYLES, _THEME = "xl/styles.xml", "xl/theme/theme1.xml"
 _MAIN = "{http://schemas.openxmlformats.org/spreadsheetml/2006/main}"
 _RELATION = "{http://schemas.openxmlformats.org/officeDocument/2006/relationships}id"
 _IGNORED = frozenset({
-    _STYLES, _STRINGS,  # compared as part of each cell
-    "docProps/app.xml", "docProps/core.xml",
+    "docProps/app.xml",
     f"{_MAIN}fileVersion", f"{_MAIN}calcPr", f"{_MAIN}dimension", f"{_MAIN}sheetData",  # rows are compared separately
     "spans", "customHeight", "defaultThemeVersion", "xWindow", "yWindow", "windowWidth", "windowHeight",
     "{http://www.w3.org/XML/1998/namespace}space",
@@ -67,49 +66,14 @@ class Workbook:
         sheets = self.parse("xl/workbook.xml").iter(f"{_MAIN}sheet")
         return {sheet.attrib["name"]: f"xl/{targets[sheet.get(_RELATION)]}" for sheet in sheets}
 
-    @cached_property
-    def _strings(self) -> list[Element]:
-        return list(self.parse(_STRINGS))
-
-    @cached_property
-    def _styles(self) -> list[object]:
-        """Each cell format, with its font, fill, border and number format instead of their numbers."""
-        root = self.parse(_STYLES)
-        lists = {element.tag.removeprefix(_MAIN): list(element) for element in root}
-        codes = {entry.get("numFmtId"): entry.get("formatCode") for entry in lists.get("numFmts", [])}
-        return [
-            (
-                codes.get(style.get("numFmtId"), style.get("numFmtId")),
-                [_normalize(lists[f"{name}s"][_index(style, f"{name}Id")]) for name in ("font", "fill", "border")],
-                [_normalize(child) for child in style],
-                [_normalize(colors) for colors in lists.get("colors", [])],
-            )
-            for style in lists["cellXfs"]
-        ]
-
     def rows(self, part: str) -> list[Element]:
         """Return the rows of a sheet."""
         return [row for data in self.parse(part).findall(f"{_MAIN}sheetData") for row in data]
 
-    def _values(self, cell: Element) -> list[Element]:
-        """Return the children of a cell, with a shared string instead of its number."""
-        if cell.get("t") != "s":
-            return [part for child in cell for part in (child if child.tag == f"{_MAIN}is" else [child])]
-        return [
-            part
-            for child in cell
-            for part in (self._strings[int(child.text or "")] if child.tag == f"{_MAIN}v" else [child])
-        ]
 
-    def text(self, cell: Element) -> str:
-        """Return the text of a cell."""
-        return "".join(text for value in self._values(cell) for text in value.itertext())
-
-    def appearance(self, cell: Element) -> object:
-        """Return the position, type, value, formula and format of a cell."""
-        attributes = {**cell.attrib, "s": self._styles[_index(cell, "s")]}
-        attributes["t"] = {"s": "inlineStr"}.get(cell.get("t", "n"), cell.get("t", "n"))
-        return cell.tag, attributes, [_normalize(value) for value in self._values(cell)]
+def cell_text(cell: Element) -> str:
+    """Return the text of a cell. The workbooks of an export have no shared strings."""
+    return "".join(cell.itertext())
 
 
 def find_difference(packed: bytes, derived: bytes) -> str:
@@ -122,7 +86,6 @@ def find_difference(packed: bytes, derived: bytes) -> str:
 
 
 def _differences(actual: Workbook, expected: Workbook) -> Iterator[str]:
-    same_formats = all(actual.content(part) == expected.content(part) for part in (_STYLES, _STRINGS))
     for name in sorted(actual.sheets.keys() ^ expected.sheets.keys()):
         yield f"sheet `{name}` is {'added' if name in actual.sheets else 'missing'}"
     for sheet in actual.parse("xl/workbook.xml").iter(f"{_MAIN}sheet"):
@@ -130,9 +93,11 @@ def _differences(actual: Workbook, expected: Workbook) -> Iterator[str]:
             yield f"sheet `{sheet.get('name')}` is hidden"
     for part in sorted((set(actual.parts) ^ set(expected.parts)) - _IGNORED):
         yield f"its part {part} is {'added' if part in actual.parts else 'missing'}"
+    if _layout(actual, _STYLES) != _layout(expected, _STYLES):
+        yield "its fonts, colors or number formats differ"
     names = {part: name for name, part in expected.sheets.items()}
-    for part in expected.parts:
-        if part in _IGNORED or (same_formats and actual.content(part) == expected.content(part)):
+    for part in dict.fromkeys([*names, *expected.parts]):
+        if part in _IGNORED or actual.content(part) == expected.content(part):
             continue
         if part in names:
             yield from (f"sheet `{names[part]}`: {text}" for text in _row_differences(actual, expected, part))
@@ -156,9 +121,9 @@ def _row_differences(actual: Workbook, expected: Workbook, part: str) -> Iterato
         for cell, original in zip(row, derived, strict=False):
             if cell.find(f"{_MAIN}f") is not None:
                 yield f"cell {cell.get('r')} contains a formula"
-            elif (text := actual.text(cell)) != expected.text(original):
-                yield f"cell {cell.get('r')} is `{text[:80]}`, not `{expected.text(original)[:80]}`"
-            elif actual.appearance(cell) != expected.appearance(original):
+            elif (text := cell_text(cell)) != cell_text(original):
+                yield f"cell {cell.get('r')} is `{text[:80]}`, not `{cell_text(original)[:80]}`"
+            elif _normalize(cell) != _normalize(original):
                 yield f"cell {cell.get('r')} has another format"
 
 
@@ -176,10 +141,3 @@ def _normalize(element: Element) -> object:
 def _attributes(element: Element) -> dict[str, str]:
     attributes = {name: value for name, value in element.attrib.items() if name not in _IGNORED}
     return attributes | ({"width": str(int(float(attributes["width"])))} if "width" in attributes else {})
-
-
-def _index(element: Element, attribute: str) -> int:
-    """Return an attribute that refers to an entry of a list."""
-    if not (value := element.get(attribute, "0")).isdecimal():
-        raise ValueError(f"`{value[:20]}` is not the number of a format")
-    return int(value)
