@@ -17,7 +17,7 @@ from auditor.runs.bundle import timestamp
 from auditor.runs.bundle.archive import InvalidBundle
 from auditor.runs.provenance import MAX_DELAY, NOT_RECORDED, compare_times, describe_all, describe_delay
 from auditor.runs.store import Store, record_path
-from auditor.runs.store.timestamps import TIMESTAMPS, read_time, timestamp_path
+from auditor.runs.store.timestamps import TIMESTAMPS, list_timestamps, read_time
 
 WHAT = "origin"
 SHOWN = 5
@@ -39,7 +39,11 @@ def check(store: Store, runs: Sequence[Run], authorities: bytes, *, pseudonyms: 
     origins = describe_all(store, runs)
     existed = _find_earliest_proofs(stamps, last)
     problems = [*_find_timing_problems(origins), *_find_order_problems(origins), *_find_unproven(origins, existed)]
-    details = [*(detail for _, detail in problems), *_describe_timestamps(origins), *_describe_origins(origins)]
+    details = [
+        *(detail for _, detail in problems),
+        *_describe_timestamps(origins, existed),
+        *_describe_origins(origins),
+    ]
     if problems:
         return Check(
             what=WHAT,
@@ -60,14 +64,9 @@ def check(store: Store, runs: Sequence[Run], authorities: bytes, *, pseudonyms: 
     )
 
 
-def has_timestamps(store: Store) -> bool:
-    """Return whether a run has a timestamp."""
-    return any(store.objects.names(TIMESTAMPS))
-
-
 def _read_timestamps(store: Store, last: int, authorities: bytes) -> dict[int, str]:
     """Return the number of each run with a timestamp -> its time. Raises InvalidBundle and BundleError."""
-    numbers = {timestamp_path(number): number for number in range(1, last + 1)}
+    numbers = list_timestamps(store.objects, last)
     times = {}
     for path in store.objects.names(TIMESTAMPS):
         if path not in numbers:
@@ -115,8 +114,10 @@ def _find_timing_problems(origins: Sequence[RunOrigin]) -> Iterator[tuple[str, s
             first = found[0]
             yield (
                 f"{_count(found, origins, 'was', 'were')} written more than {_LIMIT} {side} the date of the run.",
-                f"written {timing}: {_format_numbers(found)}. Run {first.number} is dated {first.as_of}, but was "
-                f"written at {first.written_at}, {describe_delay(first.as_of, first.written_at)}.",
+                (
+                    f"written {timing}: {_format_numbers(found)}. Run {first.number} is dated {first.as_of}, but was "
+                    f"written at {first.written_at}, {describe_delay(first.as_of, first.written_at)}."
+                ),
             )
     if found := [origin for origin in origins if origin.timing == "not recorded"]:
         yield (
@@ -152,25 +153,31 @@ def _find_unproven(origins: Sequence[RunOrigin], existed: Mapping[int, str]) -> 
         if found := [origin for origin in covered if compare_times(origin.as_of, existed[origin.number]) == timing]:
             first, time = found[0], existed[found[0].number]
             yield (
-                f"{_count(found, origins, 'was', 'were')} first timestamped more than {_LIMIT} {side} the date of the "
-                f"run, and could have been created {'afterwards' if timing == 'late' else 'in advance'}.",
-                f"timestamped {timing}: {_format_numbers(found)}. Run {first.number} is dated {first.as_of}, but the "
-                f"first timestamp that covers it is from {time}, {describe_delay(first.as_of, time)}.",
+                (
+                    f"{_count(found, origins, 'was', 'were')} first timestamped more than {_LIMIT} {side} the date of the "
+                    f"run, and could have been created {'afterwards' if timing == 'late' else 'in advance'}."
+                ),
+                (
+                    f"timestamped {timing}: {_format_numbers(found)}. Run {first.number} is dated {first.as_of}, but the "
+                    f"first timestamp that covers it is from {time}, {describe_delay(first.as_of, time)}."
+                ),
             )
     if found := [origin for origin in origins if origin.number not in existed]:
         yield (
-            f"{_count(found, origins, 'has', 'have')} no independent timestamp, and could have been created "
-            "afterwards with a false clock.",
+            (
+                f"{_count(found, origins, 'has', 'have')} no independent timestamp, and could have been created "
+                "afterwards with a false clock."
+            ),
             f"no independent timestamp: {_format_numbers(found)}",
         )
 
 
-def _describe_timestamps(origins: Sequence[RunOrigin]) -> Iterator[str]:
+def _describe_timestamps(origins: Sequence[RunOrigin], existed: Mapping[int, str]) -> Iterator[str]:
     """Yield the runs that have a timestamp, and those that only the timestamp of a later run covers."""
     if stamped := [origin for origin in origins if origin.timestamp]:
         yield f"independent timestamp: {_format_numbers(stamped)}"
-        if others := [origin for origin in origins if not origin.timestamp and origin.number < stamped[-1].number]:
-            yield f"covered only by the timestamp of a later run: {_format_numbers(others)}"
+    if others := [origin for origin in origins if not origin.timestamp and origin.number in existed]:
+        yield f"covered only by the timestamp of a later run: {_format_numbers(others)}"
 
 
 def _describe_origins(origins: Sequence[RunOrigin]) -> Iterator[str]:
