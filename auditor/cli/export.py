@@ -76,7 +76,6 @@ def command(
     from auditor.model.assessment import Sample
     from auditor.model.bundle import ExportInputs
     from auditor.policy import frameworks
-    from auditor.reports.words import plural
     from auditor.runs.assessment import responses
     from auditor.runs.assessment.wording import REGISTER_OMITTED
     from auditor.runs.bundle import deriving, register, selection, timestamp, writing
@@ -152,12 +151,18 @@ def command(
     _report_unmatched(path, unmatched)
     if omitted:
         common.print_note(REGISTER_OMITTED)
-    if target != "-":
-        changes = f" and a register of {plural(len(packed.register.rows), 'change')}" if packed else ""
-        common.print_note(
-            f"Wrote {target} with {plural(len(complete), 'run')}{changes}.{'' if sign else ' The bundle is not signed.'}"
-        )
+    _report_bundle(target, len(complete), len(packed.register.rows) if packed else None, is_signed=bool(sign))
     return 0
+
+
+def _report_bundle(target: str, run_count: int, change_count: int | None, *, is_signed: bool) -> None:
+    """Print what a bundle contains, unless it was written to stdout. `change_count` is None without a register."""
+    from auditor.reports.words import plural
+
+    if target != "-":
+        changes = f" and a register of {plural(change_count, 'change')}" if change_count is not None else ""
+        unsigned = "" if is_signed else " The bundle is not signed."
+        common.print_note(f"Wrote {target} with {plural(run_count, 'run')}{changes}.{unsigned}")
 
 
 def _copy(file: BinaryIO, target: str) -> None:

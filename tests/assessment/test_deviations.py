@@ -187,7 +187,7 @@ def test_days_of_late_runs_are_marked(twice):
         ("2026-11-09", "2026-11-09", "activity not read"),
     ]
     assert "not written at their date: 2026-11-06." in text_of(twice["index.html"])
-    assert "not written at their date: 6" in rows(twice["tables/deviations.csv"])[1]["History"]
+    assert "not written at their date: run 6" in rows(twice["tables/deviations.csv"])[1]["History"]
     late = rows(twice["tables/runs.csv"])[5]
     assert (late["Timing"], late["Written by"], late["Commit"]) == ("late", "GitHub Actions, audit #6", "3f2a9c1b7d10")
 
@@ -294,6 +294,7 @@ def test_resource_that_returns_has_two_deviations(story):
     assert [row["Ending"] for row in story.deviations()] == ["removed", "not corrected"]
 
 
+OPERATION = {"aspects": ["operation"], "assessed": ["operation"]}
 READ = {"environment": {f"{APP}#environments/production": Environment(at=AT, name="production")}}
 
 
@@ -352,8 +353,31 @@ def test_deployments_of_the_register_count(story, deployed, start, state):
     coverage = Coverage(topic="deployments", source="GitHub's deployments", start=moment(start))
     reading = Reading(repository=APP, read_at=moment(9), deployments=[record], coverage=[coverage])
     storing.ReadingWriter(story.store).add(reading)
-    register = build_register([reading], RegisterSettings(), organization="my-org")
+    register = build_register([reading], RegisterSettings(), organization="my-org", start="", end="")
     assert story.deviations(register=register)[0]["Deployed"] == state
+
+
+def test_deployment_with_a_finding_is_deployed(story):
+    identity = f"{APP}#deployments/1"
+    facts = {"deployment": {identity: deployment(moment(1, "12:00"))}}
+    story.run(2, None, facts=facts, results=[gate("fail", identity, aspect="operation")], **with_control(**OPERATION))
+    [row] = story.deviations()
+    assert (row["Dates"], row["Ending"], row["Deployed"], row["Hours at least"]) == (
+        "2026-11-01",
+        "past event",
+        "yes",
+        "",
+    )
+
+
+@pytest.mark.parametrize(("contained", "state"), [(True, "yes"), (False, "unknown")])
+def test_change_is_deployed_with_a_later_commit(story, contained, state):
+    change = replace(next(iter(auditing.demo().change.values())), when=moment(1), commit="d" * 40)
+    identity = f"{APP}@main/{change.commit[:12]}"
+    later = deployment(moment(1, "12:00"), commits=[change.commit] if contained else [])
+    facts = {"change": {identity: change}, "deployment": {f"{APP}#deployments/1": later}}
+    story.run(2, None, facts=facts, results=[gate("fail", identity, aspect="operation")], **with_control(**OPERATION))
+    assert story.deviations()[0]["Deployed"] == state
 
 
 def test_response_belongs_to_one_lapse(story):

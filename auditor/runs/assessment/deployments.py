@@ -67,6 +67,8 @@ class DeploymentLog:
         self._runs = {run.number: _RunWithActivity(head["start"], head["end"], run) for head, run in heads if head}
         self._chain = _fewest_runs(list(self._runs.values()))
         self._loaded: dict[int, dict[str, _Records]] = {}
+        self._found: dict[tuple[object, ...], Deployed] = {}
+        """Results by repository or cluster and by runs, which many deviations have in common."""
 
     def find(self, deviation: Deviation, containers: Mapping[str, str]) -> list[Deployed]:
         """Return the deployments during a deviation, for each of its repositories and clusters. `containers` contains
@@ -76,13 +78,15 @@ class DeploymentLog:
             return [self._find_event(name, deviation, deviation.event) for name in names]
         closing = deviation.correction.run
         window = ((deviation.earlier or deviation.first).as_of, closing.as_of if closing else self._last)
-        is_cluster = {name for name in names if name == ORGANIZATION or containers.get(name) == "cluster"}
-        return [
-            self._find_anywhere(name, deviation, window)
-            if name in is_cluster
-            else self._find_in_repository(name, deviation, window)
-            for name in names
-        ]
+        found = []
+        for name in names:
+            key = (name, deviation.earlier, deviation.first, deviation.last, closing, deviation.correction.kind)
+            if key not in self._found:
+                is_repository = name != ORGANIZATION and containers.get(name) != "cluster"
+                search = self._find_in_repository if is_repository else self._find_anywhere
+                self._found[key] = search(name, deviation, window)
+            found.append(self._found[key])
+        return found
 
     def _find_in_repository(self, name: str, deviation: Deviation, window: Interval) -> Deployed:
         sources = [(self._load(entry).get(name.lower()), entry) for entry in self._select_runs(deviation, window)]
@@ -258,7 +262,7 @@ def _lists(records: _Records, product: str) -> bool:
 def _explain_open_end(deviation: Deviation) -> str:
     """Return why a deviation can have existed outside the time that was searched, or "" if it cannot."""
     if deviation.earlier is None:
-        return "There was no deployment in this time, but the deviation may have begun earlier."
+        return "No deployment is recorded for this time, but the deviation may have begun earlier."
     if deviation.correction.kind != "corrected":
-        return "There was no deployment in this time, but the deviation may have continued after it."
+        return "No deployment is recorded for this time, but the deviation may have continued after it."
     return ""

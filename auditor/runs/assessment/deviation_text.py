@@ -94,8 +94,8 @@ def describe_duration(assessment: Assessment, deviation: Deviation) -> str:
     if deviation.unconfirmed:
         texts.append(f"{plural(deviation.unconfirmed, 'run')} in between could not evaluate it")
     bounds = filter(None, (deviation.earlier, deviation.first, deviation.last, deviation.correction.run))
-    if doubtful := [str(run.run) for run in dict.fromkeys(bounds) if assessment.origins[run.run].warning]:
-        texts.append(f"These times rest on runs that were not written at their date: {', '.join(doubtful)}")
+    if doubtful := [f"run {run.run}" for run in dict.fromkeys(bounds) if assessment.origins[run.run].warning]:
+        texts.append(f"These times depend on runs that were not written at their date: {', '.join(doubtful)}")
     return sentences(texts)
 
 
@@ -181,7 +181,8 @@ def deployed_state(deployed: Sequence[Deployed]) -> DeployedState:
 def describe_deployed(deployed: Deployed, most: int = 10) -> str:
     """Return the deployments of one repository or cluster. At most `most` are listed."""
     name = one_line(deployed.container)
-    during = " from {} to {}".format(*map(format_time, deployed.during)) if deployed.during else ""
+    start, end = deployed.during or ("", "")
+    during = f" from {format_time(start)} to {format_time(end)}" if start != end else ""
     if deployed.state == "no":
         return f"No. The recorded deployments of {name} were read, and there was none{during}."
     if deployed.state == "unknown":
