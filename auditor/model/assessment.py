@@ -88,6 +88,8 @@ class ResourceLocation(Record, frozen=True, kw_only=True):
     """File and line, or the request to a server."""
     page: str = ""
     """URL where a person can see the same."""
+    unconfirmed: int = 0
+    """Number of runs during the deviation that could not evaluate the resource."""
 
 
 class Exemption(Record, frozen=True, kw_only=True):
@@ -207,8 +209,6 @@ class Deviation(Record, frozen=True, kw_only=True):
     """Number of runs in which no waiver covered it."""
     waivers: list[Exemption] = []
     """Waivers that covered it."""
-    unconfirmed: int = 0
-    """Number of runs between `first` and `last` that could not evaluate the resource."""
     causes: list[Cause] = []
     """Changes that began it. Empty if none are recorded."""
     correction: Correction

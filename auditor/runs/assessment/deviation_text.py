@@ -91,8 +91,9 @@ def describe_duration(assessment: Assessment, deviation: Deviation) -> str:
         texts.append(f"It ended between {last} and {_format_run(deviation.correction.run)}")
     elif deviation.first != deviation.last:
         texts.append(f"It was last found on {last}")
-    if deviation.unconfirmed:
-        texts.append(f"{plural(deviation.unconfirmed, 'run')} in between could not evaluate it")
+    if unconfirmed := max(where.unconfirmed for where in deviation.subjects):
+        resources = "it" if len(deviation.subjects) == 1 else "all resources"
+        texts.append(f"{plural(unconfirmed, 'run')} in between could not evaluate {resources}")
     bounds = filter(None, (deviation.earlier, deviation.first, deviation.last, deviation.correction.run))
     if doubtful := [f"run {run.run}" for run in dict.fromkeys(bounds) if assessment.origins[run.run].warning]:
         texts.append(f"These times depend on runs that were not written at their date: {', '.join(doubtful)}")

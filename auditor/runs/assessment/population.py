@@ -204,6 +204,7 @@ class _Population:
                     container=container if is_within(key[2], container) else detail.container,
                     place=detail.place,
                     page=detail.page,
+                    unconfirmed=lapse.unconfirmed,
                 )
             ],
             event=detail.event,
@@ -217,7 +218,6 @@ class _Population:
             end=lapses.state_after(lapse, partial(self._explain_absence, key)),
             unwaived=sum(span.end - span.start for span in failed if span.status == "fail"),
             waivers=self._waivers(key, failed),
-            unconfirmed=lapse.unconfirmed,
             causes=began,
             correction=Correction(kind="past event")
             if detail.event is not None
