@@ -25,7 +25,8 @@ End = Literal["lasts", "in order", "not determined", "not evaluated", "not there
 CorrectionKind = Literal["corrected", "not corrected", "rules changed", "removed", "unknown", "past event"]
 """How a deviation ended. Only `corrected` means that the resource passes under the same rules. `rules changed`: a
 change of the rules can explain why it no longer fails; `removed`: the resource no longer exists, or the control no
-longer applies to it; `unknown`: no later run could evaluate it; `past event`: it cannot be undone."""
+longer applies to it; `unknown`: no later run could evaluate it; `past event`: it is about past activity, which
+cannot be undone."""
 DeployedState = Literal["yes", "possibly", "unknown", "no"]
 """Whether something was deployed to production during a deviation. `possibly`: only between two runs, when the
 deviation may have existed, or it is unknown whether the deployments concern the resource."""
@@ -87,6 +88,8 @@ class ResourceLocation(Record, frozen=True, kw_only=True):
     """File and line, or the request to a server."""
     page: str = ""
     """URL where a person can see the same."""
+    unconfirmed: int = 0
+    """Number of runs during the deviation that could not evaluate the resource."""
 
 
 class Exemption(Record, frozen=True, kw_only=True):
@@ -185,6 +188,8 @@ class Deviation(Record, frozen=True, kw_only=True):
     """Resources with their locations."""
     event: Event | None = None
     """Event. null for deviations that existed for some time."""
+    requirement: str = ""
+    """Title of the control in the runs that found it. It contains the parameters of that time."""
     found: list[str]
     """Messages of the findings."""
     first: Seen
@@ -204,8 +209,6 @@ class Deviation(Record, frozen=True, kw_only=True):
     """Number of runs in which no waiver covered it."""
     waivers: list[Exemption] = []
     """Waivers that covered it."""
-    unconfirmed: int = 0
-    """Number of runs between `first` and `last` that could not evaluate the resource."""
     causes: list[Cause] = []
     """Changes that began it. Empty if none are recorded."""
     correction: Correction

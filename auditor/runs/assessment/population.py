@@ -204,9 +204,11 @@ class _Population:
                     container=container if is_within(key[2], container) else detail.container,
                     place=detail.place,
                     page=detail.page,
+                    unconfirmed=lapse.unconfirmed,
                 )
             ],
             event=detail.event,
+            requirement=detail.requirement,
             found=self.run_results.messages(failed),
             first=reference(failed[0].start),
             last=reference(failed[-1].last),
@@ -216,7 +218,6 @@ class _Population:
             end=lapses.state_after(lapse, partial(self._explain_absence, key)),
             unwaived=sum(span.end - span.start for span in failed if span.status == "fail"),
             waivers=self._waivers(key, failed),
-            unconfirmed=lapse.unconfirmed,
             causes=began,
             correction=Correction(kind="past event")
             if detail.event is not None
