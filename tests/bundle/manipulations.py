@@ -76,14 +76,15 @@ def export(runs: Iterable[NewRun], period: str = PERIOD, *, register: bool = Fal
         if pruned:
             prune(store, 86400)
         Path("key.pem").write_bytes(making.KEY)
-        export_command.main(["--store", "store", "--period", period, "--sign-key", "key.pem"], standalone_mode=False)
+        options = ["--period", period] if period else []
+        export_command.main(["--store", "store", "--sign-key", "key.pem", *options], standalone_mode=False)
         return Path("evidence.zip").read_bytes()
 
 
 @functools.cache
 def honest_bundle() -> bytes:
     """Return a bundle with three daily runs and a register. The second and third run have findings."""
-    return export(map(new_run, range(3)), register=True)
+    return export(map(new_run, range(3)), "", register=True)
 
 
 def sign_again(files: Files) -> bytes:
@@ -230,7 +231,7 @@ MANIPULATIONS = {
             edited(set_keys(INPUTS, version="0.1.0 found no deviation and")), "runs", "wrong", "cannot be read.*version",
         ),
         "rename that the page omits": (
-            edited(set_keys(INPUTS, renamed={"my-org/old": "my-org/new"})), "pages", "wrong", "evidence.xlsx: sheet",
+            edited(set_keys(INPUTS, renamed={"my-org/old": "my-org/new"})), "pages", "wrong", "index.html: .*declares these renames",
         ),
         "control renamed to another": (
             edited(set_keys(INPUTS, renamed_controls={"duties.gate_quorum": "duties.gate_approvers"})),

@@ -10,29 +10,44 @@ import zipfile
 import jsonschema
 import msgspec
 import pytest
+from msgspec.structs import replace
 
 from auditor import schemas
-from auditor.runs.bundle import MANIFEST, reevaluate, signing, verifying
+from auditor.policy import library
+from auditor.runs.bundle import MANIFEST, deriving, reevaluate, register, signing, verifying
 from tests.bundle import making, manipulations
 from tests.bundle.manipulations import MANIPULATIONS, honest_bundle
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
 
 EXIT_CODES = {"wrong": 1, "not checked": 2, "not proven": 0}
-_EVALUATIONS = {}
+_CACHE = {}
 
 
-@pytest.fixture(autouse=True)
-def _evaluate_each_run_once(monkeypatch):
-    """Most bundles contain the same runs."""
-    evaluate = reevaluate._evaluate_again
+def cache(monkeypatch, module, name, key):
+    """Call a function only once for arguments with the same key."""
+    function = getattr(module, name)
 
-    def cached(run, *arguments):
-        key = run.report.tree, run.evidence.tree, run.as_of, run.policies, run.build
-        if key not in _EVALUATIONS:
-            _EVALUATIONS[key] = evaluate(run, *arguments)
-        return _EVALUATIONS[key]
+    def cached(*arguments):
+        entry = name, repr(key(*arguments))
+        if entry not in _CACHE:
+            _CACHE[entry] = function(*arguments)
+        return _CACHE[entry]
 
-    monkeypatch.setattr(reevaluate, "_evaluate_again", cached)
+    monkeypatch.setattr(module, name, cached)
+
+
+@pytest.fixture
+def _cached_steps(monkeypatch):
+    """Most bundles contain the same runs, so the slow steps get the same arguments."""
+    cache(monkeypatch, library, "load_stored", lambda modules: hash(frozenset(modules.items())))
+    cache(monkeypatch, reevaluate, "_evaluate_again", lambda run, *_: (run.report, run.evidence, run.policies, run.build))
+    cache(monkeypatch, register, "render", lambda changes: changes)
+    cache(
+        monkeypatch,
+        deriving,
+        "assessment_files",
+        lambda store, inputs, changes: (store.runs(), list(store.objects.names("contents")), replace(inputs, build=""), changes),
+    )
 
 
 def verify(data, tmp_path):
@@ -55,6 +70,7 @@ def test_honest_bundle_is_proven_except_for_its_times(tmp_path):
         jsonschema.validate(document, json.loads(schemas.generate(name)))
 
 
+@pytest.mark.usefixtures("_cached_steps")
 @pytest.mark.parametrize("name", MANIPULATIONS)
 def test_manipulation_is_rejected_or_marked(name, tmp_path):
     manipulation = MANIPULATIONS[name]
@@ -66,6 +82,7 @@ def test_manipulation_is_rejected_or_marked(name, tmp_path):
     assert result.exit_code == EXIT_CODES[manipulation.state]
 
 
+@pytest.mark.usefixtures("_cached_steps")
 def test_unverified_pages_can_be_written_again(auditor, tmp_path):  # noqa: F811
     """The last line marks the pages, and the folder contains the true ones."""
     (tmp_path / "evidence.zip").write_bytes(MANIPULATIONS["added sentence, other build"]())
@@ -78,6 +95,7 @@ def test_unverified_pages_can_be_written_again(auditor, tmp_path):  # noqa: F811
     assert (again.code, "the folder is not empty" in again.err) == (2, True)
 
 
+@pytest.mark.usefixtures("_cached_steps")
 def test_first_record_after_the_period_is_included(tmp_path):
     data = manipulations.export(map(manipulations.new_run, range(3)), "2026-11-24..2026-11-24")
     assert [path for path in making.read_zip(data) if path.startswith("store/runs/")] == [
