@@ -1,7 +1,6 @@
 """Notifications of regressions."""
 
 import json
-import os
 import time
 
 import pytest
@@ -10,7 +9,7 @@ from auditor.changes.compare import Sides, compare
 from auditor.changes.notify import forms, notify, posting
 from auditor.changes.notify.summary import summarize
 from tests.github.wire import Answer
-from tests.notifying.receivers import SECRET, Receiver, find_interpreted_text
+from tests.notifying.receivers import SECRET, find_interpreted_text
 from tests.reports import compared, minimal
 
 HOSTILE = (
@@ -22,29 +21,6 @@ RUN = {
     "GITHUB_REPOSITORY": "my-org/rules",
     "GITHUB_RUN_ID": "7",
 }
-
-
-@pytest.fixture(autouse=True)
-def _isolated_environment(monkeypatch):
-    for name in list(os.environ):
-        if name.startswith(("GITHUB_", "CI_", "BUILD_", "AUDITOR_NOTIFY")):
-            monkeypatch.delenv(name)
-
-
-@pytest.fixture
-def receiver(monkeypatch):
-    """Return a function that starts a webhook for a format and configures it."""
-    made = []
-
-    def make(form="json"):
-        made.append(Receiver(form))
-        monkeypatch.setenv("AUDITOR_NOTIFY_URL", made[-1].url + SECRET)
-        monkeypatch.setenv("AUDITOR_NOTIFY_FORM", form)
-        return made[-1]
-
-    yield make
-    for result in made:
-        result.close()
 
 
 def report_with_findings(*results):
@@ -81,13 +57,10 @@ def test_new_findings_are_sent(receiver, monkeypatch, form, count):
 def test_nothing_is_sent_without_regressions(receiver, changes):
     there, report = receiver(), compared.report()
     if changes == "nothing new":
-        calm = [
-            difference
-            for difference in report.comparison.differences
-            if difference.change not in {"newly failing", "worse"}
-        ]
-        assert calm
-        changes = {"comparison": minimal.changed(report.comparison, differences=calm)}
+        (finding,) = compared.many(1).comparison.differences
+        calm = [minimal.changed(finding, change=change) for change in ("fails otherwise", "out of period")]
+        calm += [minimal.changed(finding, change=change, aspect="operation") for change in ("gone", "fixed")]
+        changes = {"comparison": minimal.changed(report.comparison, differences=calm, causes=[])}
     assert notify(minimal.changed(report, **changes)) is None
     assert there.asked == 0
 
@@ -111,7 +84,8 @@ def test_results_are_sorted_by_severity():
     controls = report.controls | {low.control: minimal.changed(report.controls[low.control], severity="low")}
     found = summarize(minimal.changed(report, controls=controls))
     assert [result.subject for result in found.results] == ["b", "a"]
-    assert (found.results[0].link, found.results[0].link_text) == (page, "pull request 43")
+    assert found.results[0].link == page
+    assert f"<{page}|pull request 43>" in forms.slack_message(found)["text"]
 
 
 @pytest.mark.parametrize("form", ["slack", "teams", "json"])
