@@ -68,9 +68,10 @@ def test_a_stored_bundle_is_verified(version):
     folder = STORED / version
     key = signing.public_key((folder / "evidence.pub").read_bytes(), "evidence.pub")
     found = verifying.verify(folder / "evidence.zip", verifying.TrustAnchors(key=key))
-    assert {check.what: check.state for check in found.checks} == dict.fromkeys(verifying.CHECKS, "proven") | {
-        "time": "not proven"
-    }
+    states = {check.what: check.state for check in found.checks}
+    assert [name for name in states if states[name] != "proven"] == ["time", "origin", "judgement", "pages"]
+    assert found.exit_code == 0
+    assert "All statuses are the same" in next(check.said for check in found.checks if check.what == "judgement")
 
 
 @pytest.mark.parametrize("version", VERSIONS)

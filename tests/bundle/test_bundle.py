@@ -1,5 +1,6 @@
 """Contents, reproducibility and verification of evidence bundles."""
 
+import itertools
 import json
 import subprocess
 import zipfile
@@ -19,14 +20,18 @@ def verify(data, tmp_path, **trusted):
     return verifying.verify(path, verifying.TrustAnchors(**trusted))
 
 
+def judgement(verification):
+    return next(check for check in verification.checks if check.what == "judgement")
+
+
 def test_signed_bundle_is_verified(tmp_path):
-    """Without a timestamp, the time is not proven."""
+    """Without a timestamp, the times are not proven. The pages of this bundle are placeholders."""
     result = verify(making.make_bundle(), tmp_path, key=signing.public_key(making.PUBLIC, "key"))
     states = {check.what: check.state for check in result.checks}
-    assert states == dict.fromkeys(verifying.CHECKS, "proven") | {"time": "not proven", "origin": "not proven"}
+    assert [name for name, state in states.items() if state != "proven"] == ["time", "origin", "pages"]
     assert result.exit_code == 0
     assert result.manifest["asked"] == making.ASKED
-    assert "All reports are identical" in result.checks[-2].said
+    assert "All reports are identical" in judgement(result).said
 
 
 def test_bundles_are_reproducible():
@@ -65,12 +70,12 @@ def test_other_build_compares_statuses(tmp_path, monkeypatch):
     """Messages and built-in policies of another build can differ."""
     data = making.make_bundle()
     monkeypatch.setattr(reevaluate.package_data, "build_hash", lambda: "another")
-    monkeypatch.setattr(reevaluate.json, "sha256", lambda _: "another")
+    monkeypatch.setattr(reevaluate.json, "sha256", lambda _, numbers=itertools.count(): str(next(numbers)))
     monkeypatch.setattr(reevaluate, "_changed_policies", lambda _: ["policies/controls/duties/gate_quorum.rego"])
     result = verify(data, tmp_path)
     assert result.exit_code == 0
-    assert "All statuses are the same. 0 reports are identical" in result.checks[-2].said
-    assert result.checks[-2].details[0].startswith("1 built-in policy differs from this build")
+    assert "All statuses are the same, but other content differs in 3 reports" in judgement(result).said
+    assert judgement(result).details[0].startswith("1 built-in policy differs from this build")
 
 
 def test_earlier_version_cannot_evaluate(tmp_path, monkeypatch):
@@ -78,7 +83,7 @@ def test_earlier_version_cannot_evaluate(tmp_path, monkeypatch):
     monkeypatch.setattr(reevaluate, "__version__", "0.0.9")
     result = verify(making.make_bundle(), tmp_path)
     assert result.exit_code == 2
-    assert result.checks[-2].state == "not checked"
+    assert judgement(result).state == "not checked"
 
 
 @pytest.mark.parametrize(
@@ -114,7 +119,7 @@ def test_first_and_last_unchanged_run_are_evaluated():
 
 def test_random_selection_is_not_proven(tmp_path):
     """The output lists the selected runs."""
-    result = verifying.verify(making.save_bundle(tmp_path), verifying.TrustAnchors(), most=1).checks[-2]
+    result = judgement(verifying.verify(making.save_bundle(tmp_path), verifying.TrustAnchors(), most=1))
     assert (result.state, result.said[:11]) == ("not proven", "1 of 3 runs")
     assert result.details[0] in {f"selected at random: {number}" for number in (1, 2, 3)}
 
@@ -130,5 +135,5 @@ def test_verification_as_json(tmp_path):
     import msgspec
 
     result = json.loads(msgspec.json.encode(verify(making.make_bundle(), tmp_path)))
-    assert {"file", "sha256", "manifest", "checks", "exit_code"} == result.keys()
+    assert {"schema_version", "conclusion", "file", "sha256", "manifest", "checks", "exit_code"} == result.keys()
     assert {"what", "state", "said", "details", "hint"} == result["checks"][0].keys()

@@ -43,11 +43,11 @@ def export(run, tmp_path, *options):
     return read_zip((tmp_path / "evidence.zip").read_bytes())
 
 
-def verify(run, tmp_path, files=None):
+def verify(run, tmp_path, files=None, index=-1):
     """Return the last check of the bundle, or of one with these files and matching hashes."""
     if files is not None:
         (tmp_path / "evidence.zip").write_bytes(write_zip(files))
-    return json.loads(run("verify", "evidence.zip", "--format", "json").out)["checks"][-1]
+    return json.loads(run("verify", "evidence.zip", "--format", "json").out)["checks"][index]
 
 
 def edit_json(files, path, change):
@@ -65,7 +65,8 @@ def test_the_first_day_without_a_run(run, tmp_path):
         f"register/register.{name}" for name in ("html", "xlsx", "json")
     }
     check = verify(run, tmp_path)
-    assert (check["what"], check["state"]) == ("register", "proven")
+    assert (check["what"], check["state"]) == ("pages", "proven")
+    assert verify(run, tmp_path, index=-2)["state"] == "proven"
     rows = json.loads(files[REGISTER])["rows"]
     seed, name = re.search(r"printf \S+ (\d+) (\w+) ", files["register/register.html"].decode()).groups()
     drawn = sorted((row["id"] for row in rows), key=lambda row: sample_order(int(seed), name, row))[:8]
@@ -79,6 +80,7 @@ def test_verify_finds_a_changed_register(run, tmp_path):
     """Matching hashes do not hide a removed deviation, another approver, a missing reading or another page."""
     files = export(run, tmp_path)
     other_build = edit_json(files, "register/inputs.json", lambda inputs: inputs.update(build="other"))
+    other_build = edit_json(other_build, "inputs.json", lambda inputs: inputs.update(build="other"))
     readings = sorted(path for path in files if path.startswith("store/register/readings/"))
     content = next(path for path in files if path.startswith("store/register/contents/"))
 
@@ -105,8 +107,8 @@ def test_verify_finds_a_changed_register(run, tmp_path):
     assert {name: verify(run, tmp_path, bundle)["state"] for name, bundle in forged.items()} == dict.fromkeys(
         forged, "wrong"
     )
-    assert verify(run, tmp_path, {**files, "register/register.html": b"<p>All passed"})["state"] == "not proven"
-    assert "Its texts differ" in verify(run, tmp_path, edit_json(other_build, REGISTER, reword))["details"][-1]
+    assert verify(run, tmp_path, {**files, "register/register.html": b"<p>All passed"})["state"] == "wrong"
+    assert "Its texts differ" in verify(run, tmp_path, edit_json(other_build, REGISTER, reword), -2)["details"][-1]
 
 
 @pytest.mark.slow
@@ -133,7 +135,7 @@ def test_a_store_with_a_run(run, tmp_path):
     files = export(run, tmp_path, "--pseudonyms")
     assert [path for path in files if "register" in path] == []
     assert b"The register of changes is not included" in files["index.html"]
-    assert verify(run, tmp_path)["what"] == "answers"
+    assert verify(run, tmp_path, index=-2)["what"] == "answers"
 
 
 def test_pseudonyms_without_a_run(run, tmp_path):
