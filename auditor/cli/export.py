@@ -115,8 +115,8 @@ def command(
                 exported = replace_names(original, complete, folder, lambda step: progress(f"Replacing names: {step}"))
                 selected = complete = exported.runs()
             progress("Writing the report for the assessor")
-            # a record can name a person
-            records = 0 if pseudonyms and not complete else selection.count_records(exported.runs(), selected)
+            # original records can name people
+            records = len(complete) if pseudonyms else selection.count_records(all_runs, selected)
             included = selection.select(exported, complete, records, packed.objects if packed else ())
             names = runs.names(runs.settings(store)) if not (demo or evidence) else NO_RENAMES
             inputs = ExportInputs(

@@ -90,7 +90,9 @@ def honest_bundle() -> bytes:
 def sign_again(files: Files) -> bytes:
     """Return a bundle with these files, matching hashes and a valid signature."""
     files = read_zip(write_zip(files))
-    return write_zip({**files, SIGNATURE: signing.sign_with_key(making.KEY, "key").envelope(files[MANIFEST])}, anew=False)
+    return write_zip(
+        {**files, SIGNATURE: signing.sign_with_key(making.KEY, "key").envelope(files[MANIFEST])}, anew=False
+    )
 
 
 def edited(*edits: Edit) -> Callable[[], bytes]:

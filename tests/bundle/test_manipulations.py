@@ -14,7 +14,7 @@ from msgspec.structs import replace
 
 from auditor import schemas
 from auditor.policy import library
-from auditor.runs.bundle import MANIFEST, deriving, reevaluate, register, signing, verifying
+from auditor.runs.bundle import MANIFEST, pages, reevaluate, signing, verifying
 from tests.bundle import making, manipulations
 from tests.bundle.manipulations import MANIPULATIONS, honest_bundle
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
@@ -40,13 +40,14 @@ def cache(monkeypatch, module, name, key):
 def _cached_steps(monkeypatch):
     """Most bundles contain the same runs, so the slow steps get the same arguments."""
     cache(monkeypatch, library, "load_stored", lambda modules: hash(frozenset(modules.items())))
-    cache(monkeypatch, reevaluate, "_evaluate_again", lambda run, *_: (run.report, run.evidence, run.policies, run.build))
-    cache(monkeypatch, register, "render", lambda changes: changes)
+    cache(
+        monkeypatch, reevaluate, "_evaluate_again", lambda run, *_: (run.report, run.evidence, run.policies, run.build)
+    )
     cache(
         monkeypatch,
-        deriving,
-        "assessment_files",
-        lambda store, inputs, changes: (store.runs(), list(store.objects.names("contents")), replace(inputs, build=""), changes),
+        pages,
+        "derive",
+        lambda store, inputs, runs, changes: (store.runs(), runs, replace(inputs, build=""), changes),
     )
 
 
@@ -65,7 +66,10 @@ def test_honest_bundle_is_proven_except_for_its_times(tmp_path):
     result = verify(honest_bundle(), tmp_path)
     assert states(result) == dict.fromkeys(verifying.CHECKS, "proven") | {"time": "not proven", "origin": "not proven"}
     assert "show what the runs contain. Not proven: when the runs were written; when the bundle" in result.conclusion
-    documents = {"verification": msgspec.to_builtins(result), "manifest": json.loads(making.read_zip(honest_bundle())[MANIFEST])}
+    documents = {
+        "verification": msgspec.to_builtins(result),
+        "manifest": json.loads(making.read_zip(honest_bundle())[MANIFEST]),
+    }
     for name, document in documents.items():
         jsonschema.validate(document, json.loads(schemas.generate(name)))
 

@@ -52,7 +52,12 @@ def test_bundle_contains_the_responses(auditor):
     cluster remain open."""
     assert auditor("export", "--demo").code == 0
     checks = json.loads(auditor("verify", "evidence.zip", "--format", "json").out)["checks"]
-    assert [check["what"] for check in checks if check["state"] != "proven"] == ["signature", "time", "origin", "answers"]
+    assert [check["what"] for check in checks if check["state"] != "proven"] == [
+        "signature",
+        "time",
+        "origin",
+        "answers",
+    ]
     assert checks[-2]["said"].startswith("The recorded responses of 1 run match the evidence")
     assert checks[-2]["details"] == ["run 1: a part was not compared: responses of running clusters are not compared"]
 
