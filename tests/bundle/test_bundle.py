@@ -70,7 +70,8 @@ def test_other_build_compares_statuses(tmp_path, monkeypatch):
     """Messages and built-in policies of another build can differ."""
     data = making.make_bundle()
     monkeypatch.setattr(reevaluate.package_data, "build_hash", lambda: "another")
-    monkeypatch.setattr(reevaluate.json, "sha256", lambda _, numbers=itertools.count(): str(next(numbers)))
+    numbers = itertools.count()
+    monkeypatch.setattr(reevaluate.json, "sha256", lambda _: str(next(numbers)))
     monkeypatch.setattr(reevaluate, "_changed_policies", lambda _: ["policies/controls/duties/gate_quorum.rego"])
     result = verify(data, tmp_path)
     assert result.exit_code == 0

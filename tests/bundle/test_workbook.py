@@ -52,9 +52,10 @@ def test_other_files_are_no_workbook():
 
 
 def test_another_writer_gives_the_same_workbook():
-    """The order of attributes, the name of the program and the compression do not count."""
+    """The order of attributes, quotes, the name of the program and the compression do not count."""
     original = create_workbook()
     parts = read_zip(original)
     parts[SHEET] = re.sub(rb'(r="\w+") (s="\d+")', rb"\2 \1", parts[SHEET])
     parts = substitute(BOOK, r'rupBuild="\d+"', 'rupBuild="1"')(parts)
+    parts = substitute(BOOK, ">'?A'?!", ">'A'!")(parts)
     assert find_difference(write_zip(parts, anew=False), original) == ""

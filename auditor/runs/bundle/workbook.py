@@ -135,7 +135,10 @@ def _layout(workbook: Workbook, part: str) -> object:
 
 def _normalize(element: Element) -> object:
     children = [_normalize(child) for child in element if child.tag not in _IGNORED]
-    return element.tag, _attributes(element), (element.text or "") if not len(element) else "", children
+    text = "" if len(element) else element.text or ""
+    if element.tag == f"{_MAIN}definedName":  # versions of XlsxWriter quote the names of sheets differently
+        text = text.replace("'", "")
+    return element.tag, _attributes(element), text, children
 
 
 def _attributes(element: Element) -> dict[str, str]:
