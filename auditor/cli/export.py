@@ -76,7 +76,6 @@ def command(
     from auditor.model.assessment import Sample
     from auditor.model.bundle import ExportInputs
     from auditor.policy import frameworks
-    from auditor.reports.words import plural
     from auditor.runs.assessment import responses
     from auditor.runs.assessment.wording import REGISTER_OMITTED
     from auditor.runs.bundle import deriving, register, selection, timestamp, writing
@@ -97,8 +96,7 @@ def command(
             _open_store(evidence, demo, store) as original,
             tempfile.TemporaryDirectory(prefix="auditor-export-") as folder,
         ):
-            exported = original
-            all_runs = exported.runs()
+            exported, all_runs = original, original.runs()
             selected = days.select_runs(all_runs)
             pruned = set(exported.pruned_months())
             complete = [run for run in selected if run.month not in pruned]
@@ -153,11 +151,17 @@ def command(
     if omitted:
         common.print_note(REGISTER_OMITTED)
     if target != "-":
-        changes = f" and a register of {plural(len(packed.register.rows), 'change')}" if packed else ""
-        common.print_note(
-            f"Wrote {target} with {plural(len(complete), 'run')}{changes}.{'' if sign else ' The bundle is not signed.'}"
-        )
+        _report_written(target, len(complete), len(packed.register.rows) if packed else None, signed=bool(sign))
     return 0
+
+
+def _report_written(target: str, run_count: int, changes: int | None, *, signed: bool) -> None:
+    """Print what the bundle contains. `changes` is None if it has no register."""
+    from auditor.reports.words import plural
+
+    register = f" and a register of {plural(changes, 'change')}" if changes is not None else ""
+    warning = "" if signed else " The bundle is not signed."
+    common.print_note(f"Wrote {target} with {plural(run_count, 'run')}{register}.{warning}")
 
 
 def _copy(file: BinaryIO, target: str) -> None:

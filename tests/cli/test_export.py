@@ -110,7 +110,7 @@ def test_pruned_runs_are_reported(auditor, tmp_path):
         "with 0 runs. The bundle is not signed.\n"
     )
     got = auditor("verify", "evidence.zip")
-    assert (got.code, "run 1, 2026-11-24" in got.out) == (0, True)
+    assert (got.code, "Only the record is left of run 1 of 2026-11-24" in got.out) == (0, True)
 
 
 @pytest.mark.parametrize(
