@@ -96,8 +96,7 @@ def command(
             _open_store(evidence, demo, store) as original,
             tempfile.TemporaryDirectory(prefix="auditor-export-") as folder,
         ):
-            exported = original
-            all_runs = exported.runs()
+            exported, all_runs = original, original.runs()
             selected = days.select_runs(all_runs)
             pruned = set(exported.pruned_months())
             complete = [run for run in selected if run.month not in pruned]
@@ -114,8 +113,8 @@ def command(
                 exported = replace_names(original, complete, folder, lambda step: progress(f"Replacing names: {step}"))
                 selected = complete = exported.runs()
             progress("Writing the report for the assessor")
-            # a record can name a person
-            records = 0 if pseudonyms and not complete else selection.count_records(exported.runs(), selected)
+            # original records can name people
+            records = len(complete) if pseudonyms else selection.count_records(all_runs, selected)
             included = selection.select(exported, complete, records, packed.objects if packed else ())
             names = runs.names(runs.settings(store)) if not (demo or evidence) else NO_RENAMES
             inputs = ExportInputs(
