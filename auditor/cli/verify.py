@@ -141,6 +141,8 @@ def _lines(verification: Verification) -> Iterator[str]:
         yield one_line(
             f"{verification.manifest['organization']}, {selection}; written by auditor {verification.manifest['tool'].get('version', '?')}"
         )
+    if open_points and verification.exit_code == 0:
+        yield "A check is not proven if it can be neither confirmed nor disproved. An arrow marks the next step."
     yield ""
     for check in verification.checks:
         yield from map(encode_for_stdout, _check(check))

@@ -443,3 +443,46 @@ def test_export_shows_responses_and_verify_derives_them(story, tmp_path, monkeyp
         inputs = msgspec.json.decode(bundle.read("inputs.json"), type=ExportInputs)
         assert b"A mistake." in bundle.read("index.html")
         assert deriving.assessment_files(story.store, inputs, None)["index.html"] == bundle.read("index.html")
+
+
+def test_unknown_days_are_listed_once(story):
+    """A resource is unknown in each run. There is no run on November 3, and another resource fails on November 5."""
+    for day, status in ((1, "pass"), (2, "pass"), (4, "pass"), (5, "fail")):
+        story.run(day, None, results=[gate(status), gate("unknown", f"{APP}#prod/b")])
+    table = rows(story.files()["tables/not-observed.csv"])
+    assert [(row["First day"][-2:], row["Last day"][-2:]) for row in table if row["Reason"] == "unknown"] == [
+        ("01", "02"),
+        ("04", "04"),
+        ("05", "05"),
+    ]
+
+
+def test_first_page_counts_deviations_and_names_a_missing_run_once(twice):
+    first_page = text_of(twice["index.html"].partition(b'id="summary"')[0])
+    assert "2 found: 1 ended with a change of the rules, 1 corrected" in first_page
+    assert "There was no run on 1 day: 2026-11-07." in first_page
+    assert "scheduled run" not in first_page
+
+
+def test_cause_has_the_time_of_its_commit(story):
+    story.lapse(causes=[replace(REPAIRED, commit=Commit(id="b" * 40, author="ben", time=moment(4, "16:30")))])
+    [row] = story.deviations()
+    assert row["Correction"].endswith("According to Git, commit bbbbbbb was made on 2026-11-04 16:30 UTC.")
+    assert row["Hours at most"] == "72"
+
+
+def test_page_shows_that_the_requirement_changed(story):
+    story.lapse(**with_control(title="One approval is enough", values={"minimum": 0}))
+    page = text_of(story.files()["index.html"])
+    assert "1 of 2 failed (finding 1); parameters changed on 2026-11-05" in page
+    assert f"Requirement at that time{minimal.CONTROLS[QUORUM].title}" in page
+
+
+@pytest.mark.parametrize(("framework", "is_soc2"), [(SOC2, True), ("iso27001-2022", False)])
+def test_terms_of_soc2_are_used_only_for_soc2(story, framework, is_soc2):
+    story.lapse()
+    page = text_of(files(story.store, story.store.runs(), framework, "")["index.html"]).lower()
+    assert "at least 1 day" in page
+    for term in ("criterion", "criteria", "suitability of design", "operating effectiveness"):
+        assert (term in page) == is_soc2
+    assert ("clause" in page) != is_soc2

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from auditor.model.assessment import (
@@ -16,7 +17,7 @@ from auditor.model.assessment import (
 from auditor.model.cause import Cause
 from auditor.model.history import Seen
 from auditor.readers.text.times import seconds_between
-from auditor.reports.causes import changes_rules, describe
+from auditor.reports.causes import SHORT_HASH, changes_rules, describe
 from auditor.reports.shared import web_url
 from auditor.reports.words import format_time, one_line, plural, sentences, shorten_list
 
@@ -28,8 +29,31 @@ CORRECTION_NAMES: dict[CorrectionKind, str] = {
     "unknown": "unknown",
     "past event": "past event",
 }
+_ENDINGS: dict[CorrectionKind, tuple[str, str]] = {
+    "not corrected": ("not corrected", "not corrected"),
+    "rules changed": ("ended with a change of the rules", "ended with a change of the rules"),
+    "removed": ("ended with the removal of the resource", "ended with the removal of the resource"),
+    "unknown": ("with an unknown end", "with an unknown end"),
+    "past event": ("past event", "past events"),
+    "corrected": ("corrected", "corrected"),
+}
+"""Type of correction -> text after the number 1, and after other numbers."""
+_MAX_CAUSES = 5
+"""Maximum number of causes that a statement lists."""
 _DEPLOYED_ORDER: tuple[DeployedState, ...] = ("yes", "possibly", "unknown", "no")
 _OUTCOMES = {"succeeded": "", "failed": " (failed, but may have changed production)", "running": " (still running)"}
+
+
+def summarize(assessment: Assessment) -> str:
+    """Return the number of deviations by their ending, such as `3 found: 1 not corrected, 2 corrected`."""
+    endings = Counter(
+        deviation.correction.kind
+        for control in assessment.controls.values()
+        for test in control.tests
+        for deviation in test.deviations
+    )
+    parts = [plural(endings[kind], *names) for kind, names in _ENDINGS.items() if endings[kind]]
+    return f"{endings.total():,} found: {', '.join(parts)}" if parts else "None found in the available evidence"
 
 
 def shortest_hours(deviation: Deviation) -> int | None:
@@ -164,7 +188,14 @@ def _names_commits(causes: Sequence[Cause]) -> bool:
 
 
 def _list_causes(causes: Sequence[Cause]) -> str:
-    return sentences([shorten_list(list(dict.fromkeys(map(describe, causes))), most=5, between="; ")])
+    """Return the causes, followed by the times of their commits."""
+    changes = shorten_list(list(dict.fromkeys(map(describe, causes))), most=_MAX_CAUSES, between="; ")
+    dates = dict.fromkeys(
+        f"commit {one_line(cause.commit.id[:SHORT_HASH])} was made on {format_time(cause.commit.time)}"
+        for cause in causes[:_MAX_CAUSES]
+        if cause.commit is not None and cause.commit.time
+    )
+    return sentences([changes, f"According to Git, {' and '.join(dates)}" if dates else ""])
 
 
 def _describe_commits(assessment: Assessment, before: Seen | None, after: Seen) -> str:
@@ -232,9 +263,9 @@ def explain(assessment: Assessment, deviation: Deviation) -> Iterator[tuple[str,
 
 def _links(causes: Sequence[Cause]) -> list[tuple[str, str]]:
     links = [
-        (f"commit {cause.commit.id[:7]}", cause.commit.link)
+        (f"View commit {cause.commit.id[:SHORT_HASH]}", cause.commit.link)
         if cause.commit and cause.commit.link
-        else ("change", cause.link)
-        for cause in causes[:5]
+        else ("View the change", cause.link)
+        for cause in causes[:_MAX_CAUSES]
     ]
     return [(one_line(text), web_url(url)) for text, url in dict.fromkeys(links) if web_url(url)]

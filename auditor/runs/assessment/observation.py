@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from datetime import date, timedelta
+from itertools import groupby
 from typing import Literal
 
 from msgspec import Struct
 
-from auditor.model.assessment import Assessment
+from auditor.model.assessment import Assessment, ControlEvidence
 from auditor.model.history import Days, State
 from auditor.model.run import RunOrigin
 from auditor.reports.words import format_time, one_line, plural, shorten_list
@@ -60,10 +61,8 @@ def unobserved(assessment: Assessment) -> list[Unobserved]:
         for days in control.days if control.runs else ():
             if reason := _BY_STATE.get(days.state):
                 affected.setdefault((*_dates(days), reason), {})[name] = None
-        for part in (part for test in control.tests for part in test.undetermined):  # also on days with a finding
-            first, last = part.first.as_of[:10], part.last.as_of[:10]
-            if not any(name in names and key[0] <= first and last <= key[1] for key, names in affected.items()):
-                affected.setdefault((first, last, "unknown"), {})[name] = None
+        for first, last in _other_unknown_dates(control):
+            affected.setdefault((first, last, "unknown"), {})[name] = None
     deleted = [run.as_of[:10] for run in assessment.runs if run.run in assessment.bare]
     if deleted and not assessment.controls:
         parts.append(Unobserved(min(deleted), max(deleted), "evidence deleted"))
@@ -76,6 +75,26 @@ def unobserved(assessment: Assessment) -> list[Unobserved]:
 
 def _dates(days: Days) -> tuple[str, str]:
     return days.first, (date.fromisoformat(days.first) + timedelta(days=days.count - 1)).isoformat()
+
+
+def _other_unknown_dates(control: ControlEvidence) -> Iterator[tuple[str, str]]:
+    """Yield the first and last day of each time with unknown results that the state of the days does not show, such as
+    days that also have a finding."""
+    dates = {(part.first.as_of[:10], part.last.as_of[:10]) for test in control.tests for part in test.undetermined}
+    listed = [_dates(days) for days in control.days if days.state in _BY_STATE or days.state == "not observed"]
+    remaining = sorted(_day_numbers(dates) - _day_numbers(listed))
+    for _, group in groupby(enumerate(remaining), key=lambda entry: entry[1] - entry[0]):
+        days = [date.fromordinal(number).isoformat() for _, number in group]
+        yield days[0], days[-1]
+
+
+def _day_numbers(dates: Iterable[tuple[str, str]]) -> set[int]:
+    """Return the ordinals of all days from each first to each last day."""
+    return {
+        number
+        for first, last in dates
+        for number in range(date.fromisoformat(first).toordinal(), date.fromisoformat(last).toordinal() + 1)
+    }
 
 
 def _unread_activity(assessment: Assessment) -> Iterator[Unobserved]:
@@ -92,7 +111,9 @@ def summarize_runs(assessment: Assessment) -> Iterator[tuple[str, str]]:
     yield "Written by", shorten_list([f"{name} ({plural(count, 'run')})" for name, count in writers.most_common()], 4)
     stamped = sum(bool(origin.timestamp) for origin in origins)
     unproven = (
-        "" if stamped == len(origins) else ". Without one, the time of writing is the organization's own statement"
+        ""
+        if stamped == len(origins)
+        else ". Without a timestamp, the time of writing is the organization's own statement"
     )
     yield "Independent timestamps", f"{stamped:,} of {plural(len(origins), 'run')}{unproven}"
 

@@ -71,6 +71,11 @@ def render(assessment: Assessment) -> str:
         .render(
             assessment=assessment,
             style=Markup(style.replace('"RUNNING"', footer)),  # noqa: S704 - ours, and a quoted text
+            clause="criterion" if wording.is_soc2(assessment) else "clause",
+            clauses="criteria" if wording.is_soc2(assessment) else "clauses",
+            sections=sorted(
+                assessment.controls.items(), key=lambda entry: not any(test.deviations for test in entry[1].tests)
+            ),
             notes=list(wording.limits(assessment)),
             summary={
                 name: _count_results(assessment, criterion.controls) for name, criterion in assessment.criteria.items()

@@ -124,6 +124,8 @@ def _intro_lines(assessment: Assessment, name: str) -> list[str]:
             if test.asked
         ),
     ]
+    if control.redefined:
+        lines.append(f"Changes of this control in the period: {wording.format_changes(control.redefined)}.")
     if any(test.register_sample for test in control.tests):
         lines.append(
             "The sample is that of the register of changes. register/register.html describes how it was drawn."
@@ -141,9 +143,11 @@ def _overview_rows(assessment: Assessment) -> Iterator[Row]:
     yield "Period", f"{assessment.first} to {assessment.last}"
     yield "Runs", str(len(assessment.runs))
     yield from observation.summarize_runs(assessment) if assessment.runs else ()
+    if assessment.controls:
+        yield "Deviations", deviation_text.summarize(assessment)
     for note in wording.limits(assessment):
         yield "Limit", note
-    yield "Terms", wording.ASSURANCE
+    yield "Terms", wording.explain_aspects(assessment)
     yield "Where to look", _GUIDE
     yield "Format version", columns.TABLES_VERSION
     if assessment.register:

@@ -25,7 +25,7 @@ from auditor.model.assessment import (
     RuleChange,
 )
 from auditor.model.control import Aspect
-from auditor.model.history import IN_FORCE, Days, Redefined, Seen, State
+from auditor.model.history import IN_FORCE, Days, Irregular, Redefined, Seen, State
 from auditor.reports import causes
 from auditor.reports.words import format_time, one_line, plural, shorten_list
 from auditor.runs.assessment import observation
@@ -49,11 +49,15 @@ ASPECTS: dict[Aspect, str] = {
     "implementation": "settings of live systems",
     "operation": "past activity",
 }
-ASSURANCE = (
+_SOC2_TERMS = (
     "Suitability of design is whether a control, as it is set up, can achieve its objective. The results for "
     "configuration files (design) and live settings (implementation) are evidence relevant to it. Operating "
     "effectiveness is whether the control worked as designed throughout the period. The results of repeated runs and "
     "for past activity (operation) are evidence relevant to it. The opinion on both is the assessor's."
+)
+_GENERAL_TERMS = (
+    "The results for configuration files (design) and live settings (implementation) show how a control is set up. "
+    "The results of repeated runs and for past activity (operation) show whether it worked throughout the period."
 )
 DAY_NAMES: dict[State, str] = {
     "fail": "failed",
@@ -68,6 +72,7 @@ _SOURCES = {
     "github": "GitHub",
     "github_actions": "GitHub Actions workflows",
     "gocdnext": "gocdnext pipelines",
+    "gocdnext.url": "a gocdnext server",
     "helm": "Helm charts",
     "kubernetes": "Kubernetes manifests",
     "kubernetes.context": "a running cluster",
@@ -78,6 +83,16 @@ _SOURCES = {
 _SOURCE = re.compile(r"\bsources\.(\w+(?:\.\w+)*)")
 _MISSING = re.compile(r"requires (.*)|no source answers it: (.*)|(.*) would answer")
 """Formats of the reason for a missing source. The last two occur in reports of older versions."""
+
+
+def is_soc2(assessment: Assessment) -> bool:
+    """Return whether the texts use the terms of SOC 2, such as criterion and operating effectiveness."""
+    return assessment.framework.startswith("soc2-")
+
+
+def explain_aspects(assessment: Assessment) -> str:
+    """Return what the aspects show, in the terms of the framework."""
+    return _SOC2_TERMS if is_soc2(assessment) else _GENERAL_TERMS
 
 
 def result(control: ControlEvidence) -> Result:
@@ -119,7 +134,9 @@ def describe_result(control: ControlEvidence) -> str:
         parts.append(f"{counts['not determined']:,} of {total:,} unknown")
     elif unknown_days:
         parts.append(f"partly unknown on {shorten_list(unknown_days, most=3)}")
-    return "; ".join(parts) or "no resource to evaluate in the available evidence"
+    text = "; ".join(parts) or "no resource to evaluate in the available evidence"
+    dates = dict.fromkeys(change.run.as_of[:10] for change in control.redefined if change.what == "parameter")
+    return f"{text}; parameters changed on {shorten_list(list(dates), most=3)}" if dates else text
 
 
 def tally(test: AspectTest) -> str:
@@ -256,7 +273,12 @@ def format_change(change: Redefined) -> str:
     return f"{describe_change(change)} (run {change.run.run} of {change.run.as_of[:10]})"
 
 
-MAX_RULE_CHANGES = 8
+def format_changes(changes: Iterable[Redefined]) -> str:
+    """Return changes of a control in one line."""
+    return "; ".join(map(format_change, changes))
+
+
+MAX_RULE_CHANGES = 3
 """Maximum number of changed rules among the limits. A separate list contains all."""
 
 
@@ -291,7 +313,6 @@ def limits(assessment: Assessment) -> Iterator[str]:
 
 
 def _run_limits(assessment: Assessment) -> Iterator[str]:
-    first, _, last = assessment.asked.partition("..")
     if not assessment.runs:
         available = (
             f"The available runs are from {assessment.kept[0]} to {assessment.kept[1]}"
@@ -303,18 +324,13 @@ def _run_limits(assessment: Assessment) -> Iterator[str]:
         return
     if not assessment.controls and len(assessment.bare) < len(assessment.runs):
         yield "No evaluated control has evidence relevant to this framework."
-    if assessment.kept and first and first < assessment.kept[0]:
-        yield f"There is no run before {assessment.kept[0]}."
-    if assessment.kept and last and last > assessment.kept[1]:
-        yield f"There is no run after {assessment.kept[1]}."
-    if assessment.unobserved:
-        count = sum(period.count for period in assessment.unobserved)
-        yield f"There was no run on {plural(count, 'day')}: {shorten_list([format_days(period) for period in assessment.unobserved])}."
+    if missing := " ".join(_missing_runs(assessment)):
+        yield missing
     if assessment.bare:
         numbers = shorten_list([str(number) for number in assessment.bare])
         yield f"The evidence of {plural(len(assessment.bare), 'run')} was deleted. Only the record is left: {numbers}."
-    if assessment.irregular:
-        yield f"Problems with the runs: {shorten_list([describe_problem(problem) for problem in assessment.irregular], between='; ')}."
+    if problems := [describe_problem(entry) for entry in assessment.irregular if not _is_listed(entry, assessment)]:
+        yield f"Problems with the runs: {shorten_list(problems, between='; ')}."
     yield from _activity_limits(assessment)
     if assessment.assumed:
         yield "Some parts were excluded or assumed. They are listed under Scope."
@@ -329,6 +345,26 @@ def _run_limits(assessment: Assessment) -> Iterator[str]:
             "pseudonym everywhere. Quotes from files, server responses and the texts of waivers and of management's responses are omitted. "
             "original-records.txt contains the hash of each original record."
         )
+
+
+def _missing_runs(assessment: Assessment) -> Iterator[str]:
+    """Yield sentences about the days without a run."""
+    first, _, last = assessment.asked.partition("..")
+    if assessment.unobserved:
+        count = sum(period.count for period in assessment.unobserved)
+        yield f"There was no run on {plural(count, 'day')}: {shorten_list([format_days(period) for period in assessment.unobserved])}."
+    if assessment.kept and first and first < assessment.kept[0]:
+        yield f"There is no run before {assessment.kept[0]}."
+    if assessment.kept and last and last > assessment.kept[1]:
+        yield f"There is no run after {assessment.kept[1]}."
+
+
+def _is_listed(problem: Irregular, assessment: Assessment) -> bool:
+    """Return whether the days without a run account for all missing runs of a problem."""
+    if problem.what != "missed" or problem.earlier is None or problem.run is None:
+        return False
+    first, last = problem.earlier.as_of[:10], problem.run.as_of[:10]
+    return sum(days.count for days in assessment.unobserved if first < days.first < last) >= problem.count
 
 
 def _activity_limits(assessment: Assessment) -> Iterator[str]:
