@@ -385,8 +385,8 @@ class Assessment(Record, frozen=True, kw_only=True):
     """Clauses, by their IDs."""
     controls: dict[str, ControlEvidence] = {}
     """Evidence for each control."""
-    others: int = 0
-    """Number of other controls that are evaluated, but not related to this framework."""
+    others: list[str] = []
+    """IDs of the controls that are not relevant to this framework."""
 
 
 DEVIATING: frozenset[Status] = frozenset({"fail", "waived"})

@@ -229,5 +229,5 @@ def test_sheet_names_are_valid_in_excel():
 def test_framework_without_controls(kept):
     kept.run("02", gate("pass"))
     result = assessing.assess(kept.store, kept.store.runs(), assessing.Options(framework="cra-2024-2847"))
-    assert (result.controls, result.others) == ({}, len(minimal.CONTROLS))
+    assert (result.controls, result.others) == ({}, sorted(minimal.CONTROLS))
     assert "No evaluated control has evidence relevant to this framework" in page.render(result)

@@ -486,3 +486,11 @@ def test_terms_of_soc2_are_used_only_for_soc2(story, framework, is_soc2):
     for term in ("criterion", "criteria", "suitability of design", "operating effectiveness"):
         assert (term in page) == is_soc2
     assert ("clause" in page) != is_soc2
+
+
+def test_response_for_another_framework_is_no_mistake(story):
+    story.lapse()
+    mistyped, unmatched = replace(RESPONSE, control="duties.quorum", line=8), []
+    options = {"responses": [RESPONSE, mistyped], "on_unmatched": unmatched.append}
+    contents = files(story.store, story.store.runs(), "cra-2024-2847", "", **options)
+    assert (rows(contents["tables/deviations.csv"]), unmatched) == ([], [mistyped])

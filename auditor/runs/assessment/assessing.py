@@ -85,7 +85,7 @@ def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
         criteria=_criteria(frameworks()[options.framework], evidence, relevant),
         controls=evidence,
         rule_changes=list(causes.rule_changes(relevant)),
-        others=len(controls) - len(relevant),
+        others=sorted(controls.keys() - relevant.keys()),
         **_describe_scope(last.report),
     )
 

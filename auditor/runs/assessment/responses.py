@@ -78,7 +78,7 @@ def select(responses: Sequence[ManagementResponse], period: Period, *, pseudonym
 
 
 def unmatched(assessment: Assessment, responses: Sequence[ManagementResponse]) -> Iterator[ManagementResponse]:
-    """Yield the responses that match no deviation."""
+    """Yield the responses that match no deviation, except for those about controls of other frameworks."""
     lines = {
         response.line
         for control in assessment.controls.values()
@@ -86,7 +86,9 @@ def unmatched(assessment: Assessment, responses: Sequence[ManagementResponse]) -
         for deviation in test.deviations
         for response in deviation.responses
     }
-    return (response for response in responses if response.line not in lines)
+    return (
+        response for response in responses if response.line not in lines and response.control not in assessment.others
+    )
 
 
 def describe_unmatched(response: ManagementResponse) -> str:
