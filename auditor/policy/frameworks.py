@@ -15,6 +15,8 @@ from auditor.readers.text.decode import decode_node, did_you_mean
 from auditor.readers.text.yaml import Node, parse
 
 FILE = Path(__file__).with_name("frameworks.yaml")
+_RESERVED_PREFIXES = dict.fromkeys(("n", "ni", "nis"), "nist-800-53-r5")
+"""Beginnings of several IDs that commands and METADATA already use for one edition."""
 
 
 class _Clause(Record, frozen=True, kw_only=True):
@@ -61,6 +63,8 @@ def edition(name: str) -> str:
     editions = frameworks()
     if name in editions:
         return name
+    if name in _RESERVED_PREFIXES:
+        return _RESERVED_PREFIXES[name]
     candidates = [key for key in editions if name and key.startswith(name)]
     if len(candidates) == 1:
         return candidates[0]

@@ -68,6 +68,8 @@ def test_two_person_review_is_named_not_numbered() -> None:
         ("soc2", "soc2-tsc-2017-2022"),
         ("slsa-1.2", "slsa-1.2"),
         ("nist", "nist-800-53-r5"),
+        ("nis", "nist-800-53-r5"),
+        ("n", "nist-800-53-r5"),
         ("cis-g", "cis-github-1.2.0"),
         ("iso27001", "iso27001-2022"),
         ("dora", "dora-2024-1774"),
@@ -80,7 +82,7 @@ def test_a_beginning_names_an_edition(name: str, key: str) -> None:
     assert edition(name) == key
 
 
-@pytest.mark.parametrize("name", ["", "cis", "nis", "iso27001-2013", "S"])
+@pytest.mark.parametrize("name", ["", "cis", "iso27001-2013", "S"])
 def test_what_names_none_or_two_is_refused(name: str) -> None:
     """No guess between two editions."""
     with pytest.raises(UsageError):
