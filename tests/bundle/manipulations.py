@@ -276,7 +276,7 @@ MANIPULATIONS = {
             lambda: exchange_policy(""), "judgement", "wrong", "its policies differ from those of the build",
         ),
         "exchanged policy, other build": (
-            lambda: exchange_policy(OTHER_BUILD), "judgement", "not proven", "may have been weakened: .*gate_quorum",
+            lambda: exchange_policy(OTHER_BUILD), "judgement", "not proven", "updated or weakened: .*gate_quorum",
         ),
         "reworded findings, other build": (
             reword_findings, "judgement", "not proven", "other content differs in 1 report",

@@ -399,7 +399,11 @@ class _BundleChecks:
         if unchanged := len(self._runs) - evaluated:
             said += f" The data of {plural(unchanged, 'other run')} did not change."
         if reworded or reevaluation.changed_policies:
-            hint = "Verify the bundle with the build that evaluated the runs. Install it from a source that you trust."
+            hint = (
+                "This is expected after an upgrade of `auditor`, but this build cannot distinguish earlier policies and "
+                "messages from edited ones. Ask the organization which commit of `auditor` evaluated the runs. Install "
+                "it from a source that you trust, and verify the bundle with it."
+            )
             return Check(what=name, state="not proven", said=said, details=details, hint=hint)
         return Check(what=name, state="proven", said=said, details=details)
 
@@ -439,7 +443,9 @@ def _describe_changed_policies(paths: list[str]) -> list[str]:
     """Return a note if built-in policies differ from this build."""
     policies = plural(len(paths), "built-in policy differs", "built-in policies differ")
     names = ", ".join(reevaluate.shorten_list([path.removeprefix("policies/") for path in paths]))
-    return [f"{policies} from this build of `auditor`, and may have been weakened: {names}."] if paths else []
+    return (
+        [f"{policies} from this build of `auditor`, and may have been updated or weakened: {names}."] if paths else []
+    )
 
 
 def _format_runs(first: int, last: int) -> str:
