@@ -211,7 +211,8 @@ def test_a_key_that_cannot_be_read_leaves_signatures_open(tmp_path):
     _, attached, gaps = collect(folder)
     assert {attachment.verified for attachment in attached.values()} == {None}
     assert len(gaps) == 3
-    assert all("the key cosign.pub of signer release could not be read: no such file" in gap.reason for gap in gaps)
+    assert {gap.reason for gap in gaps} == {"cosign.pub does not exist."}
+    assert all("replace `cosign.pub` with the new path" in gap.hint for gap in gaps)
 
 
 def test_keyless_signers_need_the_trusted_root(tmp_path):
