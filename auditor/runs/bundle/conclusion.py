@@ -11,7 +11,7 @@ _CLAIMS = {
     "signature": "who signed the bundle",
     "time": "when the bundle existed",
     "runs": "the chain of runs is unbroken",
-    "period": "the runs cover the period",
+    "period": "each run that was due in the period exists",
     "origin": "when the runs were written",
     "judgement": "the results follow from the evidence and unmodified policies",
     "answers": "the evidence matches the recorded responses",

@@ -12,6 +12,7 @@ from msgspec.structs import replace
 
 from auditor.model.bundle import Check
 from auditor.model.run import Run
+from auditor.readers.text.durations import count_overdue
 from auditor.readers.text.times import parse_time, seconds_between
 from auditor.reports.words import plural
 from auditor.runs.assessment.period import Period
@@ -20,6 +21,8 @@ from auditor.runs.bundle.reevaluate import shorten_list
 from auditor.runs.history.days import count_missing_runs
 
 WHAT = "period"
+MAX_INTERVAL_DAYS = 31
+"""Longest interval of a schedule that explains days without a run. The signer can state any schedule."""
 _DAY = 86400
 
 
@@ -40,6 +43,9 @@ def check(period: Period, all_runs: Sequence[Run], complete: Sequence[Run]) -> C
     days = len({run.as_of[:10] for run in runs if period.contains(run.as_of)})
     total = _count_days(first, last) + 1
     said = f"The period {first} to {last} has a run on {days:,} of {plural(total, 'day')}."
+    interval = max(run.every for run in runs)
+    if interval > MAX_INTERVAL_DAYS * _DAY and days < total:
+        gaps.append(f"The schedule in the records allows {_format_interval(interval)} between two runs.")
     if gaps or bare:
         return Check(
             what=WHAT,
@@ -48,8 +54,14 @@ def check(period: Period, all_runs: Sequence[Run], complete: Sequence[Run]) -> C
             details=[*shorten_list(gaps), *shorten_list(bare)],
             hint="Ask the organization why this evidence is missing. Compare the runs with the log of its scheduler.",
         )
-    schedule = " No scheduled run is missing." if any(run.every for run in runs) else ""
-    return Check(what=WHAT, state="proven", said=said + schedule)
+    if interval:
+        said += f" No scheduled run is missing. The schedule allows {_format_interval(interval)} between two runs."
+    return Check(what=WHAT, state="proven", said=said)
+
+
+def _format_interval(seconds: int) -> str:
+    size, unit = next((pair for pair in ((_DAY, "day"), (3600, "hour")) if seconds % pair[0] == 0), (60, "minute"))
+    return plural(seconds // size, unit)
 
 
 def _count_days(earlier: str, later: str) -> int:
@@ -61,6 +73,8 @@ def _gaps_at_start(period: Period, first: Run) -> Iterator[str]:
     days = _count_days(period.first or first.as_of, first.as_of)
     if days * _DAY >= max(first.every, _DAY):
         yield f"The period starts {plural(days, 'day')} before its first run, run {first.number} of {first.as_of[:10]}."
+    elif period.first and count_overdue(seconds_between(f"{period.first}T00:00:00Z", first.as_of), first.every):
+        yield f"Scheduled runs are missing before the first run of the period, run {first.number} of {first.as_of}."
 
 
 def _gaps_between(earlier: Run, later: Run) -> Iterator[str]:
@@ -77,6 +91,8 @@ def _gaps_between(earlier: Run, later: Run) -> Iterator[str]:
 
 def _gaps_at_end(period: Period, last: Run, latest: Run) -> Iterator[str]:
     days = _count_days(last.as_of, period.last or last.as_of)
+    cut = " Later runs may have been removed." if latest.number == last.number else ""
     if days * _DAY >= max(last.every, _DAY):
-        cut = " Later runs may have been removed." if latest.number == last.number else ""
         yield f"The period ends {plural(days, 'day')} after its last run, run {last.number} of {last.as_of[:10]}.{cut}"
+    elif period.last and count_missing_runs(last, parse_time(f"{period.last}T23:59:59Z")):
+        yield f"Scheduled runs are missing after the last run of the period, run {last.number} of {last.as_of}.{cut}"
