@@ -7,6 +7,7 @@ import pytest
 from msgspec.structs import replace
 
 from auditor import package_data
+from auditor.errors import StoreError
 from auditor.model.cause import Cause, Commit
 from auditor.model.run import Provenance
 from auditor.readers.ci_environment import find_provenance
@@ -14,9 +15,10 @@ from auditor.readers.git.uncommitted import has_uncommitted_files
 from auditor.readers.text.times import days_before
 from auditor.reports import json as report_format
 from auditor.runs.assessment.pseudonyms import replace_names
-from auditor.runs.bundle import provenance
+from auditor.runs.bundle import provenance, selection
 from auditor.runs.provenance import describe, describe_writer
 from auditor.runs.store import Store
+from auditor.runs.store.timestamps import timestamp_path
 from auditor.runs.store.verifying import verify
 from tests import auditing
 from tests.store.dated import add_run, documents
@@ -125,6 +127,20 @@ def test_pseudonyms_keep_the_time_of_writing_and_no_names(store, tmp_path):
     assert (run.written_at, run.provenance.system) == (MONTH_LATER, "Jenkins")
     assert copy.causes(run)[0] == replace(causes[0], commit=Commit(id="3f2a", author="a person"))
     assert "zoe" not in f"{run} {copy.causes(run)}"
+
+
+def test_cause_of_a_later_version_is_a_store_error(store):
+    run = add_run(store, DAY, causes=[Cause(kind="added later", text="Something changed")])
+    with pytest.raises(StoreError, match=r"run 1 was written by auditor \S+ and cannot be read"):
+        store.causes(run)
+
+
+def test_selection_omits_a_timestamp_that_is_added_during_an_export(store):
+    run = add_run(store, DAY)
+    included = selection.select(store, [run], 1)
+    store.objects.create(timestamp_path(1), b"timestamp")
+    assert included.objects.read(timestamp_path(1)) is None
+    assert selection.select(store, [run], 1).objects.read(timestamp_path(1)) == b"timestamp"
 
 
 def test_hashes_are_compared_only_for_the_same_build(store):

@@ -9,7 +9,7 @@ from auditor.model.run import Run
 from auditor.runs.store import FILE, Store, record_path
 from auditor.runs.store.objects import Objects
 from auditor.runs.store.references import referenced_paths
-from auditor.runs.store.timestamps import timestamp_path
+from auditor.runs.store.timestamps import list_timestamps
 
 READ_ONLY = "an evidence bundle cannot be changed"
 
@@ -22,9 +22,9 @@ def count_records(all_runs: Sequence[Run], selected: Sequence[Run]) -> int:
 
 def select(store: Store, runs: Iterable[Run], records: int, readings: Iterable[str] = ()) -> Store:
     """Return a read-only store with the first `records` records, their timestamps, the contents of `runs`, and
-    the objects of the register in `readings`. Raises StoreError."""
-    paths = {FILE, *(path(number) for number in range(1, records + 1) for path in (record_path, timestamp_path))}
-    paths.update(readings)
+    the objects of the register in `readings`. Objects that an audit adds later are not part of it. Raises
+    StoreError."""
+    paths = {FILE, *map(record_path, range(1, records + 1)), *list_timestamps(store.objects, records), *readings}
     for run in runs:
         paths |= referenced_paths(store, run)
     return Store(_Selection(store.objects, paths))

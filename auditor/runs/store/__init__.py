@@ -6,6 +6,7 @@
     contents/2026-12/ab/cdef…    compressed contents of the runs of a month, by their SHA-256
     pruned/2025-11.json          marks a month whose contents were removed
     register/                    the readings for the register of changes (auditor/runs/register/storing.py)
+    notifications/               messages to the webhook, and whether they were delivered (auditor/runs/outbox.py)
 
 A run exists as soon as its record exists. The record is written last and atomically, so an interrupted run leaves only
 unused contents. If two runs are written at the same time, the second one takes the next number. Contents are grouped by
@@ -282,10 +283,12 @@ class Store:
                 raise msgspec.ValidationError(f"its schema_version is {document.schema_version}, not {version}")
             return document
         except msgspec.MsgspecError as error:
-            tool = run.tool.get("version", "")
-            raise self.error(
-                f"run {run.number} was written by auditor {tool} and cannot be read: {error}", UPGRADE_HINT
-            ) from None
+            raise self._unreadable(run, error) from None
+
+    def _unreadable(self, run: Run, error: msgspec.MsgspecError) -> StoreError:
+        """Return the error for an unchanged content that this version cannot decode."""
+        tool = run.tool.get("version", "")
+        return self.error(f"run {run.number} was written by auditor {tool} and cannot be read: {error}", UPGRADE_HINT)
 
     def policies(self, run: Run) -> dict[str, str]:
         """Return the policies of a run: path -> text. Raises StoreError."""
@@ -300,7 +303,10 @@ class Store:
 
     def causes(self, run: Run) -> list[Cause]:
         """Return why a run differs from the previous one. Empty if nothing was recorded. Raises StoreError."""
-        return msgspec.json.decode(self.content(run.month, run.causes), type=list[Cause]) if run.causes else []
+        try:
+            return msgspec.json.decode(self.content(run.month, run.causes), type=list[Cause]) if run.causes else []
+        except msgspec.MsgspecError as error:
+            raise self._unreadable(run, error) from None
 
     def answers(self, run: Run) -> Iterator[StoredResponse]:
         """Return the API responses of a run, without secrets and times. Raises StoreError."""
