@@ -164,7 +164,8 @@ def _find_difference(path: str, packed: bytes | None, derived: bytes | None) -> 
 
 
 def _declarations(inputs: ExportInputs) -> Iterator[str]:
-    """Yield the inputs that no run proves."""
+    """Yield what the pages show, but no check proves."""
+    yield "Causes, their commits and whether they weaken the rules are those that the runs state. They are not verified."
     if renamed := inputs.renamed | inputs.renamed_controls:
         renames = shorten_list([f"{old} is now {new}" for old, new in renamed.items()])
         yield f"The signer declares these renames: {'; '.join(renames)}."
