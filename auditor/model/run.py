@@ -144,8 +144,6 @@ class RunOrigin(Record, frozen=True, kw_only=True):
     """SHA-256 of the policies."""
     timing: Timing
     """Whether the run was written at its date, according to `written_at`."""
-    late: bool
-    """Whether `timing` is `late`."""
     timestamp: str
     """Time in the independent timestamp of the run (RFC 3339). Empty if there is none. Only `auditor verify
     --timestamp-ca` verifies who issued it."""

@@ -49,7 +49,6 @@ def _describe(run: Run, timestamp: str) -> RunOrigin:
         build=run.build,
         policies=run.policies,
         timing=timing,
-        late=timing == "late",
         timestamp=timestamp,
         warning=_describe_timing(run, timing, timestamp),
     )

@@ -207,7 +207,7 @@ def _group(origins: Sequence[RunOrigin], label: str, value: Callable[[RunOrigin]
 def _choose_hint(origins: Sequence[RunOrigin], existed: Mapping[int, str], *, pseudonyms: bool) -> str:
     if pseudonyms:
         return "Timestamps do not apply to runs with pseudonyms. To verify them, ask for a bundle without pseudonyms."
-    if existed or any(origin.late for origin in origins):
+    if existed or any(origin.timing == "late" for origin in origins):
         return "Ask the organization for other evidence of these dates, such as the logs of the jobs."
     return "To add a timestamp to future runs, set `store.timestamp_url` in auditor.yaml."
 
