@@ -1,19 +1,14 @@
 """The version contains the commit of `auditor`, and never that of another repository."""
 
 import shutil
-import subprocess
 import tarfile
 
 import pytest
 
 from auditor.version import ARCHIVE_FILE, COMMIT_FILE, find_commit, full_version
 from tests import auditing
+from tests.repositories import git
 from tests.store.dated import documents
-
-
-def git(folder, *arguments):
-    command = ["git", "-c", "user.name=a", "-c", "user.email=a@example.com", *arguments]
-    return subprocess.run(command, cwd=folder, check=True, capture_output=True, text=True).stdout.strip()
 
 
 @pytest.fixture

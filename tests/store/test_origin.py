@@ -1,7 +1,6 @@
 """Who or what wrote a run, and when."""
 
 import os
-import subprocess
 
 import pytest
 from msgspec.structs import replace
@@ -11,6 +10,7 @@ from auditor.errors import StoreError
 from auditor.model.cause import Cause, Commit
 from auditor.model.run import Provenance
 from auditor.readers.ci_environment import find_provenance
+from auditor.readers.folders import walk
 from auditor.readers.git.uncommitted import has_uncommitted_files
 from auditor.readers.text.times import days_before
 from auditor.reports import json as report_format
@@ -21,6 +21,7 @@ from auditor.runs.store import Store
 from auditor.runs.store.timestamps import timestamp_path
 from auditor.runs.store.verifying import verify
 from tests import auditing
+from tests.repositories import git
 from tests.store.dated import add_run, documents
 
 DAY = "2026-11-24T03:00:00Z"
@@ -149,16 +150,18 @@ def test_hashes_are_compared_only_for_the_same_build(store):
     assert [found.what for found in verify(store, "older", report_format.pieces).troubles] == ["other hash"]
 
 
-def test_uncommitted_files(tmp_path):
-    def git(*arguments):
-        command = ["git", "-c", "user.name=a", "-c", "user.email=a@example.com", *arguments]
-        return subprocess.run(command, cwd=tmp_path, check=True, capture_output=True, text=True).stdout.strip()
+def test_timestamps_in_an_audited_folder_are_no_sources(store, tmp_path):
+    add_run(store, DAY)
+    store.objects.create(timestamp_path(1), b"timestamp")
+    assert list(walk(tmp_path)) == []
 
+
+def test_uncommitted_files(tmp_path):
     file, new, nested = tmp_path / "a.yaml", tmp_path / "new.yaml", tmp_path / "other/b.yaml"
     file.write_text("a\n")
     for arguments in ("init", "add .", "commit -m first", "init other"):
-        git(*arguments.split())
-    commit = git("rev-parse", "HEAD")
+        git(tmp_path, *arguments.split())
+    commit = git(tmp_path, "rev-parse", "HEAD").strip()
     for path in (file, new, nested):
         path.write_bytes(b"a\r\n")
     assert not has_uncommitted_files(tmp_path, commit, [file, nested])
