@@ -1,24 +1,27 @@
 """Who or what wrote a run, and when."""
 
 import os
-import subprocess
 
 import pytest
 from msgspec.structs import replace
 
 from auditor import package_data
+from auditor.errors import StoreError
 from auditor.model.cause import Cause, Commit
 from auditor.model.run import Provenance
 from auditor.readers.ci_environment import find_provenance
+from auditor.readers.folders import walk
 from auditor.readers.git.uncommitted import has_uncommitted_files
 from auditor.readers.text.times import days_before
 from auditor.reports import json as report_format
 from auditor.runs.assessment.pseudonyms import replace_names
-from auditor.runs.bundle import provenance
+from auditor.runs.bundle import provenance, selection
 from auditor.runs.provenance import describe, describe_writer
 from auditor.runs.store import Store
+from auditor.runs.store.timestamps import timestamp_path
 from auditor.runs.store.verifying import verify
 from tests import auditing
+from tests.repositories import git
 from tests.store.dated import add_run, documents
 
 DAY = "2026-11-24T03:00:00Z"
@@ -127,22 +130,38 @@ def test_pseudonyms_keep_the_time_of_writing_and_no_names(store, tmp_path):
     assert "zoe" not in f"{run} {copy.causes(run)}"
 
 
+def test_cause_of_a_later_version_is_a_store_error(store):
+    run = add_run(store, DAY, causes=[Cause(kind="added later", text="Something changed")])
+    with pytest.raises(StoreError, match=r"run 1 was written by auditor \S+ and cannot be read"):
+        store.causes(run)
+
+
+def test_selection_omits_a_timestamp_that_is_added_during_an_export(store):
+    run = add_run(store, DAY)
+    included = selection.select(store, [run], 1)
+    store.objects.create(timestamp_path(1), b"timestamp")
+    assert included.objects.read(timestamp_path(1)) is None
+    assert selection.select(store, [run], 1).objects.read(timestamp_path(1)) == b"timestamp"
+
+
 def test_hashes_are_compared_only_for_the_same_build(store):
     add_run(store, DAY, build="older", report_sha256="0" * 64)
     assert verify(store, package_data.build_hash(), report_format.pieces).troubles == []
     assert [found.what for found in verify(store, "older", report_format.pieces).troubles] == ["other hash"]
 
 
-def test_uncommitted_files(tmp_path):
-    def git(*arguments):
-        command = ["git", "-c", "user.name=a", "-c", "user.email=a@example.com", *arguments]
-        return subprocess.run(command, cwd=tmp_path, check=True, capture_output=True, text=True).stdout.strip()
+def test_timestamps_in_an_audited_folder_are_no_sources(store, tmp_path):
+    add_run(store, DAY)
+    store.objects.create(timestamp_path(1), b"timestamp")
+    assert list(walk(tmp_path)) == []
 
+
+def test_uncommitted_files(tmp_path):
     file, new, nested = tmp_path / "a.yaml", tmp_path / "new.yaml", tmp_path / "other/b.yaml"
     file.write_text("a\n")
     for arguments in ("init", "add .", "commit -m first", "init other"):
-        git(*arguments.split())
-    commit = git("rev-parse", "HEAD")
+        git(tmp_path, *arguments.split())
+    commit = git(tmp_path, "rev-parse", "HEAD").strip()
     for path in (file, new, nested):
         path.write_bytes(b"a\r\n")
     assert not has_uncommitted_files(tmp_path, commit, [file, nested])
