@@ -133,7 +133,7 @@ def command(
             files |= deriving.pack(included, inputs, packed.register if packed else None, unmatched.append)
             writing.write(
                 file,
-                exported,
+                included,
                 complete,
                 records,
                 files,

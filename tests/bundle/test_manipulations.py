@@ -14,7 +14,9 @@ from msgspec.structs import replace
 
 from auditor import schemas
 from auditor.policy import library
-from auditor.runs.bundle import MANIFEST, pages, reevaluate, signing, verifying
+from auditor.runs.bundle import MANIFEST, deriving, pages, reevaluate, signing, verifying
+from auditor.runs.store import Store
+from auditor.runs.store.timestamps import timestamp_path
 from tests.bundle import making, manipulations
 from tests.bundle.manipulations import MANIPULATIONS, honest_bundle
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
@@ -109,6 +111,19 @@ def test_first_record_after_the_period_is_included(tmp_path):
     checks = {check.what: check for check in verify(data, tmp_path).checks}
     assert checks["runs"].details == ["For run 2, the bundle contains only the record."]
     assert (checks["period"].state, checks["pages"].state) == ("proven", "proven")
+
+
+def test_timestamp_that_arrives_during_an_export_is_not_packed(monkeypatch):
+    """The pages were derived without it."""
+    pack = deriving.pack
+
+    def pack_and_stamp(*arguments):
+        files = pack(*arguments)
+        Store("store").objects.create(timestamp_path(1), b"timestamp")
+        return files
+
+    monkeypatch.setattr(deriving, "pack", pack_and_stamp)
+    assert f"store/{timestamp_path(1)}" not in making.read_zip(manipulations.export([manipulations.new_run(0)]))
 
 
 def test_pages_are_verified_without_a_process_or_a_thread(tmp_path, monkeypatch):
