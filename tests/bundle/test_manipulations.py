@@ -102,6 +102,14 @@ def test_unverified_pages_can_be_written_again(auditor, tmp_path):  # noqa: F811
 
 
 @pytest.mark.usefixtures("_cached_steps")
+def test_pruned_run_between_kept_runs_is_marked(tmp_path):
+    """A wrong clock puts a run into an old month."""
+    runs = [manipulations.new_run(0), manipulations.new_run(1, written_at="2026-09-01T00:00:00Z")]
+    result = verify(manipulations.export([*runs, *[manipulations.new_run(2)] * 2], pruned=True), tmp_path)
+    assert (result.exit_code, states(result)["period"]) == (0, "not proven")
+
+
+@pytest.mark.usefixtures("_cached_steps")
 def test_first_record_after_the_period_is_included(tmp_path):
     data = manipulations.export(map(manipulations.new_run, range(3)), "2026-11-24..2026-11-24")
     assert [path for path in making.read_zip(data) if path.startswith("store/runs/")] == [

@@ -306,11 +306,12 @@ class _BundleChecks:
         """Check whether the records of all runs exist, and the contents of the requested runs."""
         assert self.manifest is not None
         requested = self.manifest.runs
+        numbers = set(requested)
         self._inputs = read_inputs(self._zip, self.manifest)
         try:
             self._store = Store(self._zip)
             self._all_runs = all_runs = self._store.runs()
-            self._runs = [run for run in all_runs if requested and requested[0] <= run.number <= requested[-1]]
+            self._runs = [run for run in all_runs if run.number in numbers]
             referenced = set().union(*(referenced_paths(self._store, run) for run in self._runs))
         except (StoreError, msgspec.MsgspecError, RecursionError, UnicodeDecodeError) as error:
             raise InvalidBundle(str(error)) from None
