@@ -21,13 +21,8 @@ organization can wait several hours for rate limits."""
 NOT_RECORDED = "not recorded"
 
 
-def describe(store: Store, run: Run) -> RunOrigin:
-    """Return the origin of a run, which can be pruned. Raises StoreError if the store is not available."""
-    return _describe(run, _read_timestamps(store, [run.number]).get(run.number, ""))
-
-
 def describe_all(store: Store, runs: Sequence[Run]) -> list[RunOrigin]:
-    """Return the origin of each run. For a bucket, this is faster than `describe`. Raises StoreError."""
+    """Return the origin of each run, which can be pruned. Raises StoreError."""
     existing = set(store.objects.names(TIMESTAMPS))
     times = _read_timestamps(store, [run.number for run in runs if timestamp_path(run.number) in existing])
     return [_describe(run, times.get(run.number, "")) for run in runs]

@@ -14,14 +14,13 @@ from auditor.errors import BundleError
 from auditor.readers.text.times import days_before, now
 from auditor.runs.bundle import provenance, timestamp, verifying
 from auditor.runs.bundle.archive import InvalidBundle
-from auditor.runs.provenance import describe
 from auditor.runs.store import Store
 from auditor.runs.store.timestamps import read_time, timestamp_path
 from auditor.runs.store.verifying import verify as verify_store
 from tests import real
 from tests.bundle import making
 from tests.github.wire import listen
-from tests.store.dated import add_run
+from tests.store.dated import add_run, describe
 
 pytest.importorskip("rfc3161_client")
 

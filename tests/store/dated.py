@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from auditor import collect, config
 from auditor.runs import store as stores
+from auditor.runs.provenance import describe_all
 from tests import auditing
 
 
@@ -20,6 +21,10 @@ def documents():
         file.write_text("organization: my-org\n")
         evidence = collect.collect(config.load(file), auditing.library(), as_of="2026-11-24T03:00:00Z")
     return evidence, auditing.judge(evidence)
+
+
+def describe(store, run):
+    return describe_all(store, [run])[0]
 
 
 def add_run(store, as_of, clock="", **fields):

@@ -16,13 +16,13 @@ from auditor.readers.text.times import days_before
 from auditor.reports import json as report_format
 from auditor.runs.assessment.pseudonyms import replace_names
 from auditor.runs.bundle import provenance, selection
-from auditor.runs.provenance import describe, describe_writer
+from auditor.runs.provenance import describe_writer
 from auditor.runs.store import Store
 from auditor.runs.store.timestamps import timestamp_path
 from auditor.runs.store.verifying import verify
 from tests import auditing
 from tests.repositories import git
-from tests.store.dated import add_run, documents
+from tests.store.dated import add_run, describe, documents
 
 DAY = "2026-11-24T03:00:00Z"
 MONTH_LATER = "2026-12-24T03:00:00Z"

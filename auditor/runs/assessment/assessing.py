@@ -97,7 +97,7 @@ def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options)
     requested = Period.parse(options.period)
     period = requested.with_runs(runs)
     all_days = sorted(run.as_of[:10] for run in store.runs())
-    origins = {run.number: provenance.describe(store, run) for run in runs}
+    origins = {origin.number: origin for origin in provenance.describe_all(store, runs)}
     doubtful = {number for number, origin in origins.items() if origin.warning}
     return Assessment(
         organization=store.organization,
