@@ -15,6 +15,7 @@ from auditor.model.configuration import StoreSettings
 from auditor.runs.store import Store
 from tests.github.wire import Answer
 from tests.history.keeping import HistoryStore, gate
+from tests.notifying.organization import WAIVER
 from tests.notifying.receivers import SECRET
 from tests.reports import minimal
 
@@ -109,6 +110,16 @@ def test_finding_is_not_new_after_its_file_was_unreadable(organization):
     assert effects(organization.next_run()) == ["evidence lost"]
     organization.edit(PIPELINE, "jobs: [", "jobs:")
     assert effects(organization.next_run()) == ["resolved"]
+
+
+def test_rename_that_gives_a_finding_a_waiver_is_sent(organization):
+    """The former name can be that of another repository, which no longer exists."""
+    organization.edit(PIPELINE, "required: 2", "required: 1")
+    organization.edit("auditor.yaml", "controls:", WAIVER.replace('"*"', '"my-org/old#*"') + "controls:")
+    organization.next_run()
+    organization.edit("auditor.yaml", "  every:", "  renamed: {my-org/old: my-org/shop}\n  every:")
+    messages = organization.next_run()
+    assert (organization.outcome.code, effects(messages)) == (0, ["rules weakened"])
 
 
 @pytest.mark.slow

@@ -114,6 +114,9 @@ class Attribution(Struct, frozen=True, dict=True):
         if name in self._by_waiver or waiver is None:
             return self._by_waiver.get(name)
         renamed = next(filter(None, map(self._rename, [waiver.subject, *waiver.subjects, difference.formerly])), None)
+        if renamed is not None and (difference.before, difference.after) == ("fail", "waived"):
+            text = f"{describe_waiver(waiver)} covers more findings, because {renamed.text}"
+            return Cause(kind="waiver", text=text, weakens=True, controls=[difference.control])
         return renamed or next(filter(None, map(self.moves.of_file, [waiver.subject, *waiver.subjects])), None)
 
     def _rename(self, identity: str) -> Cause | None:
