@@ -89,13 +89,14 @@ def command(
     if sum(map(bool, (demo, evidence, store))) > 1:
         raise UsageError("--demo, EVIDENCE and --store cannot be combined.", "Specify only one of them.")
     requested_sample = Sample(size=sample, seed=seed) if sample else None
-    path, declared = runs.declared_responses() if not (demo or evidence) else (None, [])
+    people: dict[str, str] = {}
     unmatched: list[ManagementResponse] = []
     with common.Progress() as progress, tempfile.TemporaryFile() as file:
         with (
             _open_store(evidence, demo, store) as original,
             tempfile.TemporaryDirectory(prefix="auditor-export-") as folder,
         ):
+            path, declared = runs.declared_responses(original.organization) if not (demo or evidence) else (None, [])
             exported, all_runs = original, original.runs()
             selected = days.select_runs(all_runs)
             pruned = set(exported.pruned_months())
@@ -110,7 +111,9 @@ def command(
                 from auditor.runs.assessment.pseudonyms import ORIGINALS, list_original_records, replace_names
 
                 files[ORIGINALS] = list_original_records(original, complete)
-                exported = replace_names(original, complete, folder, lambda step: progress(f"Replacing names: {step}"))
+                exported = replace_names(
+                    original, complete, folder, lambda step: progress(f"Replacing names: {step}"), people
+                )
                 selected = complete = exported.runs()
             progress("Writing the report for the assessor")
             # original records can name people
@@ -128,7 +131,7 @@ def command(
                 pseudonyms=pseudonyms and bool(complete),
                 pruned=[run.number for run in selected if run.month in pruned and not pseudonyms],
                 register_omitted=omitted,
-                responses=responses.select(declared, days, pseudonyms=pseudonyms),
+                responses=responses.select(declared, days, pseudonyms=people if pseudonyms else None),
             )
             files |= deriving.pack(included, inputs, packed.register if packed else None, unmatched.append)
             writing.write(

@@ -17,6 +17,7 @@ from auditor.cli import common
 from auditor.errors import UsageError
 from auditor.model.configuration import ManagementResponse, StoreSettings
 from auditor.model.evidence import Evidence
+from auditor.model.record import ORGANIZATION
 from auditor.model.report import Report
 from auditor.model.run import Run
 from auditor.readers.text.times import seconds_between
@@ -73,10 +74,17 @@ def register_settings() -> RegisterSettings:
     return register.register_settings(config.load(path) if path is not None else None)
 
 
-def declared_responses() -> tuple[Path | None, list[ManagementResponse]]:
-    """Return the path of auditor.yaml and management's responses in it. Raises ConfigurationError."""
+def declared_responses(organization: str) -> tuple[Path | None, list[ManagementResponse]]:
+    """Return the path of auditor.yaml and management's responses in it, unless it belongs to another organization.
+    Raises ConfigurationError."""
     path = config.find(common.current_folder(), common.setting("config"))
-    return path, config.load(path, alone=True).responses if path is not None else []
+    if path is None:
+        return None, []
+    configuration = config.load(path, alone=True)
+    if configuration.responses and configuration.scope.organization not in {organization, ORGANIZATION}:
+        common.print_note(f"{path}: the responses are not exported, because the runs belong to {organization}.")
+        return path, []
+    return path, configuration.responses
 
 
 def names(store_settings: StoreSettings) -> Names:

@@ -67,7 +67,8 @@ MESSAGE_FIELDS = frozenset(
 OMITTED = "omitted from the public document"
 
 _OTHER_ACTORS = re.compile(
-    r"(team|app|role|mannequin|bot|integration|organization) .*|deploy keys|organization owners|workflows|an anonymous request|.*\[bot\]|.+/.+|[0-9a-f]{64}|\?"
+    r"(team|app|role|mannequin|bot|integration|organization) .*|deploy keys|organization owners|workflows"
+    r"|an anonymous request|.*\[bot\]|.+/.+|[0-9a-f]{64}|\?"
 )
 """Actors that are no people, or that are unknown."""
 _MENTION = re.compile(r"(?<![\w@.+-])(@?)([\w.+-]+@[\w-]+\.[\w.-]+\w|(?<=@)[\w-]+(?![\w/-]))")
@@ -106,6 +107,12 @@ def anonymize_run(
     anonymizer = _Anonymizer(evidence, people)
     anonymized = anonymizer.anonymize()
     return anonymized, anonymizer.anonymize_provenance(provenance), [*map(anonymizer.anonymize_cause, causes)]
+
+
+def anonymize_subject(subject: str, people: Mapping[str, str]) -> str:
+    """Replace the name in the ID of a resource with its pseudonym in `people`, as `anonymize_run` fills it."""
+    pseudonyms = {**people, "*": "*"}
+    return _BYPASS_USER.sub(lambda match: match[1] + pseudonyms.get(match[2].lower(), "person"), subject)
 
 
 class _Anonymizer:
@@ -291,6 +298,10 @@ class _Anonymizer:
         changed: WaiverSpec = self._update_source_ids(waiver)
         return replace(
             changed,
+            subject=self._replace_user(waiver.subject),
+            subjects=[
+                pattern if pattern.endswith("user *") else self._replace_user(pattern) for pattern in waiver.subjects
+            ],
             reason=waiver.reason if waivers.is_placeholder(waiver.reason) else OMITTED,
             requested_by=replace_person(waiver.requested_by),
             approved_by=replace_person(waiver.approved_by),

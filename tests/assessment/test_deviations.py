@@ -391,10 +391,16 @@ def test_response_belongs_to_one_lapse(story):
     assert unmatched == others
 
 
+def test_pseudonyms_replace_the_names_in_the_resources_of_a_response():
+    named = replace(RESPONSE, subject="my-org/pay@main#user Ana", subjects=["*#user ben", "*#user *"])
+    [selected] = responses.select([named], Days.parse(""), pseudonyms={"ana": "person-1"})
+    assert [selected.subject, *selected.subjects] == ["my-org/pay@main#user person-1", "*#user person", "*#user *"]
+
+
 def test_pseudonyms_omit_author_and_text(story):
     story.lapse()
     earlier = replace(RESPONSE, deviation="2026-10-01")
-    [selected] = responses.select([RESPONSE, earlier], Days.parse("2026-11-01.."), pseudonyms=True)
+    [selected] = responses.select([RESPONSE, earlier], Days.parse("2026-11-01.."), pseudonyms={})
     assert (selected.by, selected.response) == ("", "")
     [row] = story.deviations(responses=[selected])
     assert row["Management's response"] == "A response of 2027-01-08 exists. Its text and author are omitted."

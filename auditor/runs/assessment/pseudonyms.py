@@ -28,13 +28,18 @@ ORIGINALS = "original-records.txt"
 
 
 def replace_names(
-    store: Store, runs: Sequence[Run], folder: str, progress: Callable[[str], None] = lambda _: None
+    store: Store,
+    runs: Sequence[Run],
+    folder: str,
+    progress: Callable[[str], None] = lambda _: None,
+    people: dict[str, str] | None = None,
 ) -> Store:
     """Return a store in an empty folder with these runs, numbered from 1. Raises AuditorError.
 
-    Each person has the same pseudonym in all runs: `person-1` for the first name that is found, and so on.
+    Each person has the same pseudonym in all runs: `person-1` for the first name that is found, and so on. The
+    pseudonyms are added to `people`.
     """
-    people: dict[str, str] = {}
+    people = {} if people is None else people
     copy = Store(folder)
     for _, group in groupby(runs, key=lambda run: run.policies):
         group_runs = list(group)

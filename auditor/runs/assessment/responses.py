@@ -10,6 +10,7 @@ from auditor.model.assessment import Assessment, Deviation, Item, Response
 from auditor.model.configuration import ManagementResponse
 from auditor.policy.waivers import matches_any
 from auditor.reports.words import one_line
+from auditor.runs.anonymize import anonymize_subject
 from auditor.runs.assessment.period import Period
 
 
@@ -71,10 +72,18 @@ def _may_include(deviation: Deviation, day: str) -> bool:
     return (first is None or first.as_of[:10] <= day) and (last is None or day <= last.as_of[:10])
 
 
-def select(responses: Sequence[ManagementResponse], period: Period, *, pseudonyms: bool) -> list[ManagementResponse]:
-    """Return the responses that a bundle contains: those of its period, with `pseudonyms` without authors and texts."""
+def select(
+    responses: Sequence[ManagementResponse], period: Period, *, pseudonyms: Mapping[str, str] | None
+) -> list[ManagementResponse]:
+    """Return the responses that a bundle contains: those of its period. With `pseudonyms` (name -> pseudonym), they
+    have no authors and texts."""
     selected = [response for response in responses if period.contains(response.deviation)]
-    return [replace(response, response="", by="") for response in selected] if pseudonyms else selected
+    return selected if pseudonyms is None else [_without_names(response, pseudonyms) for response in selected]
+
+
+def _without_names(response: ManagementResponse, people: Mapping[str, str]) -> ManagementResponse:
+    subject, *subjects = (anonymize_subject(name, people) for name in (response.subject, *response.subjects))
+    return replace(response, subject=subject, subjects=subjects, response="", by="")
 
 
 def unmatched(assessment: Assessment, responses: Sequence[ManagementResponse]) -> Iterator[ManagementResponse]:
