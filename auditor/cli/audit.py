@@ -69,7 +69,7 @@ def command(
         if runs is not None:
             alerts.report()
             if isinstance(stored, Run):
-                common.print_note(f"Saved as run {stored.number} in {runs.store.objects.name}.")
+                common.print_note(storing.describe_saved(stored, runs.store))
         code = running.exit_code(report, options)
         publishing.publish(report, publish, code)
         if runs is not None and isinstance(stored, Run):

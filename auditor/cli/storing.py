@@ -24,7 +24,8 @@ from auditor.model.run import Run
 from auditor.policy.library import Library, aliases
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.durations import parse_duration
-from auditor.readers.text.times import now
+from auditor.readers.text.times import now, seconds_between
+from auditor.runs.provenance import MAX_DELAY, describe_delay, find_timing
 from auditor.runs.store import NewRun, Store
 from auditor.runs.store import configuration as configured
 from auditor.runs.store.objects import BUCKETS
@@ -57,8 +58,13 @@ class Runs(Struct, frozen=True):
         interval = parse_duration(self.settings.every)
         if not interval:
             return configuration
-        previous = find_previous_run(self.store, self.last, interval, common.as_of())
-        return msgspec.structs.replace(configuration, before=previous)
+        last, as_of = self.last, common.as_of()
+        if last is not None and _is_backdated(last, interval) and not _is_late(as_of, now(), interval):
+            # A run that was added afterwards does not replace the scheduled one.
+            timely = (run for run in reversed(self.store.runs()) if not _is_backdated(run, interval))
+            last = next(timely, None)
+            as_of = last.as_of if last is not None else as_of
+        return msgspec.structs.replace(configuration, before=find_previous_run(self.store, last, interval, as_of))
 
     def with_earlier_runs(self, report: Report, evidence: Evidence, library: Library) -> Report:
         """Return the report with the differences from the previous run, and the daily status of each control. If
@@ -136,6 +142,10 @@ class Runs(Struct, frozen=True):
         add_timestamp(self.store, run, self.settings.timestamp_url)
         try:
             gone = prune(self.store, parse_duration(self.settings.keep))
+            if gone:
+                from auditor.runs.outbox import Outbox
+
+                Outbox(self.store).prune(max(old.number for old in self.store.runs() if old.month <= gone[-1].month))
         except StoreError as error:
             common.print_error(
                 f"This run was saved, but older runs were not pruned: {error}", *filter(None, [error.hint])
@@ -153,6 +163,27 @@ class Runs(Struct, frozen=True):
         if self.last is None or not any(difference.change in LOSSES for difference in differences):
             return 0
         return count_losses(differences, self.store.report(self.last, report), report, self.settings.renamed)
+
+
+def _is_backdated(run: Run, interval: int) -> bool:
+    return _is_late(run.as_of, run.written_at, interval)
+
+
+def _is_late(as_of: str, written_at: str, interval: int) -> bool:
+    """Return whether a run is written too long after its date to be the scheduled run of that date."""
+    try:
+        return seconds_between(as_of, written_at) > min(MAX_DELAY, interval)
+    except ValueError:
+        return False  # `find_previous_run` reports it
+
+
+def describe_saved(run: Run, store: Store) -> str:
+    """Return the note for a saved run, with a warning if it was not written at its date."""
+    note = f"Saved as run {run.number} in {store.objects.name}."
+    if (timing := find_timing(run)) in {"late", "early"}:
+        note += f" It was written {describe_delay(run.as_of, run.written_at)}, so it is marked as {timing}."
+        note += " To evaluate another date without saving a run, add --no-store."
+    return note
 
 
 def open_for_run(configuration: Configuration, place: str | None, without: bool) -> Runs | None:

@@ -16,6 +16,7 @@ Effect = Literal[
     "findings",
     "evidence lost",
     "resolved",
+    "new build",
 ]
 EFFECTS: tuple[Effect, ...] = get_args(Effect)
 """The most urgent first."""

@@ -57,6 +57,8 @@ def label(cause: Cause) -> str:
     """Return the words that introduce a cause."""
     if cause.weakens:
         return "Rules may be weaker" if cause.kind in {"policy", "build"} else "Weaker rules"
+    if cause.kind == "build":
+        return "New build"
     return "Changed rules" if changes_rules(cause) else "Cause"
 
 

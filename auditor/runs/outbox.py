@@ -3,7 +3,7 @@
     notifications/00000042-001-3f2a9c1b.json    first notification while run 42 was the latest one
     notifications/00000042-001-3f2a9c1b.sent    marks it as delivered
 
-Files are only added, because a store may not allow changes or deletions. They are no evidence.
+Files are never changed, because a store may not allow it. They are no evidence, and are pruned with their runs.
 """
 
 from __future__ import annotations
@@ -43,6 +43,12 @@ class Outbox:
         """Record that a notification was delivered."""
         self._sent.add(name)
         self._objects.create(f"{name}.sent", b"\n")
+
+    def prune(self, run: int) -> None:
+        """Remove the notifications of a run and of all earlier ones."""
+        limit = _prefix(run + 1)
+        self._objects.remove([path for path in self._objects.names(NOTIFICATIONS) if path < limit])
+        self.names = [name for name in self.names if name >= limit]
 
     def pending(self) -> dict[str, Notification]:
         """Return the notifications that were not delivered, by name, the oldest first."""

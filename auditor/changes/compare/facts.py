@@ -25,6 +25,8 @@ MAX_FACTS = 6
 """Maximum number of changed fields to list with a result."""
 MAX_LENGTH = 200
 """Maximum number of characters of a value."""
+MIN_WORD = 5
+"""Minimum number of characters of a text that identifies an edit."""
 _LOCATION_FIELDS = frozenset({"at", "origin"})
 """Fields that contain locations. They change with each line that is added above."""
 _SCOPE_FIELDS = frozenset({"name", "namespace", "environment", "cluster", "credential"})
@@ -112,6 +114,14 @@ class Changes:
         """Return the facts with this ID that only one document has."""
         changes = (self.all_changes[number] for number in self._indices_within(identity))
         return [change for change in takewhile(lambda change: change.id == identity, changes) if not change.field]
+
+    def changed_words(self, change: FactChange) -> set[str]:
+        """Return the texts that only one version of a changed field contains. Short ones are omitted."""
+        facts = [getattr(evidence, change.kind).get(change.id) for evidence in (self.old, self.new)]
+        if not change.field or None in facts:
+            return set()
+        old, new = ({text for _, text in leaves(msgspec.to_builtins(getattr(fact, change.field)))} for fact in facts)
+        return {text for text in old ^ new if len(text) >= MIN_WORD}
 
     def is_near(self, change: FactChange, result: Result) -> bool:
         """Return whether a changed fact belongs to the resource of a result, or is at the line of a finding."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from functools import cached_property
@@ -9,6 +10,7 @@ from typing import Literal
 
 from msgspec import Struct
 
+from auditor.changes.compare.causes.waivers import REMOVED
 from auditor.changes.notify.cleaning import clean_text, valid_link
 from auditor.model.cause import RULE_KINDS, Cause
 from auditor.model.comparison import FAILING, Difference
@@ -21,6 +23,7 @@ from auditor.reports.words import plural
 SCHEDULE_CONTROL = "audit.ran_on_schedule"
 """Its findings repeat the notification of the previous run, so they get no line."""
 UNDETERMINED = frozenset({"unknown", "error"})
+_SETTING = re.compile(r"`((?:scope|sources|controls)\.[\w.]+|fail_on|allow_unknown|--control)`")
 Outcome = Literal["new", "worse", "unknown", "not evaluated", "hidden", "accepted", "fixed", "known", "continues"]
 _WORDS: dict[Outcome, tuple[str, str]] = {
     "new": ("new finding", "new findings"),
@@ -165,12 +168,18 @@ class Changes(Struct, frozen=True, dict=True):
         if cause is not None and cause.weakens:
             return "rules weakened"
         effect = next((effect for effect, outcomes in _EFFECTS.items() if not outcomes.isdisjoint(counts)), None)
-        return effect or ("resolved" if cause is not None and self._restores_rules(cause) else None)
+        if effect is not None or cause is None:
+            return effect
+        return "new build" if cause.kind == "build" else "resolved" if self._restores_rules(cause) else None
 
     def _restores_rules(self, cause: Cause) -> bool:
         """Return whether a cause tightens a rule that an earlier run weakened."""
-        return cause.kind in RULE_KINDS and any(
-            old.kind == cause.kind and (old.controls == cause.controls or set(old.controls) & set(cause.controls))
+        if cause.kind not in RULE_KINDS - {"policy"} or (cause.kind == "waiver" and not cause.text.endswith(REMOVED)):
+            return False
+        return any(
+            old.kind == cause.kind
+            and _setting(old) == _setting(cause)
+            and (not old.controls or not cause.controls or set(old.controls) & set(cause.controls))
             for old in self.earlier.weakened
         )
 
@@ -207,6 +216,11 @@ class Changes(Struct, frozen=True, dict=True):
             subject=clean_text(difference.subject),
             link=valid_link(next(filter(None, links), "")),
         )
+
+
+def _setting(cause: Cause) -> list[str]:
+    """Return the setting of `auditor.yaml` that a change of the scope or the selection names."""
+    return _SETTING.findall(cause.text)[-1:] if cause.kind in {"scope", "selection"} else []
 
 
 def _describe(counts: Counter[Outcome]) -> str:

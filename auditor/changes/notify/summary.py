@@ -48,6 +48,7 @@ def summarize(
         f"{plural(uncertain, 'change')} may weaken the rules" if uncertain else "",
         changes.describe_totals(),
         plural(restored, "rule is stricter again", "rules are stricter again") if restored else "",
+        "new build of auditor" if any(line.effect == "new build" for line in lines) else "",
     ]
     counts = Counter(difference.change for difference in changes.differences)
     findings = [difference for difference in changes.differences if difference.change in FAILING]

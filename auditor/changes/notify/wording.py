@@ -19,6 +19,7 @@ LABELS: dict[Effect, str] = {
     "findings": "Regression",
     "evidence lost": "Evidence lost",
     "resolved": "Resolved",
+    "new build": "New build",
 }
 _PULL = re.compile(r"/pull/(\d{1,9})$")
 

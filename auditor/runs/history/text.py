@@ -7,10 +7,10 @@ from collections.abc import Iterator
 
 from rich.text import Text
 
-from auditor.model.cause import RULE_KINDS
 from auditor.model.control import SEVERITIES
 from auditor.model.history import IN_FORCE, ControlHistory, History, News, Seen
 from auditor.reports import changes
+from auditor.reports.causes import changes_rules
 from auditor.reports.register import months
 from auditor.reports.register.wording import ORIGIN_MEANINGS
 from auditor.reports.text.lines import EMPTY, Line
@@ -96,7 +96,7 @@ def _latest_changes(history: History, run: Seen, rules: list[str], limit: int) -
         text = Text.assemble((f"{CHANGE_NAMES[change_type]:<18} ", style), (name, "bold"), f"  {subject}{others}")
         yield Line(text.append(f": {one_line(message)}" if message else ""), 2, 16)
     yield from omitted_line(len(groups) - limit)
-    stored = [entry.cause for entry in history.causes if entry.run == run and entry.cause.kind not in RULE_KINDS]
+    stored = [entry.cause for entry in history.causes if entry.run == run and not changes_rules(entry.cause)]
     yield from _labeled_lines("cause", [describe_cause(cause) for cause in stored] if news else [], limit)
 
 

@@ -11,6 +11,7 @@ import msgspec
 from msgspec import Struct
 
 from auditor.changes.compare.facts import rename_id
+from auditor.changes.compare.policy_logic import has_same_logic
 from auditor.model.control import Key, worst_status
 from auditor.model.history import Redefined, Seen, State
 from auditor.model.record import ORGANIZATION
@@ -179,8 +180,8 @@ class _TimelineBuilder:
             return
         before, after = (dict(_flatten(msgspec.json.decode(data))) for data in (old, self.members["scope"]))
         for name in sorted({*before, *after}):
-            if before.get(name) != after.get(name):
-                texts = (_format_value(before.get(name)), _format_value(after.get(name)))
+            texts = (_format_value(before.get(name)), _format_value(after.get(name)))
+            if texts[0] != texts[1]:
                 yield Redefined(what="scope", name=name, before=texts[0], after=texts[1], run=run_reference(entry))
 
     def _control_changes(self, entry: RunEntry, names: Mapping[str, str], *, first: bool) -> Iterator[Redefined]:
@@ -209,11 +210,11 @@ class _TimelineBuilder:
                     yield Redefined(what="parameter", name=f"{name}:{value}", before=texts[0], after=texts[1], run=run)
 
     def _policy_changes(self, previous: RunEntry, entry: RunEntry) -> Iterator[Redefined]:
-        """Yield changed policies."""
+        """Yield the policies whose logic changed."""
         old, new = (self.reader.store.policies(run) for run in (previous.run, entry.run))
         names = {control.file: name for name, control in self.timeline.controls.items()}
         for path in sorted({*old, *new}):
-            if old.get(path) != new.get(path):
+            if not has_same_logic(old.get(path), new.get(path)):
                 versions = [
                     run.tool.get("version", "") if path in texts else ""
                     for run, texts in ((previous.run, old), (entry.run, new))

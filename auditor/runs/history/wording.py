@@ -7,15 +7,15 @@ from itertools import groupby
 
 from msgspec.structs import replace
 
-from auditor.model.cause import RULE_KINDS, Cause
+from auditor.model.cause import Cause
 from auditor.model.history import History, Irregular, Redefined, RunCause, Seen
 from auditor.reports import causes
 from auditor.reports.words import one_line, plural
 
 _CAUSE_KINDS = {
-    "parameter": {"parameter"},
-    "policy": {"policy"},
-    "asked": {"selection"},
+    "parameter": {"parameter", "policy"},
+    "policy": {"policy", "build"},
+    "asked": {"selection", "policy", "build"},
     "enforced": {"selection"},
     "setting": {"selection"},
     "waiver": {"waiver"},
@@ -65,7 +65,8 @@ def describe_untimely(history: History) -> Iterator[tuple[Seen, str]]:
 
 def describe_cause(cause: Cause) -> str:
     """Return a cause with its file, commit and author."""
-    return one_line(causes.describe(cause)) + (" (weakens the rules)" if cause.weakens else "")
+    effect = "may weaken" if cause.kind in {"policy", "build"} else "weakens"
+    return one_line(causes.describe(cause)) + (f" ({effect} the rules)" if cause.weakens else "")
 
 
 def is_explained(change: Redefined, stored: Iterable[RunCause]) -> bool:
@@ -74,14 +75,18 @@ def is_explained(change: Redefined, stored: Iterable[RunCause]) -> bool:
     return any(
         entry.run == change.run
         and entry.cause.kind in _CAUSE_KINDS.get(change.what, ())
-        and (not entry.cause.controls or control in entry.cause.controls or change.what in {"scope", "setting"})
+        and (
+            control in entry.cause.controls
+            or change.what in {"scope", "setting", "policy"}
+            or (not entry.cause.controls and entry.cause.kind not in {"policy", "build"})
+        )
         for entry in stored
     )
 
 
 def describe_rules(history: History, few: int = 3) -> Iterator[tuple[Seen, str]]:
     """Yield each change of the rules or the scope with its run, if possible with its commit and author."""
-    stored = [entry for entry in history.causes if entry.cause.kind in RULE_KINDS]
+    stored = [entry for entry in history.causes if causes.changes_rules(entry.cause)]
     yield from ((entry.run, describe_cause(entry.cause)) for entry in stored)
     others = [change for change in history.redefined if not is_explained(change, stored)]
     yield from ((change.run, text) for change, text in describe_changes(replace(history, redefined=others), few))

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from msgspec.structs import replace
 
 from auditor.changes.compare.causes.attribution import Attribution, Case, Explanation
-from auditor.changes.compare.causes.context import Audits
+from auditor.changes.compare.causes.context import MAX_VALUE, Audits
 from auditor.changes.compare.causes.controls import parameter_changes, selection_changes
 from auditor.changes.compare.causes.gaps import RESOLVED
 from auditor.changes.compare.causes.moves import FindPath, MovedSources
@@ -84,8 +84,14 @@ def _complete(cause: Cause, members: list[tuple[Case, Explanation]], attribution
         results = (case.now for case, _ in members if case.now is not None and case.now.subject == cause.text)
         about = next((result.about for result in results if result.about), "") if cause.kind == "event" else ""
         text = _describe_facts(facts) + (f": {about.removesuffix('.')}" if about else "")
+    elif cause.kind == "build" and any(_is_accepted(case.difference) for case, _ in members):
+        cause = replace(cause, weakens=True)
     keys = [case.difference.key for case, _ in members]
     return replace(cause, text=remove_secrets(text), fix=remove_secrets(cause.fix), results=keys)
+
+
+def _is_accepted(difference: Difference) -> bool:
+    return difference.before == "fail" and difference.after != "fail"
 
 
 def _rank(cause: Cause) -> int:
@@ -94,9 +100,11 @@ def _rank(cause: Cause) -> int:
 
 
 def _describe_facts(facts: list[FactChange]) -> str:
-    """Return the shortest change, and the number of others."""
+    """Return the shortest change, and the number of others. Long values are omitted."""
     fact = min(facts, key=lambda fact: len(fact.before) + len(fact.after))
     others = f", with {plural(len(facts) - 1, 'other change')}" if facts[1:] else ""
     if not fact.field:
         return f"`{fact.kind}` `{fact.id}` {'is new' if fact.after else 'no longer exists'}{others}"
-    return f"`{fact.kind}.{fact.field}` of `{fact.id}` changed from {fact.before} to {fact.after}{others}"
+    is_short = max(len(fact.before), len(fact.after)) <= MAX_VALUE
+    values = f" from {fact.before} to {fact.after}" if is_short else ""
+    return f"`{fact.kind}.{fact.field}` of `{fact.id}` changed{values}{others}"

@@ -179,6 +179,8 @@ class Attribution(Struct, frozen=True, dict=True):
             direct = self._certain(self._group(difference.facts), collecting)
         if not direct and not evaluating:
             direct = self._certain(self._nearby_origins(case), collecting)
+        if not direct and not rules:
+            direct = self._added_files(case)
         candidates = [Explanation(rule.cause) for rule in rules]
         candidates += [self._origin_cause(origin, case, facts) for origin, facts in direct.items()]
         if len(candidates) == 1:
@@ -249,6 +251,11 @@ class Attribution(Struct, frozen=True, dict=True):
                 if (origin := self.origins.of_source(report.sources.get(finding.at.source))) is not None:
                     yield origin
 
+    def _added_files(self, case: Case) -> Facts:
+        """Return the added or removed files that the findings of a result point to."""
+        origins = sorted(set(self._finding_origins(case)))
+        return {origin: [] for origin in origins if not all(self.origins.changed_files[origin.name])}
+
     def _nearby_origins(self, case: Case) -> Facts:
         """Return the files and settings that changed in the same repository or cluster, if the control reads changed
         facts that follow from something other than their own source."""
@@ -271,6 +278,8 @@ class Attribution(Struct, frozen=True, dict=True):
             return Explanation(Cause(kind=origin.kind, text=origin.name, link=link), facts)
         locations += [finding.at for finding in case.now.findings] if case.now is not None else []
         lines = [at.line for at in locations if at.source in new.sources and new.sources[at.source].uri == origin.name]
-        line, commit = self.audits.checkouts.find_edit(origin.name, *self.origins.changed_files[origin.name], lines)
+        changes, hashes = self.audits.changes, self.origins.changed_files[origin.name]
+        words = {word for fact in facts for word in changes.changed_words(fact)} if changes is not None else ()
+        line, commit = self.audits.checkouts.find_edit(origin.name, *hashes, lines, words)
         cause = Cause(kind="file", text=origin.name, file=origin.name, commit=commit)
         return Explanation(cause, facts, line or next(iter(lines), 0))

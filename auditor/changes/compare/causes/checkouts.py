@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import hashlib
 import os
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from contextlib import suppress
 from difflib import SequenceMatcher
+from itertools import islice
 from pathlib import Path
 from urllib.parse import quote
 
@@ -29,6 +30,8 @@ class Edit(Struct, frozen=True):
     lines: range
     """Numbers of the new lines. If lines were only removed: the number of the line before them."""
     commit: Commit | None
+    text: str = ""
+    """The removed and the new lines."""
 
 
 class Checkouts:
@@ -67,6 +70,18 @@ class Checkouts:
         is_later = commit is not None and commit.time > self._as_of
         return None if is_later and not (self._current or repository.is_audited_commit) else commit
 
+    def find_last(self, file: str, probe: Probe, before: object, after: object) -> Commit | None:
+        """Like `find`, but if a value changed in several steps, return the commit that set its final value."""
+        commit = self.find(file, probe, before, after)
+        if commit is not None or before == after:
+            return commit
+        commit = self.find(file, lambda data: probe(data) == after, before=False, after=True)
+        with suppress(Unreadable):
+            repository, path = self._open(file)
+            ancestors = islice(repository.versions(path), int(repository.contains(repository.old)), None)
+            return commit if commit is not None and any(probe(data) == before for data in ancestors) else None
+        return None
+
     def locate(self, cause: Cause, file: str, line: int, commit: Commit | None) -> Cause:
         """Return the cause with its location. A committed change also gets the link to its line."""
         link = cause.link
@@ -78,11 +93,13 @@ class Checkouts:
                 )
         return replace(cause, file=file, line=line, commit=commit, link=link)
 
-    def find_edit(self, file: str, before: str, after: str, lines: Sequence[int] = ()) -> tuple[int, Commit | None]:
+    def find_edit(
+        self, file: str, before: str, after: str, lines: Sequence[int] = (), words: Collection[str] = ()
+    ) -> tuple[int, Commit | None]:
         """Return the first changed line and the commit. The line is 0 if it is unknown.
 
         `before` and `after` are the SHA-256 of the file, "" if it does not exist. If the file has several edits, those
-        in the blocks that start at `lines` decide.
+        in the blocks that start at `lines` decide, and among these, those that contain one of `words`.
         """
         if file not in self._edits:
             self._edits[file] = [], []
@@ -94,6 +111,7 @@ class Checkouts:
             if near := [edit for edit in edits if not block.isdisjoint(edit.lines)]:
                 edits = near
                 break
+        edits = [edit for edit in edits if any(word in edit.text for word in words)] or edits
         commits = {edit.commit for edit in edits}
         return edits[0].lines.start if edits else 0, commits.pop() if len(commits) == 1 else None
 
@@ -115,11 +133,13 @@ class Checkouts:
         blocks = [code for code in SequenceMatcher(None, was, now, autojunk=False).get_opcodes() if code[0] != "equal"]
         edits = []
         for _, start, end, first, last in blocks:
-            commit = only_commit
+            commit, changed = only_commit, [*was[start:end], *now[first:last]]
             if commit is None and len(blocks) <= MAX_EDITS:
-                probe = _count_lines([*was[start:end], *now[first:last]])
-                commit = self.find(file, probe, probe(old), probe(new))
-            edits.append(Edit(range(first + 1, last + 1) or range(max(first, 1), first + 2), commit))
+                probe = _count_lines(changed)
+                find = self.find_last if max(end - start, last - first) == 1 else self.find
+                commit = find(file, probe, probe(old), probe(new))
+            numbers = range(first + 1, last + 1) or range(max(first, 1), first + 2)
+            edits.append(Edit(numbers, commit, b"\n".join(changed).decode(errors="replace")))
         return text, edits
 
 

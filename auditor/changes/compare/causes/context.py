@@ -121,7 +121,9 @@ class Audits(Struct, frozen=True, dict=True):
         if self.old.configuration_sha256 == self.new.configuration_sha256 or (any(self.settings) and before == after):
             return cause  # a default, an option of the command line, or an assumption
         line = line or _line_of(self.settings[1], setting)
-        commit = self.checkouts.find(
+        is_collection = isinstance(before, (list, dict)) or isinstance(after, (list, dict))
+        find = self.checkouts.find if is_collection else self.checkouts.find_last  # each entry can have its own commit
+        commit = find(
             self.configuration_file,
             lambda data: select(value_of(self._parse(data), setting)),
             before,

@@ -50,13 +50,16 @@ def parameter_changes(audits: Audits) -> Iterator[RuleChange]:
             text = f"`{name.partition('.')[2]}.{key}` changed from {format_value(before)} to {format_value(after)}"
             if isinstance(before, list) and isinstance(after, list):
                 text = describe_entries(f"{name.partition('.')[2]}.{key}", *compare_lists(before, after))
-            weakens = new.family not in FAMILIES or not _is_stricter(key, before, after)
-            setting = ("controls", "parameters", name, key)
-            cause = audits.setting_cause("parameter", text, setting, weakens=weakens, controls=[name])
             is_default = all(
                 key in control.parameters and control.parameters[key].default == control.values[key]
                 for control in (old, new)
             )
+            text += ", as its default" if is_default else ""
+            weakens = new.family not in FAMILIES or not _is_stricter(key, before, after)
+            setting = ("controls", "parameters", name, key)
+            cause = audits.setting_cause("parameter", text, setting, weakens=weakens, controls=[name])
+            if is_default and not weakens and audits.policies is not None:
+                continue  # the change of the policy includes it
             yield RuleChange(cause, evaluates=[] if is_default else [name], collects=key in {"paths", "older"})
 
 

@@ -1,5 +1,5 @@
-"""Changes of the policies and of `auditor` itself. Their direction cannot be determined, so they may weaken the
-rules."""
+"""Changes of the policies and of `auditor` itself. The direction of changed logic cannot be determined, so it may weaken
+the rules."""
 
 from __future__ import annotations
 
@@ -11,9 +11,12 @@ from auditor import package_data
 from auditor.changes.compare.causes.checkouts import content_hash
 from auditor.changes.compare.causes.context import Audits, Policies, RuleChange, format_names
 from auditor.changes.compare.edits import find_edits
+from auditor.changes.compare.policy_logic import has_same_logic
 from auditor.model.cause import Cause
 from auditor.reports.words import plural
 
+MOST_CONTROLS = 3
+"""Maximum number of added, changed or removed controls of a build that are named."""
 _PACKAGE = re.compile(r"(?m)^package\s+([\w.]+)")
 
 
@@ -24,26 +27,42 @@ def policy_changes(audits: Audits) -> Iterator[RuleChange]:
     if audits.policies is not None:
         before, after = audits.policies
         for path in sorted(path for path in {*before, *after} if before.get(path) != after.get(path)):
-            if file := _own_file(audits, path):
-                yield _own_policy(audits, audits.policies, path, file)
-            else:
+            if not (file := _own_file(audits, path)):
                 built_in.append(path)
+            elif not has_same_logic(before.get(path), after.get(path)):
+                yield _own_policy(audits, audits.policies, path, file)
     elif old.policies_sha256 != new.policies_sha256:
         names = old.controls.keys() | new.controls.keys()
         removed = sorted(old.controls.keys() - new.controls.keys()) if old.only == new.only else []
         text = "The policies changed" + (f", and no longer contain {format_names(removed)}" if removed else "")
         cause = Cause(kind="policy", text=text, weakens=True)
         yield RuleChange(cause, evaluates=names, selects=old.controls.keys() ^ new.controls.keys())
-    versions = [report.tool.get("version", "") for report in (old, new)]
-    build = f"`auditor` changed from {versions[0]} to {versions[1]}" if versions[0] != versions[1] else ""
-    if audits.policies is not None and built_in:
-        controls = _controls_of(audits, audits.policies, built_in)
-        what = f"{plural(len(built_in), 'built-in policy', 'built-in policies')} changed: {format_names(built_in)}"
-        cause = Cause(kind="policy", text=f"{build}, and {what}" if build else what, weakens=True, controls=controls)
-        selects = set(controls) & (old.controls.keys() ^ new.controls.keys())
-        yield RuleChange(cause, evaluates=frozenset(controls), selects=selects, collects=bool(build))
-    elif build:
-        yield RuleChange(Cause(kind="build", text=build, weakens=True), collects=True)
+    if built_in or old.tool.get("version") != new.tool.get("version"):
+        yield _build(audits, built_in)
+
+
+def _build(audits: Audits, paths: list[str]) -> RuleChange:
+    """Return one change for another build. `paths` are the built-in policies that differ."""
+    versions = [report.tool.get("version", "") for report in (audits.old, audits.new)]
+    is_other_version = versions[0] != versions[1]
+    text = f"`auditor` changed from {versions[0]} to {versions[1]}" if is_other_version else "`auditor` was rebuilt"
+    if audits.policies is None:
+        return RuleChange(Cause(kind="build", text=text), collects=True)
+    before, after = audits.policies
+    paths = [path for path in paths if not has_same_logic(before.get(path), after.get(path))]
+    controls = _controls_of(audits, audits.policies, paths)
+    added = [name for name in controls if name not in audits.old.controls]
+    removed = [name for name in controls if name not in audits.new.controls]
+    changed = [name for name in controls if name not in {*added, *removed}]
+    parts = [
+        f"{plural(len(names), 'control')} {verb}" + (f" ({format_names(names)})" if len(names) <= MOST_CONTROLS else "")
+        for names, verb in ((removed, "removed"), (changed, "changed"), (added, "added"))
+        if names
+    ]
+    text += f": {', '.join(parts)}" if parts else ", with the same policy logic" if not paths else ""
+    weakens = bool(removed or changed)
+    cause = Cause(kind="policy" if weakens else "build", text=text, weakens=weakens, controls=controls)
+    return RuleChange(cause, evaluates=frozenset(controls), selects={*added, *removed}, collects=is_other_version)
 
 
 def _own_file(audits: Audits, path: str) -> str:

@@ -13,6 +13,7 @@ from auditor.policy import waivers
 
 MOST_WITH_COMMIT = 50
 """Maximum number of changed waivers whose commit is searched. Each search reads all waivers."""
+REMOVED = "was removed"
 _INVALID = frozenset({"expired", "approved by its requester", "incomplete", "too long"})
 """States in which a waiver accepts nothing."""
 _DETAILS = ("reason", "requested_by", "approved_by")
@@ -84,7 +85,7 @@ def _pairs(audits: Audits) -> Iterator[tuple[WaiverLine | None, WaiverLine | Non
 def _describe(audits: Audits, old: WaiverLine | None, new: WaiverLine | None) -> tuple[str, bool]:
     """Return what happened to a waiver, "" if nothing did, and whether it accepts more."""
     if new is None:
-        return "was removed", False
+        return REMOVED, False
     is_valid = new.state not in _INVALID
     if old is None:
         return (f"was added, until {new.expires}" if is_valid else f"was added, but is invalid ({new.state})"), is_valid
