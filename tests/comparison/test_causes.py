@@ -9,7 +9,9 @@ import pytest
 
 from auditor.changes.compare import Changes, Sides, compare
 from auditor.cli import run
+from auditor.policy.baseline import with_baseline
 from auditor.reports import causes, html, markdown, text
+from tests import answering
 from tests.auditing import FIXTURES, collect, judge, library
 from tests.repositories import git
 
@@ -33,7 +35,7 @@ class Repository:
 
     def audit(self):
         evidence = collect(self.root)
-        return evidence, judge(evidence)
+        return evidence, with_baseline(judge(evidence), evidence.known)
 
     def edit(self, file, old, new, title=""):
         """Replace a text, or append it if `old` is empty. With a title, commit the change."""
@@ -200,7 +202,7 @@ def test_a_changed_policy_is_not_blamed_on_a_job(repository):
     results = [result for result in new.results if result.control == "duties.gate_quorum"]
     results += [result for result in old.results if result.control != "duties.gate_quorum"]
     new = msgspec.structs.replace(new, results=results, gaps=old.gaps)
-    policies = library().modules, {**library().modules, POLICY: library().modules[POLICY] + "\n# stricter\n"}
+    policies = library().modules, {**library().modules, POLICY: library().modules[POLICY] + "\n_stricter := true\n"}
 
     alone = compare(Sides(old, new, "run 1", changes=Changes(evidence, evidence, {}), policies=policies))
     assert [(cause.kind, cause.weakens, cause.controls) for cause in alone.causes] == [
@@ -210,7 +212,7 @@ def test_a_changed_policy_is_not_blamed_on_a_job(repository):
 
     both = compare(Sides(old, new, "run 1", changes=Changes(old_evidence, evidence, {}), policies=policies))
     assert [(cause.kind, bool(cause.results)) for cause in both.causes] == [("policy", False), ("unknown", True)]
-    assert POLICY in both.causes[1].text
+    assert "`duties.gate_quorum`" in both.causes[1].text
     assert PIPELINE in both.causes[1].text
 
 
@@ -321,3 +323,128 @@ def test_secrets_reach_no_cause(repository):
     (cause,) = repository.compare().causes
     assert cause.commit.title.startswith("Add")
     assert token not in json.dumps(msgspec.to_builtins(cause))
+
+
+def test_a_value_that_changed_in_steps_has_the_commit_of_its_final_value(repository):
+    repository.edit("auditor.yaml", "", "controls:\n  parameters: {duties.gate_quorum: {minimum: 3}}\n", "Three")
+    repository.edit("auditor.yaml", "minimum: 3", "minimum: 4", "Four")
+    repository.edit("auditor.yaml", "", "# a comment\n", "Comment")
+    assert summary(repository.compare()) == {("parameter", False, "Four")}
+
+
+def test_a_line_that_changed_in_steps_has_the_commit_of_its_final_text(repository):
+    repository.edit(PIPELINE, "required: 2", "required: 3", "Three")
+    repository.edit(PIPELINE, "required: 3", "required: 1", "One")
+    repository.edit(PIPELINE, "", "# a comment\n", "Comment")
+    assert summary(repository.compare()) == {("file", False, "One")}
+
+
+def test_a_checkout_of_an_older_commit_is_not_blamed_on_that_commit(repository):
+    repository.edit("auditor.yaml", "", "fail_on: low\n", "Strict")
+    repository.old = repository.audit()
+    git(repository.root, "reset", "-q", "--hard", "HEAD~")
+    assert summary(repository.compare()) == {("selection", True, None)}
+
+
+WORKFLOW = """on:
+  push:
+    branches: [main]
+  pull_request:
+jobs:
+  build:
+    runs-on: ubuntu-latest
+    environment: production
+    steps:
+      - run: docker push ghcr.io/my-org/app:latest && kubectl apply -n prod -f app.yaml
+      - uses: some/action@v1
+"""
+
+
+def with_workflow(root, text):
+    """Return an audited repository with the workflow `main.yml`."""
+    (root / ".github/workflows").mkdir(parents=True)
+    (root / answering.NAME).write_text("{}")  # no server is contacted
+    (root / ".github/workflows/main.yml").write_text(text)
+    git(root, "init", "-qb", "main")
+    git(root, "remote", "add", "origin", "https://github.com/my-org/app")
+    repository = Repository(root)
+    repository.commit("Start")
+    repository.old = repository.audit()
+    return repository
+
+
+def test_a_renamed_job_that_still_fails_is_still_evaluated(tmp_path):
+    repository = with_workflow(tmp_path, WORKFLOW)
+    repository.edit(".github/workflows/main.yml", "  build:", "  compile:")
+    repository.edit(".github/workflows/main.yml", "@v1", "@v2", "Rename")
+    assert {difference.change for difference in repository.compare().differences} == {"newly failing", "gone"}
+
+
+def test_the_edit_with_the_changed_value_has_the_commit_and_long_values_are_omitted(tmp_path):
+    repository = with_workflow(tmp_path, WORKFLOW.replace("  pull_request:", "  workflow_dispatch:"))
+    repository.edit(".github/workflows/main.yml", "jobs:", "  pull_request:\njobs:", "Trigger")
+    repository.edit(".github/workflows/main.yml", "", "# a comment\n", "Comment")
+    assert summary(repository.compare()) == {("file", False, "Trigger")}
+    repository.edit(".github/workflows/main.yml", "ubuntu-latest", "ubuntu-24.04", "Runner")
+    comparison = repository.compare()
+    assert comparison.causes[0].commit.title == "Trigger"
+    assert "{" not in comparison.causes[0].text
+
+
+def test_an_added_workflow_has_the_commit_that_added_it(tmp_path):
+    """Later commits edit the file. Its first pull request pipeline also makes a control of the repository fail."""
+    repository = with_workflow(tmp_path, WORKFLOW.replace("  pull_request:\n", ""))
+    (tmp_path / ".github/workflows/pr.yml").write_text(WORKFLOW)
+    repository.commit("Add")
+    repository.edit(".github/workflows/pr.yml", "@v1", "@v2", "Update")
+    (cause,) = repository.compare().causes
+    assert (cause.text, cause.commit.title) == ("`.github/workflows/pr.yml` was added", "Add")
+    assert "pipelines.pr_validates" in {key[0] for key in cause.results}
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "text"),
+    [
+        ("#     nist-800-53-r5: [", "#     nist-800-53-r5: [AC-1, ", ", with the same policy logic"),
+        ("# title: ", "# title: Another\n#   title ", ", with the same policy logic"),
+        ("#   severity: ", "#   severity: low # ", ": 1 control changed (`duties.gate_quorum`)"),
+        ("\nfailures contains", "\n_unused contains", ": 1 control changed (`duties.gate_quorum`)"),
+    ],
+)
+def test_another_build_is_one_cause_that_weakens_only_with_other_logic(template, old, new, text):
+    evidence, report = template.old
+    before = library().modules
+    assert old in before[POLICY]
+    after = {path: module.replace("#   risk: ", "#   risk: Reworded ") for path, module in before.items()}
+    after[POLICY] = after[POLICY].replace(old, new, 1)
+    reports = (msgspec.structs.replace(report, tool={"version": version}) for version in ("1.0", "1.1"))
+    (cause,) = compare(Sides(*reports, "", changes=Changes(evidence, evidence, {}), policies=(before, after))).causes
+    assert (cause.text, cause.weakens) == (f"`auditor` changed from 1.0 to 1.1{text}", "changed" in text)
+
+
+def test_select_require_and_the_baseline_have_their_commits(repository):
+    repository.edit("auditor.yaml", "", "controls:\n  require: [branches.*]\n", "Require")
+    repository.old = repository.audit()
+    repository.edit("auditor.yaml", "  require: [branches.*]\n", "  require: []\n", "Do not require")
+    assert run(["baseline", "-q", str(repository.root)]) == 0
+    repository.commit("Baseline")
+    repository.edit("auditor.yaml", "", "  select: [credentials.*]\n", "Select")
+    comparison = repository.compare()
+    assert summary(comparison) == {("selection", True, title) for title in ("Do not require", "Baseline", "Select")}
+
+
+@pytest.mark.parametrize("source", ["kubernetes: {manifests: [manifests]}", "registry: {}"])
+def test_a_replaced_key_of_a_signer_weakens_the_rules(repository, source):
+    (repository.root / answering.NAME).write_text("{}")  # no server is contacted
+    (repository.root / "manifests").mkdir(exist_ok=True)
+    (repository.root / "manifests/prod.yaml").write_text("apiVersion: v1\nkind: Namespace\nmetadata: {name: prod}\n")
+    repository.edit("auditor.yaml", "sources:\n", f"sources:\n  {source}\n")
+    keys = FIXTURES / "traps/kubernetes/D04-undeclared/keys/former.pub", FIXTURES / "demo/keys/cosign.pub"
+    shutil.copy(keys[0], repository.root / "cosign.pub")
+    repository.edit("auditor.yaml", "scope:\n", "scope:\n  signers: [{name: ci, public_key: cosign.pub}]\n", "Trust")
+    repository.old = repository.audit()
+    shutil.copy(keys[1], repository.root / "cosign.pub")
+    repository.commit("Replace")
+    comparison = repository.compare()
+    assert summary(comparison) == {("scope", True, "Replace")}
+    assert comparison.causes[0].text == "The trusted signer `ci` has another key"

@@ -9,6 +9,7 @@ from msgspec import Struct
 
 from auditor.changes.compare.facts import Changes, rename_id
 from auditor.model.comparison import Change, Difference
+from auditor.model.control import Key
 from auditor.model.place import SourceLine
 from auditor.model.report import Report, Result
 
@@ -57,7 +58,8 @@ class RemovedResults(Struct, frozen=True, dict=True):
             fact = self.changes.remaining_fact(self.old.controls[result.control], result.subject)
             if fact is not None and fact.recent is False:
                 return "out of period", "it was released before the audit period"
-            if fact is not None and fact.only_renamed:
+            is_evaluated = fact is not None and (result.control, result.aspect, fact.name) in self._keys
+            if fact is not None and fact.only_renamed and not is_evaluated:
                 name = "it still exists" if fact.name == result.subject else f"it was renamed to {fact.name}"
                 return "no longer judged", f"{name}, but is no longer evaluated"
             sources = [] if fact is not None else self._sources(result)
@@ -81,6 +83,10 @@ class RemovedResults(Struct, frozen=True, dict=True):
         gaps = [self.old.gaps[reason.gap].source for reason in result.reasons if reason.gap is not None]
         names = dict.fromkeys([*(finding.at.source for finding in result.findings), *gaps])
         return [self.old.sources[name] for name in names if name in self.old.sources]
+
+    @cached_property
+    def _keys(self) -> set[Key]:
+        return {result.key for result in self.new.results}
 
     @cached_property
     def _read(self) -> set[tuple[str, str]]:

@@ -73,6 +73,9 @@ def _complete(cause: Cause, members: list[tuple[Case, Explanation]], attribution
     if cause.kind in {"file", "source"} and cause.file:
         counts = Counter((one.cause.kind, one.cause.text) for _, one in members)
         cause = max((one.cause for _, one in members), key=lambda one: (_rank(one), counts[one.kind, one.text]))
+        if not attribution.origins.changed_files[cause.file][0]:  # a gap of a new file does not explain its findings
+            findings = (one.cause for case, one in members if case.difference.after == "fail")
+            cause = next((one for one in findings if one.kind == "file"), cause)
     text = cause.text
     if cause.kind == "file":
         line = next((explanation.line for _, explanation in members if explanation.line), 0)

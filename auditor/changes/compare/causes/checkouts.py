@@ -33,6 +33,11 @@ class Edit(Struct, frozen=True):
     text: str = ""
     """The removed and the new lines."""
 
+    @property
+    def is_comment(self) -> bool:
+        """Return whether only YAML comments and empty lines changed."""
+        return all(line.lstrip()[:1] in {"", "#"} for line in self.text.splitlines())
+
 
 class Checkouts:
     """The repositories that contain the audited files. Paths are relative to the folder of `auditor.yaml`."""
@@ -111,6 +116,8 @@ class Checkouts:
             if near := [edit for edit in edits if not block.isdisjoint(edit.lines)]:
                 edits = near
                 break
+        if file.endswith((".yaml", ".yml")):
+            edits = [edit for edit in edits if not edit.is_comment] or edits
         edits = [edit for edit in edits if any(word in edit.text for word in words)] or edits
         commits = {edit.commit for edit in edits}
         return edits[0].lines.start if edits else 0, commits.pop() if len(commits) == 1 else None
@@ -123,6 +130,8 @@ class Checkouts:
         text = new.decode(errors="replace").splitlines()
         only_commit = self.find(file, content_hash, before, after)
         if not before or not after:
+            if only_commit is None and repository.contains(repository.old):  # other commits also edited the file
+                only_commit = self.find(file, bool, bool(before), bool(after))
             return text, [Edit(range(0), only_commit)]
         old = next((data for data in repository.versions(path) if content_hash(data) == before), None)
         if old is None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections import Counter
 from collections.abc import Iterator
 from typing import Any
@@ -108,16 +109,17 @@ def _weakens(name: str, old: list[Any], new: list[Any]) -> bool:
 
 
 def _replaced_keys(audits: Audits) -> Iterator[RuleChange]:
-    if audits.changes is None:
-        return
-    files = {signer.name: signer.public_key for signer in audits.new.scope.signers}
-    for identity, new in audits.changes.new.signer.items():
-        old = audits.changes.old.signer.get(identity)
-        if old is not None and old.fingerprint and new.fingerprint and old.fingerprint != new.fingerprint:
-            file = files.get(new.name, "")
-            before, after = (hashes.get(file, "") for hashes in audits.file_hashes)
+    """Compare the fingerprints of keys. If no source determines them, compare the files."""
+    documents = (audits.changes.old, audits.changes.new) if audits.changes is not None else ()
+    fingerprints = [{fact.name: fact.fingerprint for fact in document.signer.values()} for document in documents]
+    for signer in audits.new.scope.signers:
+        file = posixpath.normpath(signer.public_key)
+        before, after = (hashes.get(file, "") for hashes in audits.file_hashes)
+        known = [fingerprint for side in fingerprints if (fingerprint := side.get(signer.name))]
+        old, new = known if known[1:] else (before, after)
+        if old and new and old != new:
             _, commit = audits.checkouts.find_edit(file, before, after)
-            cause = Cause(kind="scope", text=f"The trusted signer `{new.name}` has another key", weakens=True)
+            cause = Cause(kind="scope", text=f"The trusted signer `{signer.name}` has another key", weakens=True)
             yield RuleChange(audits.checkouts.locate(cause, file, 0, commit), collects=True)
 
 
