@@ -394,12 +394,14 @@ def test_the_edit_with_the_changed_value_has_the_commit_and_long_values_are_omit
 def test_an_added_workflow_has_the_commit_that_added_it(tmp_path):
     """Later commits edit the file. Its first pull request pipeline also makes a control of the repository fail."""
     repository = with_workflow(tmp_path, WORKFLOW.replace("  pull_request:\n", ""))
-    (tmp_path / ".github/workflows/pr.yml").write_text(WORKFLOW)
+    (tmp_path / ".github/workflows/pr.yml").write_text(
+        "on: pull_request\njobs:\n  test:\n    runs-on: ubuntu-latest\n    steps: [uses: some/action@v1, run: npm test]\n"
+    )
     repository.commit("Add")
     repository.edit(".github/workflows/pr.yml", "@v1", "@v2", "Update")
-    (cause,) = repository.compare().causes
-    assert (cause.text, cause.commit.title) == ("`.github/workflows/pr.yml` was added", "Add")
-    assert "pipelines.pr_validates" in {key[0] for key in cause.results}
+    found = {key[0]: cause for cause in repository.compare().causes for key in cause.results}
+    for cause in (found["digests.plugins_pinned"], found["pipelines.pr_validates"]):
+        assert (cause.text, cause.commit.title) == ("`.github/workflows/pr.yml` was added", "Add")
 
 
 @pytest.mark.parametrize(

@@ -45,7 +45,11 @@ def _build(audits: Audits, paths: list[str]) -> RuleChange:
     """Return one change for another build. `paths` are the built-in policies that differ."""
     versions = [report.tool.get("version", "") for report in (audits.old, audits.new)]
     is_other_version = versions[0] != versions[1]
-    text = f"`auditor` changed from {versions[0]} to {versions[1]}" if is_other_version else "The build of `auditor` changed"
+    text = (
+        f"`auditor` changed from {versions[0]} to {versions[1]}"
+        if is_other_version
+        else "The build of `auditor` changed"
+    )
     if audits.policies is None:
         return RuleChange(Cause(kind="build", text=text), collects=True)
     before, after = audits.policies
