@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import os
+import stat
+from bisect import bisect_left
 from collections.abc import Callable, Iterator
 from datetime import UTC, datetime
 from itertools import islice
@@ -41,6 +43,12 @@ class Blame(History):
         self._commits: dict[str, tuple[str, list[str]]] = {}
         self._trees: dict[str, dict[str, tuple[int, str]]] = {}
         self._steps = 0
+        self._chain: list[str] = []
+        """The first parents of the newer commit, as far as they were read when the index was built."""
+        self._positions: dict[str, int] = {}
+        self._changes: dict[str, dict[str, list[int]]] = {}
+        """Folder -> name in it -> positions in the chain of the commits that changed it."""
+        self._indexed_at = 0
 
     def read(self, path: str) -> bytes:
         """Return the content of a file in the newer commit."""
@@ -67,16 +75,53 @@ class Blame(History):
         commit = self.new
         if before == after or value(commit) != after:
             return None
-        while commit != self.old and (parents := self._parents(commit)):
+        self._update_index()
+        while (commit := self._skip(commit, path)) != self.old and (parents := self._parents(commit)):
             same = next((parent for parent in parents if value(parent) == after), None)
             if same is None:
                 return self._describe(commit) if any(value(parent) == before for parent in parents) else None
             commit = same
         return None
 
+    def _update_index(self) -> None:
+        """Index the commits that were read, as soon as searches have visited them repeatedly."""
+        if self._steps - self._indexed_at <= 2 * len(self._commits):
+            return
+        chain = [self.new]
+        while chain[-1] != self.old and chain[-1] not in self._boundary:
+            parents = self._commits[chain[-1]][1]
+            if not parents or parents[0] not in self._commits:
+                break
+            chain.append(parents[0])
+        if len(chain) > len(self._chain):
+            self._chain, self._changes = chain, {}
+            self._positions = {commit: position for position, commit in enumerate(chain)}
+        self._indexed_at = self._steps
+
+    def _skip(self, commit: str, path: str) -> str:
+        """Return the commit itself, or an ancestor up to which the file is known to be the same."""
+        if commit not in self._positions:
+            return commit
+        changes = self._changed_at(path)
+        index = bisect_left(changes, self._positions[commit])
+        return self._chain[changes[index] if index < len(changes) else -1]
+
+    def _changed_at(self, path: str) -> list[int]:
+        """Return the positions in the chain of the commits that changed a file or folder."""
+        folder, _, name = path.rpartition("/")
+        if folder not in self._changes:
+            changes: dict[str, list[int]] = {}
+            for position in self._changed_at(folder) if folder else range(len(self._chain) - 1):
+                new, old = (self._folder(commit, folder) for commit in self._chain[position : position + 2])
+                for changed in {key for key, _ in new.items() ^ old.items()}:
+                    changes.setdefault(changed, []).append(position)
+            self._changes[folder] = changes
+        return self._changes[folder].get(name, [])
+
     def _blobs(self, path: str) -> Iterator[str]:
         commit, last = self.new, None
         while True:
+            commit = self._skip(commit, path)
             if (blob := self._blob(commit, path)) != last:
                 last = blob
                 yield blob
@@ -98,18 +143,25 @@ class Blame(History):
 
     def _blob(self, commit: str, path: str) -> str:
         """Return the hash of a file, "" if the commit does not contain it."""
-        from dulwich.objects import Tree
-
-        mode, identity = 0, self._tree_and_parents(commit)[0]
-        for name in path.split("/"):
-            if identity not in self._trees:
-                tree = self._read_object(identity)
-                entries = tree.items() if isinstance(tree, Tree) else []
-                self._trees[identity] = {os.fsdecode(item.path): (item.mode, item.sha.decode()) for item in entries}
-            if name not in self._trees[identity]:
-                return ""
-            mode, identity = self._trees[identity][name]
+        folder, _, name = path.rpartition("/")
+        mode, identity = self._folder(commit, folder).get(name, (0, ""))
         return identity if mode & 0o170000 == FILE else ""
+
+    def _folder(self, commit: str, path: str) -> dict[str, tuple[int, str]]:
+        """Return name -> mode and hash of the entries of a folder. Empty if the commit does not contain it."""
+        entries = self._tree(self._tree_and_parents(commit)[0])
+        for name in filter(None, path.split("/")):
+            entries = self._tree(entries[name][1]) if name in entries and stat.S_ISDIR(entries[name][0]) else {}
+        return entries
+
+    def _tree(self, identity: str) -> dict[str, tuple[int, str]]:
+        if identity not in self._trees:
+            from dulwich.objects import Tree
+
+            tree = self._read_object(identity)
+            entries = tree.items() if isinstance(tree, Tree) else []
+            self._trees[identity] = {os.fsdecode(item.path): (item.mode, item.sha.decode()) for item in entries}
+        return self._trees[identity]
 
     def _content(self, blob: str) -> bytes:
         return self.content(blob) if blob else b""
