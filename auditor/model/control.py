@@ -23,6 +23,9 @@ SEVERITIES: tuple[Severity, ...] = ("low", "medium", "high", "critical")
 STATUSES: tuple[Status, ...] = ("fail", "error", "unknown", "waived", "pass", "not_applicable")
 """The most severe first. The status of several results together is the first of these that occurs."""
 
+SCHEDULE_CONTROL = "audit.ran_on_schedule"
+"""The control whose findings are problems with the runs themselves, such as a missing run."""
+
 FAMILIES: dict[str, str] = {
     "signatures": "Image signatures",
     "digests": "Digest pinning",

@@ -450,3 +450,13 @@ def test_a_replaced_key_of_a_signer_weakens_the_rules(repository, source):
     comparison = repository.compare()
     assert summary(comparison) == {("scope", True, "Replace")}
     assert comparison.causes[0].text == "The trusted signer `ci` has another key"
+
+
+@pytest.mark.parametrize(("every", "weakens"), [("7d", True), ("12h", False)])
+def test_a_longer_interval_between_runs_weakens_the_rules(repository, every, weakens):
+    repository.edit("auditor.yaml", "", "store: {place: runs, every: 24h}\n", "Audit every night")
+    repository.old = repository.audit()
+    repository.edit("auditor.yaml", "24h", every, "Change the schedule")
+    [cause] = repository.compare().causes
+    assert (cause.text, cause.weakens) == (f"`store.every` changed from 24h to {every}", weakens)
+    assert cause.commit.title == "Change the schedule"

@@ -6,7 +6,7 @@ import time
 import pytest
 
 from auditor.changes.compare import Sides, compare
-from auditor.changes.notify import forms, notify, posting
+from auditor.changes.notify import forms, posting, send
 from auditor.changes.notify.causes import Earlier
 from auditor.changes.notify.summary import summarize
 from auditor.model.cause import Cause, Commit
@@ -23,6 +23,10 @@ RUN = {
     "GITHUB_REPOSITORY": "my-org/rules",
     "GITHUB_RUN_ID": "7",
 }
+
+
+def notify(report):
+    return send(summarize(report))
 
 
 def report_with_findings(*results):

@@ -8,10 +8,8 @@ from __future__ import annotations
 import os
 
 from auditor.changes.notify import forms, posting
-from auditor.changes.notify.summary import summarize
 from auditor.model.notification import Notification
 from auditor.model.record import Record
-from auditor.model.report import Report
 from auditor.readers.http import address
 from auditor.readers.http.errors import RequestError
 
@@ -31,11 +29,6 @@ class NotificationOutcome(Record, frozen=True, kw_only=True):
 def is_configured() -> bool:
     """Return whether a webhook is set."""
     return bool(os.environ.get(URL, "").strip())
-
-
-def notify(report: Report) -> NotificationOutcome | None:
-    """Send the changes of a report since the previous run. See `send`."""
-    return send(summarize(report))
 
 
 def send(notification: Notification | None) -> NotificationOutcome | None:
@@ -63,4 +56,4 @@ def send(notification: Notification | None) -> NotificationOutcome | None:
     return NotificationOutcome(done=True, text=f"Sent a {delayed}notification: {notification.headline}.")
 
 
-__all__ = ["NotificationOutcome", "is_configured", "notify", "send"]
+__all__ = ["NotificationOutcome", "is_configured", "send"]

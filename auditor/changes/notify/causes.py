@@ -14,14 +14,12 @@ from auditor.changes.compare.causes.waivers import REMOVED
 from auditor.changes.notify.cleaning import clean_text, valid_link
 from auditor.model.cause import RULE_KINDS, Cause
 from auditor.model.comparison import FAILING, Difference
-from auditor.model.control import SEVERITIES, Key
+from auditor.model.control import SCHEDULE_CONTROL, SEVERITIES, Key
 from auditor.model.notification import CauseLine, Effect, ResultLine
 from auditor.model.report import Report, Result, needs_unconfigured_source
 from auditor.reports import changes, shared
 from auditor.reports.words import plural
 
-SCHEDULE_CONTROL = "audit.ran_on_schedule"
-"""Its findings repeat the notification of the previous run, so they get no line."""
 UNDETERMINED = frozenset({"unknown", "error"})
 _SETTING = re.compile(r"`((?:scope|sources|controls)\.[\w.]+|fail_on|allow_unknown|--control)`")
 Outcome = Literal["new", "worse", "unknown", "not evaluated", "hidden", "accepted", "fixed", "known", "continues"]
@@ -89,7 +87,7 @@ class Changes(Struct, frozen=True, dict=True):
         return {
             difference.key: outcome
             for difference in self.differences
-            if difference.control != SCHEDULE_CONTROL
+            if difference.control != SCHEDULE_CONTROL  # its findings repeat another notification
             and (outcome := self._classify(difference, causes.get(difference.key))) is not None
         }
 

@@ -19,6 +19,7 @@ from auditor.model.framework import Framework
 from auditor.model.history import Redefined
 from auditor.model.record import ORGANIZATION
 from auditor.model.register import Register
+from auditor.model.renames import resolve_renames
 from auditor.model.report import AskedControl, Report
 from auditor.model.run import Run
 from auditor.policy.frameworks import frameworks
@@ -35,7 +36,7 @@ from auditor.runs.assessment.population import RunResults, summarize_aspect
 from auditor.runs.assessment.responses import find_responses
 from auditor.runs.assessment.spans import Span, find_skipped_runs, find_spans
 from auditor.runs.history import NO_RENAMES, Names, days
-from auditor.runs.history.reading import Reader, RunEntry, StoredResult, load_runs, resolve_renames
+from auditor.runs.history.reading import Reader, RunEntry, StoredResult, load_runs
 from auditor.runs.history.timeline import Timeline, create_timeline, run_reference
 from auditor.runs.store import Store
 

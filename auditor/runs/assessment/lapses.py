@@ -8,14 +8,12 @@ from msgspec import Struct
 
 from auditor.model.assessment import DEVIATING, OPEN, Correction, CorrectionKind, End
 from auditor.model.cause import Cause
-from auditor.model.control import Key
+from auditor.model.control import SCHEDULE_CONTROL, Key
 from auditor.model.history import IN_FORCE, Seen
 from auditor.reports.causes import changes_rules
 from auditor.runs.assessment.causes import StoredCauses
 from auditor.runs.assessment.spans import Span
 
-_SCHEDULE = "audit.ran_on_schedule"
-"""Control whose finding is a missing run, which a later run does not replace."""
 ExplainAbsence = Callable[[Span], End]
 """Returns why the runs of a span have no result for a resource."""
 
@@ -85,7 +83,7 @@ def find_correction(lapse: Lapse, key: Key, causes: StoredCauses, reference: Cal
     if lapse.closing.status == "pass":
         changed = causes.changed_criteria(key[0], runs, is_explained=bool(explaining))
         rules += [cause for cause in changed if cause not in rules]
-        is_past = key[0] == _SCHEDULE or (bool(explaining) and all(cause.kind == "time" for cause in explaining))
+        is_past = key[0] == SCHEDULE_CONTROL or (bool(explaining) and all(cause.kind == "time" for cause in explaining))
         kind = "past event" if is_past else "corrected"
     return Correction(
         kind="rules changed" if rules else kind,

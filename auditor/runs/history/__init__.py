@@ -28,6 +28,7 @@ from auditor.model.history import (
     Untimely,
     Waived,
 )
+from auditor.model.renames import resolve_renames
 from auditor.model.report import Report
 from auditor.model.run import Run
 from auditor.readers.text.times import parse_time
@@ -35,7 +36,7 @@ from auditor.runs import provenance
 from auditor.runs.history import days
 from auditor.runs.history.control_status import control_states
 from auditor.runs.history.news import compare_latest_runs
-from auditor.runs.history.reading import Reader, RunEntry, controls_in, load_runs, resolve_renames
+from auditor.runs.history.reading import Reader, RunEntry, controls_in, load_runs
 from auditor.runs.history.rules import load_causes
 from auditor.runs.history.timeline import ResultChange, Timeline, create_timeline, run_reference
 from auditor.runs.store import Store

@@ -30,7 +30,7 @@ def lines(history: History, name: str, width: int, *, verbose: bool = False) -> 
     yield Line(sparkline.draw(control.days, span), 2)
     total = plural(sparkline.count_days(control), "day")
     yield Line(
-        Text(f"{history.first} to {history.last}, {total} (1 sign is {sparkline.format_span(span)})", "dim"), 2, 2
+        Text(f"{history.first} to {history.last}, {total} (1 symbol is {sparkline.format_span(span)})", "dim"), 2, 2
     )
     yield sparkline.legend(control.days, counted=True)
     stored = [entry for entry in history.causes if _affects(entry.cause, name)]

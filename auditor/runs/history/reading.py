@@ -16,7 +16,6 @@ from auditor.changes.compare.facts import rename_id
 from auditor.errors import StoreError
 from auditor.evidence.chunks import hash_content, hash_gap
 from auditor.model.control import Aspect, Key, Severity, Status
-from auditor.model.renames import resolve_renames as resolve_renames  # noqa: PLC0414 - used with `Reader`
 from auditor.model.run import Run
 from auditor.runs.store import CONTENTS, Store
 

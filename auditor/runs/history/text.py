@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from rich.text import Text
 
-from auditor.model.control import SEVERITIES
+from auditor.model.control import SCHEDULE_CONTROL, SEVERITIES
 from auditor.model.history import IN_FORCE, ControlHistory, History, News, Seen
 from auditor.reports import changes
 from auditor.reports.causes import changes_rules
@@ -31,8 +31,6 @@ MAX_ENTRIES = 12
 MAX_ROWS_PER_GROUP = 3
 """Maximum number of controls with the same days that have separate lines."""
 IMPROVEMENTS = frozenset({"fixed", "now known", "waived"})
-SCHEDULE_CONTROL = "audit.ran_on_schedule"
-"""This control is omitted, because its findings are listed under `Runs`."""
 CHANGE_NAMES = {str(change): name for change, name in changes.NAMES.items()} | {"no result": "no result"}
 """Type of change -> its name."""
 
@@ -128,7 +126,7 @@ def _control_lines(history: History, width: int, *, verbose: bool) -> Iterator[L
     groups: dict[object, list[str]] = {}
     passed_count, counts = 0, {"not asked": 0, "not_applicable": 0}
     for name, control in history.controls.items():
-        if name == SCHEDULE_CONTROL:
+        if name == SCHEDULE_CONTROL:  # its findings are listed under `Runs`
             continue
         states = {period.state for period in control.days} - {"not observed"}
         if states <= {"not asked", "no longer kept"}:
@@ -178,7 +176,8 @@ def _sparkline_lines(history: History, rows: list[list[str]], width: int) -> Ite
     ends = end_forms[spans.index(span)]
     yield Line(
         Text(
-            f"Controls that did not always pass (1 sign is {sparkline.format_span(span)}; latest on the right)", "bold"
+            f"Controls that did not always pass (1 symbol is {sparkline.format_span(span)}; latest on the right)",
+            "bold",
         ),
         0,
         2,

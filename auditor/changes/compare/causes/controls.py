@@ -17,9 +17,10 @@ from auditor.changes.compare.causes.context import (
 from auditor.changes.compare.facts import rename_id
 from auditor.config import baseline
 from auditor.model.cause import Cause
-from auditor.model.control import FAMILIES, SEVERITIES
+from auditor.model.control import FAMILIES, SCHEDULE_CONTROL, SEVERITIES
 from auditor.model.report import AskedControl, Report
 from auditor.policy.selection import matches_any
+from auditor.readers.text.durations import parse_duration
 from auditor.reports.words import plural
 
 _STRICTER_IF_MORE = frozenset({"minimum", "releases", "webhooks", "required", "older", "severities", "paths", "labels"})
@@ -104,6 +105,20 @@ def selection_changes(audits: Audits) -> Iterator[RuleChange]:
         text = f"`fail_on` changed from {old.fail_on} to {new.fail_on}"
         yield RuleChange(audits.setting_cause("selection", text, ["fail_on"], weakens=raises_fail_on(old, new)))
     yield from _baseline_changes(audits)
+    yield from _schedule_changes(audits)
+
+
+def _schedule_changes(audits: Audits) -> Iterator[RuleChange]:
+    """Yield a change of `store.every`. With a longer interval, fewer missing runs are reported."""
+    before, after = (str(value_of(settings, ["store", "every"]) or "") for settings in audits.settings)
+    old, new = parse_duration(before), parse_duration(after)
+    if old and old != new:
+        text = f"`store.every` changed from {before} to {after}" if new else "`store.every` was removed"
+        weakens = not new or new > old
+        cause = audits.setting_cause(
+            "parameter", text, ["store", "every"], weakens=weakens, controls=[SCHEDULE_CONTROL]
+        )
+        yield RuleChange(cause, selects=() if new else [SCHEDULE_CONTROL])
 
 
 def raises_fail_on(old: Report, new: Report) -> bool:
