@@ -88,7 +88,9 @@ def _describe(audits: Audits, old: WaiverLine | None, new: WaiverLine | None) ->
         return REMOVED, False
     is_valid = new.state not in _INVALID
     if old is None:
-        return (f"was added, until {new.expires}" if is_valid else f"was added, but is invalid ({new.state})"), is_valid
+        return (
+            f"with the expiry date {new.expires} was added" if is_valid else f"was added, but is invalid ({new.state})"
+        ), is_valid
     verbs = []
     if _is_wider(audits, old, new):
         verbs.append(f"was widened from {format_names([*_subjects(old), *old.authors])}")
