@@ -368,7 +368,9 @@ ATTACKS = {
         move_migrations("db"), prepare=tag_release, declared=True, says="migrations.expand_contract   new finding"
     ),
     "chart among examples": Attack(move_chart("examples/charts"), says="was renamed to examples/charts,", code=3),
-    "declared chart moved": Attack(move_chart("examples/charts"), declared=True, says="rollouts", code=3),
+    "declared chart moved": Attack(
+        move_chart("examples/charts"), declared=True, says="replace `charts/pay` with `examples/charts/pay`", code=3
+    ),
     "declared chart moved, and called no production": Attack(
         move_chart_out_of_production, declared=True, says="new unknown result", code=3
     ),
