@@ -7,6 +7,7 @@ evaluated in separate processes with limits, so that a malicious policy can only
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Protocol, Self
 
@@ -99,6 +100,12 @@ class Engine(Protocol):
 def open_engine(name: str) -> Engine:
     """Return the engine `embedded` or `opa` after checking that it is a supported version. Raises EngineError, or
     UsageError for another name."""
+    if name == "embedded" and sys.platform == "emscripten":
+        import page  # provided by auditor/browser/page/worker.js
+
+        from auditor.policy.engine.webassembly import WebAssemblyEngine
+
+        return WebAssemblyEngine(page.instantiate_regorus)
     if name == "embedded":
         from auditor.policy.engine.embedded import open_embedded
 

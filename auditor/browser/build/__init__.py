@@ -1,0 +1,1 @@
+"""Build `verify.html`: `python -m auditor.browser.build TARGET`."""
