@@ -14,6 +14,7 @@ from auditor.cli import common, runs
 from auditor.errors import UsageError
 
 if TYPE_CHECKING:
+    from auditor.model.configuration import ManagementResponse
     from auditor.model.run import Run
     from auditor.runs.bundle.writing import Sign
     from auditor.runs.store import Store
@@ -71,29 +72,31 @@ def command(
 
     EVIDENCE is a file that `auditor collect` wrote. It is evaluated and exported instead of the run store.
     """
+    from auditor import package_data
     from auditor.model.assessment import Sample
+    from auditor.model.bundle import ExportInputs
     from auditor.policy import frameworks
-    from auditor.reports.words import plural
-    from auditor.runs import assessment
+    from auditor.runs.assessment import responses
     from auditor.runs.assessment.wording import REGISTER_OMITTED
-    from auditor.runs.bundle import register, timestamp, writing
+    from auditor.runs.bundle import deriving, register, selection, timestamp, writing
+    from auditor.runs.history import NO_RENAMES
     from auditor.runs.register import has_register
+    from auditor.version import full_version
 
     edition = frameworks.edition(framework)
     days = runs.parse_period(period)
     sign = _signer(**signing)  # type: ignore[arg-type]
     if sum(map(bool, (demo, evidence, store))) > 1:
         raise UsageError("--demo, EVIDENCE and --store cannot be combined.", "Specify only one of them.")
-    selection = {"framework": edition, **({"period": period} if period else {})}
-    selection |= {"sample": f"sample of {sample}, seed {seed}"} if sample else {}
     requested_sample = Sample(size=sample, seed=seed) if sample else None
+    path, declared = runs.declared_responses() if not (demo or evidence) else (None, [])
+    unmatched: list[ManagementResponse] = []
     with common.Progress() as progress, tempfile.TemporaryFile() as file:
         with (
             _open_store(evidence, demo, store) as original,
             tempfile.TemporaryDirectory(prefix="auditor-export-") as folder,
         ):
-            exported = original
-            all_runs = exported.runs()
+            exported, all_runs = original, original.runs()
             selected = days.select_runs(all_runs)
             pruned = set(exported.pruned_months())
             complete = [run for run in selected if run.month not in pruned]
@@ -106,29 +109,35 @@ def command(
             if pseudonyms and complete:
                 from auditor.runs.assessment.pseudonyms import ORIGINALS, list_original_records, replace_names
 
-                selection["pseudonyms"] = "names of people replaced"
                 files[ORIGINALS] = list_original_records(original, complete)
                 exported = replace_names(original, complete, folder, lambda step: progress(f"Replacing names: {step}"))
                 selected = complete = exported.runs()
             progress("Writing the report for the assessor")
-            files |= assessment.files(
-                exported,
-                selected,
-                edition,
-                period or "",
-                names=runs.names(runs.settings(store)) if not (demo or evidence) else assessment.NO_RENAMES,
+            # original records can name people
+            records = len(complete) if pseudonyms else selection.count_records(all_runs, selected)
+            included = selection.select(exported, complete, records, packed.objects if packed else ())
+            names = runs.names(runs.settings(store)) if not (demo or evidence) else NO_RENAMES
+            inputs = ExportInputs(
+                version=full_version(),
+                build=package_data.build_hash(),
+                framework=edition,
+                period=period or "",
                 sample=requested_sample,
-                pseudonyms="pseudonyms" in selection,
-                register=packed.register if packed else None,
+                renamed=dict(names.renamed),
+                renamed_controls=deriving.applicable_aliases(included, complete, names.controls()) if complete else {},
+                pseudonyms=pseudonyms and bool(complete),
+                pruned=[run.number for run in selected if run.month in pruned and not pseudonyms],
                 register_omitted=omitted,
+                responses=responses.select(declared, days, pseudonyms=pseudonyms),
             )
+            files |= deriving.pack(included, inputs, packed.register if packed else None, unmatched.append)
             writing.write(
                 file,
                 exported,
                 complete,
-                selected[-1].number if selected else 0,
+                records,
                 files,
-                selection,
+                deriving.describe_request(inputs),
                 writing.SigningSteps(
                     sign=sign,
                     stamp=(lambda data: timestamp.request_timestamp(data, timestamp_url)) if timestamp_url else None,
@@ -138,14 +147,21 @@ def command(
             )
         _copy(file, target)
     _report_missing_runs(period, all_runs, selected, complete)
+    _report_unmatched(path, unmatched)
     if omitted:
         common.print_note(REGISTER_OMITTED)
-    if target != "-":
-        changes = f" and a register of {plural(len(packed.register.rows), 'change')}" if packed else ""
-        common.print_note(
-            f"Wrote {target} with {plural(len(complete), 'run')}{changes}.{'' if sign else ' The bundle is not signed.'}"
-        )
+    _report_bundle(target, len(complete), len(packed.register.rows) if packed else None, is_signed=bool(sign))
     return 0
+
+
+def _report_bundle(target: str, run_count: int, change_count: int | None, *, is_signed: bool) -> None:
+    """Print what a bundle contains, unless it was written to stdout. `change_count` is None without a register."""
+    from auditor.reports.words import plural
+
+    if target != "-":
+        changes = f" and a register of {plural(change_count, 'change')}" if change_count is not None else ""
+        unsigned = "" if is_signed else " The bundle is not signed."
+        common.print_note(f"Wrote {target} with {plural(run_count, 'run')}{changes}.{unsigned}")
 
 
 def _copy(file: BinaryIO, target: str) -> None:
@@ -176,6 +192,14 @@ def _report_missing_runs(period: str | None, all_runs: list[Run], selected: list
             f"{plural(gone, 'run')} of this period {'was' if gone == 1 else 'were'} pruned. The bundle contains only "
             f"the record of {'this run' if gone == 1 else 'these runs'}."
         )
+
+
+def _report_unmatched(path: Path | None, unmatched: list[ManagementResponse]) -> None:
+    """Print a note for each of management's responses that matches no deviation."""
+    from auditor.runs.assessment.responses import describe_unmatched
+
+    for response in unmatched:
+        common.print_note(f"{path}:{response.line}: {describe_unmatched(response)}")
 
 
 def _signer(

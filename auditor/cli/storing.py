@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Mapping
+from pathlib import Path
 from typing import Any
 
 import msgspec
@@ -11,6 +12,7 @@ from msgspec import Struct
 
 from auditor import evidence as documents
 from auditor.cli import common, runs
+from auditor.cli.stamping import add_timestamp
 from auditor.config import Configuration
 from auditor.errors import EvidenceError, StoreError, UsageError
 from auditor.evidence.chunks import hash_pieces
@@ -47,6 +49,8 @@ class Runs(Struct, frozen=True):
     """Previous run. None for the first run."""
     configuration: Mapping[str, str] = {}
     """Path -> text of auditor.yaml and the files that it refers to."""
+    root: Path | None = None
+    """Folder of auditor.yaml."""
 
     def with_previous_schedule(self, configuration: Configuration) -> Configuration:
         """Return the configuration with the previous run, if auditor.yaml contains a schedule."""
@@ -65,12 +69,13 @@ class Runs(Struct, frozen=True):
 
         names = Names(self.settings.renamed, lambda: aliases(library.controls))
         try:
-            comparison = self._compare_with(self.last, report, evidence)
+            comparison = self._compare_with(self.last, report, evidence, library)
+            report = msgspec.structs.replace(report, comparison=comparison)
             days = past(self.store, self.store.runs(), report, parse_duration(self.settings.every), names)
         except (EvidenceError, StoreError) as error:
             common.print_error(f"The report does not include earlier runs: {error}", *filter(None, [error.hint]))
             return report
-        return msgspec.structs.replace(report, comparison=comparison, history=days)
+        return msgspec.structs.replace(report, history=days)
 
     def with_register(self, report: Report, configuration: Configuration) -> Report:
         """Return the report with the months of the register of changes, if the store has one. If it cannot be read,
@@ -86,14 +91,16 @@ class Runs(Struct, frozen=True):
             )
             return report
 
-    def _compare_with(self, previous: Run, report: Report, evidence: Evidence) -> Comparison:
+    def _compare_with(self, previous: Run, report: Report, evidence: Evidence, library: Library) -> Comparison:
         """Return the comparison with the previous run."""
         from auditor.changes.compare import Changes, Sides, compare
         from auditor.policy.former_subjects import current_ids
 
         old, old_evidence = self.store.report(previous, report), self.store.evidence(previous)
         renamed = {**self.settings.renamed, **current_ids(evidence)}
-        sides = Sides(old, report, f"run {previous.number}", renamed, Changes(old_evidence, evidence, renamed))
+        changes, policies = Changes(old_evidence, evidence, renamed), (self.store.policies(previous), library.modules)
+        name = f"run {previous.number}"
+        sides = Sides(old, report, name, renamed, changes, policies=policies, root=self.root, current=True)
         return msgspec.structs.replace(compare(sides), whole=True, decides=False)
 
     def try_save(self, report: Report, evidence: Evidence, library: Library) -> Run | StoreError:
@@ -119,12 +126,14 @@ class Runs(Struct, frozen=True):
                 policies=library.modules,
                 configuration=self.configuration,
                 causes=report.comparison.causes if report.comparison is not None else (),
+                root=self.root,
                 answers=answers,
                 every=parse_duration(self.settings.every),
                 lost=self._count_lost_results(report),
                 changes=dict(sorted(Counter(difference.change for difference in differences).items())),
             )
         )
+        add_timestamp(self.store, run, self.settings.timestamp_url)
         try:
             gone = prune(self.store, parse_duration(self.settings.keep))
         except StoreError as error:
@@ -144,16 +153,6 @@ class Runs(Struct, frozen=True):
         if self.last is None or not any(difference.change in LOSSES for difference in differences):
             return 0
         return count_losses(differences, self.store.report(self.last, report), report, self.settings.renamed)
-
-    def notify(self, report: Report) -> None:
-        """Send a notification about regressions, and print the outcome."""
-        from auditor.changes.notify import notify
-
-        notification = None if common.setting("offline") else notify(report)
-        if notification is not None and notification.done:
-            common.print_note(notification.text)
-        elif notification is not None:
-            common.print_error(notification.text, *filter(None, [notification.hint]))
 
 
 def open_for_run(configuration: Configuration, place: str | None, without: bool) -> Runs | None:
@@ -179,4 +178,4 @@ def open_for_run(configuration: Configuration, place: str | None, without: bool)
         raise StoreError(str(error), " ".join(hints)) from None
     if latest is not None and (wrong := runs.clock_problem(latest, now())):
         common.print_error(f"{store.objects.name}: {wrong}")
-    return Runs(store, settings, latest, configured.configuration_files(configuration))
+    return Runs(store, settings, latest, configured.configuration_files(configuration), configuration.root)

@@ -15,13 +15,16 @@ import msgspec
 from msgspec import Struct
 
 from auditor.config import baseline
+from auditor.config.responses import check_responses
 from auditor.errors import ConfigurationError
 from auditor.model.configuration import (
     BuilderSpec,
     ChangeSettings,
     CommonScope,
+    DeclaredResponse,
     DeclaredWaiver,
     Known,
+    ManagementResponse,
     Production,
     Resolved,
     Scope,
@@ -83,6 +86,8 @@ class Configuration(Struct, frozen=True):
     omits_sources: bool = False
     """Whether `auditor.yaml` lacks the key `sources`, so that they are detected in its folder."""
     changes: ChangeSettings | None = None
+    responses: list[ManagementResponse] = []
+    """Management's responses to deviations. Only `auditor export` uses them."""
 
 
 class _Scope(CommonScope, frozen=True, kw_only=True):
@@ -101,6 +106,7 @@ class _Root(Record, frozen=True, kw_only=True):
     policies: list[str] = []
     controls: Selection = msgspec.field(default_factory=Selection)
     waivers: list[DeclaredWaiver] = []
+    responses: list[DeclaredResponse] = []
     baseline: str = baseline.NAME
     store: StoreSettings | None = None
     changes: ChangeSettings | None = None
@@ -203,6 +209,7 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         allow_unknown=root.allow_unknown,
         policies=root.policies,
         sha256=digest,
+        renamed=root.store.renamed if root.store is not None and root.store.renamed else msgspec.UNSET,
     )
     policies = [] if alone else [folder / entry for entry in root.policies]
     _check_policy_folders(policies, node)
@@ -219,6 +226,7 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         root.store,
         omits_sources=node.get("sources") is None,
         changes=root.changes,
+        responses=check_responses(root.responses, node),
     )
 
 
@@ -315,6 +323,12 @@ def _check_values(root: _Root, node: Node) -> None:
     for name in ("every", "keep") if root.store is not None else ():
         if not parse_duration(getattr(root.store, name)) and node.get("store", name) is not None:
             raise Mismatch(f"store.{name} must be a duration such as 24h or 400d", node.get("store", name) or node)
+    if root.store is not None and not re.fullmatch(r"(https?://[^\s/@]+(/\S*)?)?", root.store.timestamp_url):
+        raise Mismatch(
+            "store.timestamp_url must be an HTTP or HTTPS URL without credentials",
+            node.get("store", "timestamp_url") or node,
+            "Use the URL of a timestamp authority, such as https://timestamp.example.com/tsr.",
+        )
     for number, waiver in enumerate(root.waivers):
         location = node.get("waivers", number) or node
         if (waiver.subject and waiver.subjects) or not (waiver.subject or waiver.subjects or waiver.authors):

@@ -4,6 +4,7 @@ import re
 import shutil
 
 import pytest
+from msgspec.structs import replace
 
 from auditor.changes.compare import Changes, Sides, compare
 from auditor.model.history import IN_FORCE
@@ -57,13 +58,14 @@ def test_history_contains_all_events(told):
     assert {entry[2:] for entry in result - known} == {(17, 17)}
     assert [(problem.what, problem.count) for problem in told.irregular] == [("missed", 1), ("incomplete", 40)]
     assert [(change.what, change.before, change.after) for change in told.redefined] == [
-        ("container", "my-org/shop", "my-org/store")
+        ("waiver", "", "2027-02-28"),
+        ("container", "my-org/shop", "my-org/store"),
     ]
     assert told.news == []
 
 
 def test_text_lists_events_once(told):
-    shown = "\n".join(line.plain for line in lines.lay_out(words.lines(told, 100), 100))
+    shown = "\n".join(line.plain for line in lines.lay_out(words.lines(replace(told, untimely=[]), 100), 100))
     events = [
         "1 scheduled run is missing",
         "run 17 is incomplete",
@@ -76,7 +78,8 @@ def test_text_lists_events_once(told):
 
 
 def test_examples_in_the_documentation(told):
-    """`docs/history.md` contains the current output."""
+    """`docs/history.md` contains the current output, without the mark for runs that were generated afterwards."""
+    told = replace(told, untimely=[])
     manual = (auditing.ROOT / "docs/history.md").read_text(encoding="utf-8")
     for result in (words.lines(told, 100), control_text.lines(told, "duties.gate_quorum", 100)):
         assert "\n".join(line.plain for line in lines.lay_out(result, 100)).strip() in manual

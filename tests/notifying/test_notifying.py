@@ -1,16 +1,17 @@
 """Notifications of regressions."""
 
 import json
-import os
 import time
 
 import pytest
 
 from auditor.changes.compare import Sides, compare
 from auditor.changes.notify import forms, notify, posting
+from auditor.changes.notify.causes import Earlier
 from auditor.changes.notify.summary import summarize
+from auditor.model.cause import Cause, Commit
 from tests.github.wire import Answer
-from tests.notifying.receivers import SECRET, Receiver, find_interpreted_text
+from tests.notifying.receivers import SECRET, find_interpreted_text
 from tests.reports import compared, minimal
 
 HOSTILE = (
@@ -22,29 +23,6 @@ RUN = {
     "GITHUB_REPOSITORY": "my-org/rules",
     "GITHUB_RUN_ID": "7",
 }
-
-
-@pytest.fixture(autouse=True)
-def _isolated_environment(monkeypatch):
-    for name in list(os.environ):
-        if name.startswith(("GITHUB_", "CI_", "BUILD_", "AUDITOR_NOTIFY")):
-            monkeypatch.delenv(name)
-
-
-@pytest.fixture
-def receiver(monkeypatch):
-    """Return a function that starts a webhook for a format and configures it."""
-    made = []
-
-    def make(form="json"):
-        made.append(Receiver(form))
-        monkeypatch.setenv("AUDITOR_NOTIFY_URL", made[-1].url + SECRET)
-        monkeypatch.setenv("AUDITOR_NOTIFY_FORM", form)
-        return made[-1]
-
-    yield make
-    for result in made:
-        result.close()
 
 
 def report_with_findings(*results):
@@ -81,13 +59,10 @@ def test_new_findings_are_sent(receiver, monkeypatch, form, count):
 def test_nothing_is_sent_without_regressions(receiver, changes):
     there, report = receiver(), compared.report()
     if changes == "nothing new":
-        calm = [
-            difference
-            for difference in report.comparison.differences
-            if difference.change not in {"newly failing", "worse"}
-        ]
-        assert calm
-        changes = {"comparison": minimal.changed(report.comparison, differences=calm)}
+        (finding,) = compared.many(1).comparison.differences
+        calm = [minimal.changed(finding, change=change) for change in ("fails otherwise", "out of period")]
+        calm += [minimal.changed(finding, change=change, aspect="operation") for change in ("gone", "fixed")]
+        changes = {"comparison": minimal.changed(report.comparison, differences=calm, causes=[])}
     assert notify(minimal.changed(report, **changes)) is None
     assert there.asked == 0
 
@@ -111,7 +86,8 @@ def test_results_are_sorted_by_severity():
     controls = report.controls | {low.control: minimal.changed(report.controls[low.control], severity="low")}
     found = summarize(minimal.changed(report, controls=controls))
     assert [result.subject for result in found.results] == ["b", "a"]
-    assert (found.results[0].link, found.results[0].link_text) == (page, "pull request 43")
+    assert found.results[0].link == page
+    assert f"<{page}|pull request 43>" in forms.slack_message(found)["text"]
 
 
 @pytest.mark.parametrize("form", ["slack", "teams", "json"])
@@ -220,3 +196,36 @@ def test_invalid_settings_are_always_reported(monkeypatch, given, said):
 )
 def test_format_depends_on_host(url, form):
     assert forms.form_of_host(url) == form
+
+
+def report_with_causes(*causes):
+    report = report_with_findings()
+    return minimal.changed(report, comparison=minimal.changed(report.comparison, causes=list(causes)))
+
+
+@pytest.mark.parametrize("form", ["slack", "teams"])
+@pytest.mark.parametrize("text", [HOSTILE, "`" + HOSTILE, "``<!here>```@all", "&ü` " * 200])
+def test_causes_stay_text_and_fit_into_a_message(receiver, form, text):
+    there = receiver(form)
+    commit = Commit(id=text, author=text, title=text, link="javascript:alert(1)")
+    cause = Cause(kind="policy", text=text, weakens=True, file=text, commit=commit, fix=text)
+    assert notify(report_with_causes(*[cause] * 30)).done
+    (message,) = there.got
+    assert "ghp_" not in json.dumps(message)
+    assert "javascript" not in json.dumps(message)
+    assert find_interpreted_text(message.get("text", "")) == []
+
+
+def test_many_weakened_rules_do_not_hide_a_finding():
+    report = compared.many(1)
+    causes = [Cause(kind="parameter", text=f"limit {number}", weakens=True) for number in range(12)]
+    found = summarize(minimal.changed(report, comparison=minimal.changed(report.comparison, causes=causes)))
+    assert [cause.effect for cause in found.causes] == ["rules weakened"] * 9 + ["findings"]
+    assert (found.headline, found.omitted) == ("12 changes weaken the rules, 1 new finding", 3)
+
+
+def test_stricter_rule_is_sent_only_if_it_was_weakened():
+    cause = Cause(kind="parameter", text="limit", controls=["a.b"])
+    assert summarize(report_with_causes(cause)) is None
+    earlier = Earlier(weakened=[minimal.changed(cause, weakens=True)])
+    assert summarize(report_with_causes(cause), earlier=earlier).headline == "1 rule is stricter again"

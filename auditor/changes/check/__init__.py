@@ -258,7 +258,8 @@ def _compare_sides(change: Change, sides: _CheckedSides, evaluator: Evaluator) -
         replace(setting, line=lines.first_line(edits.in_file(setting.file))) for setting in setting_changes
     ]
     code = 1 if any(map(weakens, setting_changes)) else comparison.exit_code
-    return replace(report, comparison=replace(comparison, settings=setting_changes, exit_code=code))
+    causes = settings.without_applied_fixes(comparison.causes, before.configuration, after.configuration)
+    return replace(report, comparison=replace(comparison, causes=causes, settings=setting_changes, exit_code=code))
 
 
 def _evaluate_sides(
@@ -305,10 +306,12 @@ def _compare_evaluations(
             renamed=renamed,
             changes=changes,
             explain_source=lambda source: moves.explain_dropped(source, subfolder, read_files),
+            find_path=lambda path: moves.find_path(path, subfolder),
         )
     )
     edits = lines.Edits(moves.files, sides.old.top, sides.new.top, sides.new.top / subfolder, after.report)
-    comparison = replace(comparison, unread=unread_changes.find(before.report, after.report, moves, subfolder))
+    unread = unread_changes.find(before.report, after.report, moves, subfolder)
+    comparison = replace(comparison, unread=unread, of_change=True)
     return add_locations(comparison, after.report, edits.in_source)
 
 

@@ -6,8 +6,13 @@ import json
 from collections.abc import Container, Iterator, Mapping
 from pathlib import Path
 
+from msgspec.structs import replace
+
+from auditor.changes.compare.causes.controls import changed_parameters, raises_fail_on
+from auditor.config import Configuration
+from auditor.config.paths import configured_paths, recorded_settings
+from auditor.model.cause import Cause
 from auditor.model.comparison import SettingChange
-from auditor.model.control import SEVERITIES
 from auditor.model.record import prefixes
 from auditor.model.report import Report, Result
 from auditor.policy.selection import matches_any
@@ -47,6 +52,20 @@ def describe_changes(
     return entries
 
 
+def without_applied_fixes(causes: list[Cause], old: Configuration | None, new: Configuration | None) -> list[Cause]:
+    """Return the causes. If the change already corrects the path of a moved source, its fix says so."""
+    if old is None or new is None or old.source is None or new.source is None:
+        return causes
+    before, after = (configured_paths(recorded_settings(source)) for _, source in (old.source, new.source))
+    remaining = {entry.path for entry in after}
+    corrected = {entry.line for entry in before if entry.path not in remaining}
+    fix = (
+        f"The change already corrects `{new.source[1].uri}`. The new path applies after the merge, or at once if "
+        "CODEOWNERS has an owner for this file and only `sources` changes."
+    )
+    return [replace(cause, fix=fix) if cause.fix and cause.line in corrected else cause for cause in causes]
+
+
 def _disabled_controls(old_report: Report, new_report: Report) -> Iterator[str]:
     """Yield the controls and results that the new rules would no longer evaluate or enforce."""
     for name, control in old_report.controls.items():
@@ -56,15 +75,14 @@ def _disabled_controls(old_report: Report, new_report: Report) -> Iterator[str]:
         elif new_control is not None and control.enforced and not new_control.enforced:
             yield f"{name}: no longer affects the exit code"
         elif new_control is not None:
-            for key, value in control.values.items():
-                if new_control.values.get(key) != value:
-                    yield f"{name}: `{key}` changes from {json.dumps(value)} to {json.dumps(new_control.values.get(key))}"
+            for key, before, after in changed_parameters(control, new_control):
+                yield f"{name}: `{key}` changes from {json.dumps(before)} to {json.dumps(after)}"
     baselines = [
         {(finding.control, finding.subject) for finding in side.known if finding.state == "known"}
         for side in (old_report, new_report)
     ]
     yield from (f"{control} {subject}: in the baseline" for control, subject in sorted(baselines[1] - baselines[0]))
-    if SEVERITIES.index(new_report.fail_on) > SEVERITIES.index(old_report.fail_on):
+    if raises_fail_on(old_report, new_report):
         yield f"`fail_on` changes from {old_report.fail_on} to {new_report.fail_on}"
     evaluated = {name for name, control in new_report.controls.items() if control.assessed}
     if accepted_unknown := sorted(

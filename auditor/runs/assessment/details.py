@@ -22,6 +22,7 @@ from auditor.model.run import Run
 from auditor.policy import change_text, deployment_text
 from auditor.reports import shared
 from auditor.reports.words import one_line
+from auditor.runs.assessment.mapping import with_current_mapping
 from auditor.runs.history.reading import StoredResult
 from auditor.runs.history.timeline import Timeline
 from auditor.runs.store import Store
@@ -42,6 +43,8 @@ class Detail(Struct, frozen=True):
     listed."""
     event: Event | None = None
     waiver: WaiverLine | None = None
+    requirement: str = ""
+    """Title of the control in this run."""
 
 
 class LoadedReport(Struct, dict=True):
@@ -75,8 +78,8 @@ class LoadedReport(Struct, dict=True):
 
 
 def load_report(store: Store, run: Run) -> LoadedReport:
-    """Load the report of a run. Raises StoreError."""
-    return LoadedReport(store, run, store.report(run))
+    """Load the report of a run, with the current compliance mapping. Raises StoreError."""
+    return LoadedReport(store, run, with_current_mapping(store.report(run)))
 
 
 RequestedDetails = Iterable[tuple[Key, int, StoredResult]]
@@ -122,6 +125,7 @@ def _detail(run_report: LoadedReport, result: Result) -> Detail:
         listed=listed,
         event=event,
         waiver=shared.waiver_of(report, result),
+        requirement=report.controls[result.control].title,
     )
 
 
