@@ -1,0 +1,20 @@
+"""Fixtures for the tests of `verify.html`."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests import real
+
+
+@pytest.fixture(scope="session")
+def verify_page(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Return the path of `verify.html`, built from this checkout."""
+    real.tool("chromium-headless-shell")
+    page = tmp_path_factory.mktemp("page") / "verify.html"
+    subprocess.run([sys.executable, "-m", "auditor.browser.build", page], check=True, stdin=subprocess.DEVNULL)
+    return page
