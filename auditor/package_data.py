@@ -16,7 +16,9 @@ from pathlib import Path
 from auditor.readers import git_example
 
 _PACKAGE = Path(__file__).resolve().parent
-_HASHED_FILES = frozenset({".css", ".j2", ".js", ".json", ".py", ".rego", ".yaml"})
+HASHED_SUFFIXES = frozenset({".css", ".j2", ".js", ".json", ".py", ".rego", ".yaml"})
+BUILD_HASH_FILE = "_build_hash.txt"
+"""File with the build hash in `verify.html`, which contains only a part of the source files."""
 
 
 def data_folder(name: str) -> Path:
@@ -31,9 +33,11 @@ def data_folder(name: str) -> Path:
 def build_hash() -> str:
     """Return the hash of everything that affects results: code, data and policies. Two builds can have the same
     version."""
+    if (recorded := _PACKAGE / BUILD_HASH_FILE).is_file():
+        return recorded.read_text(encoding="ascii")
     digest = hashlib.sha256()
     for label, root in (("auditor", _PACKAGE), ("policies", data_folder("policies"))):
-        files = {path.relative_to(root).as_posix(): path for path in root.rglob("*") if path.suffix in _HASHED_FILES}
+        files = {path.relative_to(root).as_posix(): path for path in root.rglob("*") if path.suffix in HASHED_SUFFIXES}
         for name, path in sorted(files.items()):
             if not name.startswith("_data/"):
                 digest.update(f"{label}/{name}\0".encode() + hashlib.sha256(path.read_bytes()).digest())
