@@ -13,9 +13,9 @@ from msgspec import Struct
 from auditor import collectors, package_data
 from auditor.errors import AnnotationError, PolicyError
 from auditor.model.control import Control, Trap
-from auditor.policy.annotations import control_of, package_of
+from auditor.policy.annotations import package_of
 from auditor.policy.dependencies import Rules
-from auditor.policy.metadata_cache import MetadataCache
+from auditor.policy.metadata_cache import MetadataCache, control_of
 from auditor.readers.folders import walk
 from auditor.readers.text import files
 from auditor.readers.text.yaml import TextError, decode

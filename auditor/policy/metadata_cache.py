@@ -1,13 +1,16 @@
 """Cache the parsed METADATA of policies, so that only changed files are parsed again.
 
 The cache is a file in the user's cache folder and can be deleted at any time. The key of an entry contains the hash of
-the policy and of the code that parses it.
+the policy and of the code that parses it. A browser has no cache folder, so `verify.html` contains the parsed METADATA
+of the built-in policies.
 """
 
 from __future__ import annotations
 
 import contextlib
+import functools
 import hashlib
+from collections.abc import Mapping
 from pathlib import Path
 
 import msgspec
@@ -21,6 +24,8 @@ from auditor.readers.http.response_store import cache_folder, is_private, write_
 from auditor.readers.text import decode, scalars, yaml
 
 NAME = "controls.json"
+PREBUILT = "_controls.json"
+"""File next to this module with the result of `prebuild`. It exists only in `verify.html`."""
 MAX_CONTROLS = 1_000
 """Controls that are remembered, the last ones."""
 _READERS = (metadata, metadata_aliases, model, decode, scalars, yaml)
@@ -43,11 +48,11 @@ class MetadataCache:
 
     def control_of(self, path: str, source: str) -> Control:
         """Return the control that a module defines. Raises AnnotationError with the location."""
-        key = hashlib.sha256(f"{self._version}\0{path}\0{source}".encode()).hexdigest()
+        key = _key(self._version, path, source)
         if key in self._cached:
             with contextlib.suppress(msgspec.MsgspecError):
                 return _decode(self._cached[key])
-        control = self._new[key] = metadata.control_of(path, source)
+        control = self._new[key] = control_of(path, source)
         return control
 
     def save(self) -> None:
@@ -59,6 +64,28 @@ class MetadataCache:
             self._file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             if is_private(self._file.parent):
                 write_atomically(self._file, msgspec.json.encode(dict(entries)))
+
+
+def control_of(path: str, source: str) -> Control:
+    """Return the control that a module defines, without the user's cache. Raises AnnotationError with the location."""
+    prebuilt = _prebuilt().get(_key("", path, source))
+    return metadata.control_of(path, source) if prebuilt is None else _decode(prebuilt)
+
+
+def prebuild(modules: Mapping[str, str]) -> bytes:
+    """Return the content of `PREBUILT` for the modules of controls (path -> source text)."""
+    controls = {_key("", path, source): metadata.control_of(path, source) for path, source in sorted(modules.items())}
+    return msgspec.json.encode(controls)
+
+
+@functools.cache
+def _prebuilt() -> dict[str, msgspec.Raw]:
+    file = Path(__file__).with_name(PREBUILT)
+    return msgspec.json.decode(file.read_bytes(), type=dict[str, msgspec.Raw]) if file.is_file() else {}
+
+
+def _key(version: str, path: str, source: str) -> str:
+    return hashlib.sha256(f"{version}\0{path}\0{source}".encode(errors="surrogatepass")).hexdigest()
 
 
 _decode = msgspec.json.Decoder(Control).decode

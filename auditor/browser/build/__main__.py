@@ -1,46 +1,37 @@
-"""Write `verify.html`."""
+"""Write `verify.html`, and `verify.html.sha256` in the format of `sha256sum`."""
 
 from __future__ import annotations
 
-import base64
-import gzip
-import importlib.metadata
-import io
-import json
+import hashlib
 import sys
-import tarfile
-import zipfile
 from pathlib import Path
 
-ROOT = Path(__file__).parents[3]
-PAGE = ROOT / "auditor/browser/page"
-INPUTS = Path("/tmp/m/npm")
+from auditor.browser.build import document, engine, licenses, product, runtime
+from auditor.errors import AuditorError
 
 
-def site() -> bytes:
-    files = {path.relative_to(ROOT).as_posix(): path for name in ("auditor", "policies") for path in (ROOT / name).rglob("*")}
-    for name in ("jinja2", "markupsafe", "pyyaml", "xlsxwriter", "typing_extensions"):
-        files |= {str(path): Path(str(path.locate())) for path in importlib.metadata.files(name) or () if path.suffix == ".py"}
-    data = io.BytesIO()
-    with zipfile.ZipFile(data, "w") as target, zipfile.ZipFile(next(INPUTS.glob("msgspec*.whl"))) as wheel:
-        for name, path in sorted(files.items()):
-            if path.is_file() and "__pycache__" not in name and not name.startswith(".."):
-                target.writestr(zipfile.ZipInfo(name), path.read_bytes())
-        for name in wheel.namelist():
-            target.writestr(zipfile.ZipInfo(name), wheel.read(name))
-    return data.getvalue()
+def build() -> bytes:
+    """Return the page. Raises UsageError."""
+    crates = engine.compiled_engine()
+    parts = {engine.MODULE: crates.pop(engine.MODULE), "worker.js": document.worker_script(), **runtime.parts()}
+    return document.render(parts, product.version(), licenses.text(crates)).encode()
 
 
-with tarfile.open(INPUTS / "pyodide-314.0.8.tgz") as package:
-    names = ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json")
-    parts = {name: package.extractfile(f"package/{name}").read() for name in names}
-parts["pyodide-lock.json"] = json.dumps({**json.loads(parts["pyodide-lock.json"]), "packages": {}}).encode()
-parts["site.zip"] = site()
-parts["regorus.wasm"] = Path("/tmp/m/target/wasm32-unknown-unknown/release/auditor_regorus.wasm").read_bytes()
-parts["worker.js"] = (PAGE / "regorus.js").read_bytes() + (PAGE / "worker.js").read_bytes()
-elements = "\n".join(
-    f'<script type="text/plain" data-part="{name}">{base64.b64encode(gzip.compress(data, 6, mtime=0)).decode()}</script>'
-    for name, data in parts.items()
-)
-html = (PAGE / "page.html").read_text().replace("/* SCRIPT */", (PAGE / "page.js").read_text())
-Path(sys.argv[1]).write_text(html.replace("<!-- PARTS -->", elements))
+def main(arguments: list[str]) -> None:
+    """Build the page at the path in the only argument."""
+    if len(arguments) != 1:
+        sys.exit("Usage: python -m auditor.browser.build TARGET")
+    target = Path(arguments[0])
+    try:
+        page = build()
+    except AuditorError as error:
+        sys.exit(f"{error} {error.hint}")
+    checksum = f"{hashlib.sha256(page).hexdigest()}  {target.name}\n"
+    target.parent.mkdir(parents=True, exist_ok=True)
+    target.write_bytes(page)
+    target.with_name(f"{target.name}.sha256").write_bytes(checksum.encode())
+    sys.stdout.write(checksum)
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:])

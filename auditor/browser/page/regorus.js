@@ -3,7 +3,7 @@
 
 function regorusFactory(module) {
   const encoder = new TextEncoder();
-  const decoder = new TextDecoder();
+  const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
   // The engine gets no clock and no random numbers: each function that it imports fails.
   const imports = {};
   for (const { module: owner, name } of WebAssembly.Module.imports(module)) {
@@ -12,9 +12,10 @@ function regorusFactory(module) {
     };
   }
   return () => {
-    const engine = new WebAssembly.Instance(module, imports).exports;
+    let engine;
     return (method, name, text) => {
       try {
+        engine ??= new WebAssembly.Instance(module, imports).exports; // fails if the browser has too little memory
         const request = encoder.encode(`${method}\0${name}\0${text}`);
         const address = engine.reserve(request.length) >>> 0;
         new Uint8Array(engine.memory.buffer, address, request.length).set(request);

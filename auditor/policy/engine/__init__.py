@@ -16,6 +16,16 @@ from msgspec import Struct
 from auditor.errors import AuditorError, UsageError
 
 NAMES = ("embedded", "opa")
+_IN_BROWSER = sys.platform == "emscripten"
+
+
+class BrowserLimitation(Exception):
+    """The engine in a browser cannot evaluate a policy that the embedded engine may be able to evaluate.
+
+    This is no AuditorError, because it must neither become an `unknown` result nor count against a bundle.
+    """
+
+    hint = "Run `auditor verify` on the command line."
 
 
 class Value(Struct, frozen=True):
@@ -98,14 +108,12 @@ class Engine(Protocol):
 
 
 def open_engine(name: str) -> Engine:
-    """Return the engine `embedded` or `opa` after checking that it is a supported version. Raises EngineError, or
-    UsageError for another name."""
-    if name == "embedded" and sys.platform == "emscripten":
-        import page  # provided by auditor/browser/page/worker.js
+    """Return the engine `embedded` or `opa` after checking that it is a supported version. In a browser,
+    `embedded` is its WebAssembly build. Raises EngineError, or UsageError for another name."""
+    if name == "embedded" and _IN_BROWSER:
+        from auditor.policy.engine.webassembly import open_webassembly
 
-        from auditor.policy.engine.webassembly import WebAssemblyEngine
-
-        return WebAssemblyEngine(page.instantiate_regorus)
+        return open_webassembly()
     if name == "embedded":
         from auditor.policy.engine.embedded import open_embedded
 

@@ -15,7 +15,7 @@ from auditor.errors import CompileError, EngineError, EvaluationError
 from auditor.policy.engine import Answers, NoValue, Outcome, Policies, QueryFailure, QueryValue
 from auditor.policy.engine.builtins import IMPURE
 from auditor.policy.engine.places import engine_error
-from auditor.policy.engine.process import Process, ProcessDied
+from auditor.policy.engine.process import Connection, Process, ProcessDied
 from auditor.policy.engine.queries import ControlQueries, check_loadable, document_error
 from auditor.policy.engine.streaming import default_jobs, in_order
 
@@ -35,7 +35,7 @@ class EmbeddedEngine:
 
     def __init__(self, library: str, number: str) -> None:
         self.library, self._number = library, number
-        self._spare: list[Process] = []
+        self._spare: list[Connection] = []
 
     def version(self) -> str:
         return f"regorus {self._number}"
@@ -66,7 +66,7 @@ class EmbeddedEngine:
     ) -> dict[str, dict[str, Any] | CompileError | EngineError]:
         """Return the syntax tree of each module, or the error. `timeout` is the limit for each module in seconds."""
         trees: dict[str, dict[str, Any] | CompileError | EngineError] = {}
-        process: Process | None = None
+        process: Connection | None = None
         try:
             for path, source in modules.items():
                 process = process if process is not None and process.alive else self.start()
@@ -76,7 +76,7 @@ class EmbeddedEngine:
                 process.kill()
         return trees
 
-    def start(self) -> Process:
+    def start(self) -> Connection:
         """Return a process without policies. The caller must end it."""
         return self._spare.pop() if self._spare else Process(self.library)
 
@@ -104,8 +104,8 @@ class EmbeddedPolicies(Policies):
         self._queries = ControlQueries(modules)
         self.size = len(data) + sum(map(len, modules.values()))
         self._lock = threading.Lock()
-        self._idle: list[Process] = []
-        self._all: set[Process] = set()
+        self._idle: list[Connection] = []
+        self._all: set[Connection] = set()
         self._closed = False
 
     def ask(self, controls: Sequence[str], document: bytes, *, timeout: float) -> Answers:
@@ -140,7 +140,7 @@ class EmbeddedPolicies(Policies):
         files = json.loads(body)["files"]
         return {file["path"]: (sorted(file["covered"]), sorted(file["not_covered"])) for file in files}
 
-    def take(self) -> Process:
+    def take(self) -> Connection:
         """Return a process with the loaded policies for exclusive use. Return it with `put_back`. Raises CompileError,
         EngineError."""
         with self._lock:
@@ -163,7 +163,7 @@ class EmbeddedPolicies(Policies):
             raise engine_error(reply, self._modules, CompileError)
         return process
 
-    def put_back(self, process: Process) -> None:
+    def put_back(self, process: Connection) -> None:
         """Make a process available again. If it has ended, it is removed."""
         with self._lock:
             if process.alive and not self._closed:
@@ -190,7 +190,7 @@ class _DocumentSession:
 
     def __init__(self, policies: EmbeddedPolicies, document: bytes, timeout: float) -> None:
         self._policies, self._document, self._timeout = policies, document, timeout
-        self._process: Process | None = None
+        self._process: Connection | None = None
 
     def query(self, query: str) -> Outcome:
         try:
@@ -206,7 +206,7 @@ class _DocumentSession:
             return QueryFailure(EngineError("The embedded Rego engine returned an invalid response."))
         return QueryValue(result[0]["expressions"][0]["value"]) if result else NoValue()
 
-    def _ensure_process(self) -> Process:
+    def _ensure_process(self) -> Connection:
         """Return a process that has loaded the document."""
         if self._process is None or not self._process.alive:
             self._drop()
@@ -284,7 +284,7 @@ def memory(size: int) -> int:
     return BASE_MEMORY + MEMORY_PER_BYTE * size
 
 
-def _syntax(process: Process, path: str, source: str, timeout: float) -> dict[str, Any] | CompileError | EngineError:
+def _syntax(process: Connection, path: str, source: str, timeout: float) -> dict[str, Any] | CompileError | EngineError:
     try:
         body = source.encode()
         reply, answer = process.request(

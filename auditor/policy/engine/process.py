@@ -11,7 +11,7 @@ import sys
 import threading
 from collections.abc import Mapping
 from pathlib import Path
-from typing import Any, BinaryIO
+from typing import Any, BinaryIO, Protocol
 
 from auditor.errors import EngineError
 
@@ -22,6 +22,20 @@ _SCRIPT = Path(__file__).with_name("worker.py")
 
 class ProcessDied(EngineError):
     """The process ended, or was ended, before it responded."""
+
+
+class Connection(Protocol):
+    """A running engine that responds to the requests of `worker.py`: a process, or a WebAssembly instance."""
+
+    alive: bool
+
+    def request(
+        self, header: Mapping[str, Any], payload: bytes = b"", *, timeout: float
+    ) -> tuple[dict[str, Any], bytes]:
+        """Return the response to a request: header and body."""
+
+    def kill(self) -> None:
+        """End the engine. Can be called more than once."""
 
 
 class Process:

@@ -1,21 +1,28 @@
 """Run policies in a browser: regorus compiled to WebAssembly, with the same requests as the embedded engine.
 
-A browser has no processes. Each instance of the WebAssembly module has its own memory, and takes the place of one.
+A browser has no processes. Each instance of the WebAssembly module has its own limited memory, and takes the place of
+one. Where the two builds can differ, this engine raises BrowserLimitation instead of returning a result.
 """
 
 from __future__ import annotations
 
+import importlib
 from collections.abc import Callable, Mapping
 from types import SimpleNamespace
 from typing import Any
 
+from auditor.policy.engine import BrowserLimitation
 from auditor.policy.engine.embedded import VERSION, EmbeddedEngine
-from auditor.policy.engine.process import ProcessDied
+from auditor.policy.engine.process import Connection
 from auditor.policy.engine.worker import Worker
 
 Call = Callable[[str, str, str], str]
 """Sends a method, a name and a text to an instance. The response starts with `+` for a value, `-` for the error of a
 policy, or `!` if the instance crashed."""
+
+MISSING_FUNCTIONS = {"json.match_schema": 2, "json.verify_schema": 1, "uuid.parse": 1}
+"""Built-in functions that only the embedded engine has, with their number of arguments. `auditor policy check` rejects
+them, but a bundle can contain any policy."""
 
 
 class WebAssemblyEngine(EmbeddedEngine):
@@ -29,36 +36,45 @@ class WebAssemblyEngine(EmbeddedEngine):
         """Return name and version."""
         return {"name": "webassembly", "version": self.version()}
 
-    def start(self) -> Any:
+    def start(self) -> Connection:
         """Return an instance without policies."""
         return _Instance(self._instantiate())
 
 
+def open_webassembly() -> WebAssemblyEngine:
+    """Return the engine of the page. `auditor/browser/page/worker.js` provides the module `page`."""
+    return WebAssemblyEngine(importlib.import_module("page").instantiate_regorus)
+
+
 class _Instance:
-    """An instance of the module with the interface of `Process`."""
+    """An instance of the module. It has the methods of `regorus.Engine` that `Worker` needs for an evaluation."""
 
     def __init__(self, call: Call) -> None:
-        self._worker: Worker | None = Worker(SimpleNamespace(Engine=lambda: _Regorus(call)))
+        self._call: Call | None = call
+        self._limitation = ""
+        self.alive = True
+        self._worker = Worker(SimpleNamespace(Engine=lambda: self))
+        for name, arguments in MISSING_FUNCTIONS.items():
+            self.add_extension(name, arguments, None)
 
-    @property
-    def alive(self) -> bool:
-        return self._worker is not None
+    def request(
+        self, header: Mapping[str, Any], payload: bytes = b"", *, timeout: float
+    ) -> tuple[dict[str, Any], bytes]:
+        """Return the response to a request. Raises BrowserLimitation.
 
-    def request(self, header: Mapping[str, Any], payload: bytes = b"", **_: float) -> tuple[dict[str, Any], bytes]:
-        """Return the response to a request. The page enforces the time limit, because a query cannot be interrupted."""
-        if self._worker is None:
-            raise ProcessDied("The embedded Rego engine is not running.")
-        return self._worker.ask({**header, "memory": None}, payload)
+        `timeout` has no effect: only the page can interrupt a query, by ending its Web Worker.
+        """
+        reply, body = self._worker.ask({**header, "memory": None}, payload)
+        if reply.get("failed") in {"memory", "panic"}:
+            self._limitation = "The browser does not have enough memory for the policy engine."
+        if self._limitation:
+            self.kill()
+            raise BrowserLimitation(self._limitation)
+        return reply, body
 
     def kill(self) -> None:
-        self._worker = None
-
-
-class _Regorus:
-    """The methods of `regorus.Engine` that an evaluation needs."""
-
-    def __init__(self, call: Call) -> None:
-        self._call = call
+        """Release the instance, so that the browser can free its memory."""
+        self._call, self.alive = None, False
 
     def add_extension(self, name: str, arguments: int, _refuse: object) -> None:
         self._run("forbid", name, str(arguments))
@@ -76,9 +92,13 @@ class _Regorus:
         return self._run("eval_query_as_json", "", query)
 
     def _run(self, method: str, name: str, text: str) -> str:
-        response = self._call(method, name, text)
-        if response[0] == "!":
-            raise MemoryError
-        if response[0] == "-":
-            raise RuntimeError(response[1:])
-        return response[1:]
+        response = self._call(method, name, text) if self._call else "!it is not running"
+        sign, value = response[0], response[1:]
+        if sign == "+":
+            return value
+        if sign == "!":
+            self._limitation = f"The policy engine of this page ran out of memory or crashed ({value})."
+        for function in MISSING_FUNCTIONS:
+            if f"policies cannot call {function}" in value:
+                self._limitation = f"A policy calls `{function}`, which the policy engine of this page does not have."
+        raise RuntimeError(value)

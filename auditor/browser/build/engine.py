@@ -1,0 +1,78 @@
+"""Compile the policy engine to WebAssembly, and collect the licenses of its crates."""
+
+from __future__ import annotations
+
+import json
+import os
+import tempfile
+from pathlib import Path
+from typing import Any
+
+from auditor.browser.build.archives import pack, unpack
+from auditor.browser.build.cache import ROOT, cached, hash_files, run, tools_folder
+
+RUST = "1.96.0"  # the version in .ci/tools
+TARGET = "wasm32-unknown-unknown"
+MODULE = "regorus.wasm"
+FLAGS = (
+    '--cfg=getrandom_backend="unsupported"',  # policies cannot use random numbers
+    f"-Clink-arg=-zstack-size={8 * 2**20}",  # the stack of the embedded engine on Linux
+    f"-Clink-arg=--max-memory={2**30}",  # of each instance
+)
+_SOURCES = ("Cargo.toml", "Cargo.lock", "src/lib.rs")
+_LICENSE_NAMES = ("LICENSE", "LICENCE", "COPYING", "COPYRIGHT", "NOTICE", "UNLICENSE")
+
+
+def cache_name() -> str:
+    """Return the name of the cached engine. It depends on the sources, the compiler and its flags."""
+    return f"regorus-{hash_files({**_sources(), 'flags': repr((RUST, TARGET, FLAGS)).encode()})}.zip"
+
+
+def compiled_engine() -> dict[str, bytes]:
+    """Return `MODULE`, and the license files as `CRATE VERSION/FILE`. Raises UsageError."""
+    return unpack(cached(cache_name(), lambda: pack(compile_engine())))
+
+
+def compile_engine() -> dict[str, bytes]:
+    """Compile the engine without the cache. Cargo checks each crate against its hash in `Cargo.lock`."""
+    rust = tools_folder() / f".rust-{RUST}"
+    cargo = rust / "bin/cargo"
+    environment = {name: value for name, value in os.environ.items() if not _affects_compiler(name)}
+    environment["PATH"] = f"{cargo.parent}{os.pathsep}{os.environ.get('PATH', os.defpath)}"
+    with tempfile.TemporaryDirectory(prefix="auditor-regorus-") as temporary:
+        folder = Path(temporary).resolve()
+        (folder / "src").mkdir()
+        for name, data in _sources().items():
+            (folder / name).write_bytes(data)
+        command: list[str | Path] = [cargo, "metadata", "--locked", "--format-version=1", "--filter-platform", TARGET]
+        crates = [crate for crate in json.loads(run(command, folder, environment))["packages"] if crate["source"]]
+        # Error messages in the module contain the paths of source files.
+        paths = {Path(crate["manifest_path"]).parents[1]: "/crates" for crate in crates}
+        paths |= {folder: "/engine", rust: "/rust"}
+        remapping = [f"--remap-path-prefix={path}={name}" for path, name in paths.items()]
+        environment["CARGO_ENCODED_RUSTFLAGS"] = "\x1f".join([*FLAGS, *remapping])
+        run([cargo, "build", "--locked", "--release", "--target", TARGET, "--target-dir=target"], folder, environment)
+        files = {MODULE: (folder / "target" / TARGET / "release/auditor_regorus.wasm").read_bytes()}
+    for crate in crates:
+        files |= _licenses(crate)
+    return files
+
+
+def _sources() -> dict[str, bytes]:
+    return {name: (ROOT / "auditor/browser/regorus" / name).read_bytes() for name in _SOURCES}
+
+
+def _affects_compiler(variable: str) -> bool:
+    return variable.startswith(("RUST", "CARGO_PROFILE_", "CARGO_BUILD_", "CARGO_TARGET_", "CARGO_INCREMENTAL"))
+
+
+def _licenses(crate: dict[str, Any]) -> dict[str, bytes]:
+    """Return the license files of a crate. If it has none, return the license and authors from its manifest."""
+    label = f"{crate['name']} {crate['version']}"
+    files = {
+        f"{label}/{path.name}": path.read_bytes()
+        for path in Path(crate["manifest_path"]).parent.iterdir()
+        if path.is_file() and path.name.upper().startswith(_LICENSE_NAMES)
+    }
+    declared = filter(None, [f"License: {crate['license']}", *crate["authors"], crate["repository"]])
+    return files or {f"{label}/Cargo.toml": "\n".join(declared).encode()}

@@ -1,0 +1,33 @@
+"""Import the modules that a verification needs, while the page waits for a file.
+
+The build stores these modules as bytecode. A module that is missing here is compiled when it is first used.
+"""
+
+from __future__ import annotations
+
+import importlib
+
+from auditor import collectors
+
+MODULES = (
+    "auditor.browser.session",
+    "auditor.policy.assemble",
+    "auditor.policy.engine.webassembly",
+    "auditor.policy.verdict",
+    "auditor.reports.csv",
+    "auditor.reports.html.pages",
+    "auditor.reports.oscal",
+    "auditor.reports.xlsx",
+    "auditor.runs.assessment.assessing",
+    "auditor.runs.assessment.page",
+    "auditor.runs.assessment.tables",
+    "encodings.cp437",
+    "xlsxwriter",
+)
+
+
+def preload() -> None:
+    """Import `MODULES` and the descriptions of the collectors."""
+    for name in MODULES:
+        importlib.import_module(name)
+    collectors.load_all()
