@@ -40,10 +40,15 @@ _GUIDE = (
 
 def render(register: Register) -> bytes:
     """Return the workbook."""
+    return workbook(wording.heading(register), register.last_read_on or register.end, sheets(register))
+
+
+def sheets(register: Register) -> Sequence[Sheet]:
+    """Return the sheets. The rows of each can be read once."""
     contradictions = wording.contradictions_by_row(register)
     width = max([26, *(len(row.id) for row in register.rows)]) + 2  # LibreOffice does not wrap links
     change = ("Change", width)
-    sheets = (
+    return (
         Sheet(name="Read first", columns=((wording.TITLE, 36), ("", 120)), rows=_read_first(register), filters=False),
         Sheet(
             name="Register",
@@ -65,7 +70,6 @@ def render(register: Register) -> bytes:
             rows=_unknown(register),
         ),
     )
-    return workbook(wording.heading(register), register.last_read_on or register.end, sheets)
 
 
 def _read_first(register: Register) -> Iterator[Sequence[Cell]]:

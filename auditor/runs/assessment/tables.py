@@ -40,12 +40,12 @@ def csv_files(assessment: Assessment) -> dict[str, bytes]:
     """Return the CSV files, path -> content: the population of each evaluated control, deviations, unobserved times
     and runs."""
     summaries = {
-        "tables/deviations.csv": _finding_rows(assessment, each_resource=True),
-        "tables/not-observed.csv": _unobserved_rows(assessment),
+        "tables/deviations.csv": finding_rows(assessment, each_resource=True),
+        "tables/not-observed.csv": unobserved_rows(assessment),
         "tables/runs.csv": _run_rows(assessment),
     }
     return {
-        csv_path(name): _csv_file(columns.POPULATION_PATH, _population_rows(assessment, control))
+        csv_path(name): _csv_file(columns.POPULATION_PATH, population_rows(assessment, control))
         for name, control in assessment.controls.items()
         if wording.result(control) != "not tested"
     } | {path: _csv_file(path, rows) for path, rows in summaries.items()}
@@ -61,13 +61,13 @@ def workbook(assessment: Assessment) -> bytes:
     evaluated = [name for name, control in assessment.controls.items() if wording.result(control) != "not tested"]
     names = sheet_names(evaluated)
     sheets = [
-        _sheet("Overview", _overview_rows(assessment)),
+        _sheet("Overview", overview_rows(assessment)),
         _sheet("Criteria", _criteria_rows(assessment)),
-        _sheet("Controls", _control_rows(assessment, names)),
-        _sheet("Findings", _finding_rows(assessment, each_resource=False), frozen_columns=2),
-        _sheet("Unknown", _unknown_rows(assessment)),
+        _sheet("Controls", control_rows(assessment, names)),
+        _sheet("Findings", finding_rows(assessment, each_resource=False), frozen_columns=2),
+        _sheet("Unknown", unknown_rows(assessment)),
         *(_population_sheet(assessment, name, names[name]) for name in evaluated),
-        _sheet("Not observed", _unobserved_rows(assessment)),
+        _sheet("Not observed", unobserved_rows(assessment)),
         _sheet("Runs", _run_rows(assessment), frozen_columns=2),
     ]
     created = assessment.runs[-1].as_of if assessment.runs else f"{assessment.last or '1980-01-01'}T00:00:00Z"
@@ -83,7 +83,7 @@ def _sheet(name: str, rows: Iterable[Row], frozen_columns: int = 0) -> xlsx.Shee
 
 def _population_sheet(assessment: Assessment, control: str, name: str) -> xlsx.Sheet:
     """Return the sheet of a control without its empty columns."""
-    rows = list(_population_rows(assessment, assessment.controls[control]))
+    rows = list(population_rows(assessment, assessment.controls[control]))
     used = {
         number: column
         for number, column in enumerate(columns.POPULATION)
@@ -135,7 +135,7 @@ def _intro_lines(assessment: Assessment, name: str) -> list[str]:
     return [*lines, ""]
 
 
-def _overview_rows(assessment: Assessment) -> Iterator[Row]:
+def overview_rows(assessment: Assessment) -> Iterator[Row]:
     yield "Organization", one_line(assessment.organization)
     yield "Framework", f"{assessment.title}, {assessment.edition}"
     yield "Period", f"{assessment.first} to {assessment.last}"
@@ -178,7 +178,7 @@ def _criteria_rows(assessment: Assessment) -> Iterator[Row]:
             yield name, criterion.text, "", "", "", "no control has evidence relevant to this criterion"
 
 
-def _control_rows(assessment: Assessment, names: Mapping[str, str]) -> Iterator[Row]:
+def control_rows(assessment: Assessment, names: Mapping[str, str]) -> Iterator[Row]:
     for name, control in assessment.controls.items():
         result = wording.result(control)
         is_evaluated = result != "not tested"
@@ -204,7 +204,7 @@ def _control_rows(assessment: Assessment, names: Mapping[str, str]) -> Iterator[
         )
 
 
-def _finding_rows(assessment: Assessment, *, each_resource: bool) -> Iterator[Row]:
+def finding_rows(assessment: Assessment, *, each_resource: bool) -> Iterator[Row]:
     """Yield a row for each deviation, or for each of its resources."""
     for name, _, test in _all_aspects(assessment):
         for deviation in test.deviations:
@@ -254,7 +254,7 @@ def _finding_cells(assessment: Assessment, finding: Deviation) -> Row:
     )
 
 
-def _unobserved_rows(assessment: Assessment) -> Iterator[Row]:
+def unobserved_rows(assessment: Assessment) -> Iterator[Row]:
     for part in observation.unobserved(assessment):
         yield part.first, part.last, part.days, part.reason, observation.REASONS[part.reason], ", ".join(part.controls)
 
@@ -279,7 +279,7 @@ def _run_rows(assessment: Assessment) -> Iterator[Row]:
         )
 
 
-def _unknown_rows(assessment: Assessment) -> Iterator[Row]:
+def unknown_rows(assessment: Assessment) -> Iterator[Row]:
     for name, _, test in _all_aspects(assessment):
         for part in test.undetermined:
             listed = "yes" if part.listed else "no"
@@ -294,7 +294,7 @@ def _all_aspects(assessment: Assessment) -> Iterator[tuple[str, ControlEvidence,
             yield name, control, test
 
 
-def _population_rows(assessment: Assessment, control: ControlEvidence) -> Iterator[Row]:
+def population_rows(assessment: Assessment, control: ControlEvidence) -> Iterator[Row]:
     """Yield the population, and the parts of it that could not be listed."""
     for test in control.tests:
         deviations = {part.number: part for part in test.deviations}
