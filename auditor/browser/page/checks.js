@@ -1,0 +1,78 @@
+// Shows the checks and the verdict.
+"use strict";
+
+const CHECK_TITLES = {
+  file: "ZIP file",
+  contents: "Contents",
+  signature: "Signature",
+  time: "Timestamp",
+  runs: "Runs",
+  period: "Period",
+  origin: "Origin of the runs",
+  judgement: "Results",
+  answers: "Server responses",
+  register: "Register of changes",
+  pages: "Pages and workbooks",
+};
+const STATES = {
+  proven: { sign: "✓", name: "proven", style: "proven" },
+  "not proven": { sign: "–", name: "not proven", style: "open" },
+  "not checked": { sign: "?", name: "not checked here", style: "open" },
+  wrong: { sign: "✕", name: "wrong", style: "wrong" },
+};
+const checkTitle = (check) => CHECK_TITLES[check.what] ?? check.what;
+
+function showCheck(check) {
+  const { sign, name, style } = STATES[check.state];
+  const details = (check.details ?? []).map((detail) => element("li", {}, ...withCode(detail)));
+  const item = element(
+    "li",
+    {},
+    element("span", { className: `state ${style}` }, `${sign} ${name}`),
+    element("b", {}, checkTitle(check)),
+    element(
+      "div",
+      {},
+      element("p", {}, ...withCode(check.said)),
+      element("ul", { className: "soft" }, ...details),
+      check.hint ? element("p", { className: "hint" }, ...withCode(check.hint), ...nextStep(check)) : "",
+    ),
+  );
+  item.dataset.check = check.what;
+  byId("checks").append(item);
+  byId("verification").hidden = false;
+}
+
+/** Return how to follow a hint on this page, if the hint names an option of the command line. */
+function nextStep(check) {
+  if (check.state !== "not proven") return [];
+  const add = (id, label) => [" ", element("button", { type: "button", onclick: () => byId(id).click() }, label)];
+  if (check.hint.includes("--key")) return add("key", "Add the public key");
+  if (check.hint.includes("--timestamp-ca")) return add("authorities", "Add the certificate");
+  return check.hint.includes("--write-pages") ? [" The tables under Results on this page follow from the runs."] : [];
+}
+
+function clearChecks() {
+  byId("checks").replaceChildren();
+  byId("verification").hidden = byId("result").hidden = true;
+}
+
+/** Show the verdict. `summary` is the result of `summarize` in reading.py. */
+function showVerdict(verification, verdict, summary) {
+  clearChecks();
+  verification.checks.forEach(showCheck);
+  const isInvalid = verification.exit_code === 1;
+  const isProven = verification.checks.every((check) => check.state === "proven");
+  byId("result").className = `box ${isInvalid ? "wrong" : isProven ? "proven" : "open"}`;
+  byId("verdict").textContent = visible(verdict);
+  byId("subject").replaceChildren(...withCode(summary.subject));
+  const lists = Object.entries(summary.claims).map(([title, claims]) =>
+    element("div", {}, element("h3", {}, title), element("ul", {}, ...claims.map((claim) => element("li", {}, ...withCode(claim))))),
+  );
+  byId("claims").replaceChildren(...lists);
+  byId("hashes").replaceChildren(...descriptions(summary.hashes.map(([name, hash]) => [name, [element("code", {}, hash)]])));
+  byId("caveat").textContent = summary.caveat;
+  byId("caveat").hidden = !summary.caveat;
+  byId("to-reading").hidden = isInvalid;
+  byId("result").hidden = false;
+}

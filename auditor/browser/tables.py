@@ -1,0 +1,236 @@
+"""The tables that the page shows after a verification. They are derived from the runs and the register, and are never
+read from the pages and tables in the bundle."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from datetime import date, datetime
+from functools import cached_property, partial
+
+from msgspec import Struct
+
+from auditor.model.assessment import Assessment
+from auditor.model.register import Register
+from auditor.reports.register import summary, wording
+from auditor.reports.register import xlsx as register_sheets
+from auditor.reports.shared import escape_url
+from auditor.reports.words import escape_controls
+from auditor.reports.xlsx import Cell, Link, Sheet
+from auditor.runs.assessment import columns, tables
+
+PAGE_SIZE = 50
+"""Number of rows that the page shows at a time."""
+_LONGEST = 20_000
+"""Maximum number of characters that the page shows of a cell."""
+_URL_COLUMNS = ("Page", "Job")
+_ABOUT_FILES = ("Where to look", "Format version", "Register of changes")
+"""Rows of the overview that describe the files in the bundle."""
+_EVENT = ("Control", "Event", "Result", "Finding, or reason for an unknown result")
+
+
+class Text(Struct, frozen=True, omit_defaults=True):
+    """A part of a cell."""
+
+    text: str
+    url: str = ""
+    """An `https:` URL, or empty if the text is no link."""
+
+
+class Table:
+    """A table whose rows are derived when they are first needed."""
+
+    def __init__(
+        self,
+        title: str,
+        description: str,
+        headings: Sequence[str],
+        rows: Callable[[], Iterable[Sequence[Cell]]],
+        main: Sequence[str] = (),
+        *,
+        takes_conclusions: bool = False,
+    ) -> None:
+        """`main` contains the headings of the columns that are always visible. The default is all columns."""
+        self.title, self.description, self.headings, self._rows = title, description, headings, rows
+        self.main = [headings.index(heading) for heading in main or headings]
+        self.takes_conclusions = takes_conclusions
+
+    @cached_property
+    def rows(self) -> list[Sequence[Cell]]:
+        return [row[: len(self.headings)] for row in self._rows()]
+
+    @cached_property
+    def _searchable(self) -> list[str]:
+        return ["\n".join(map(_cell_text, row)).casefold() for row in self.rows]
+
+    def search(self, query: str) -> Sequence[int]:
+        """Return the numbers of the rows that contain all words of the query, regardless of case."""
+        if not (words := query.casefold().split()):
+            return range(len(self.rows))
+        return [number for number, text in enumerate(self._searchable) if all(word in text for word in words)]
+
+    def describe(self) -> dict[str, object]:
+        """Return what the page needs to show the table, without its rows."""
+        return {
+            "title": self.title,
+            "description": escape_controls(self.description),
+            "headings": self.headings,
+            "main": self.main,
+            "conclusions": self.takes_conclusions,
+            "count": len(self.rows) if self.takes_conclusions else None,
+        }
+
+    def page(self, query: str, start: int) -> dict[str, object]:
+        """Return the matching rows from `start` on, at most PAGE_SIZE, and how many rows match."""
+        matches = self.search(query)
+        rows = [
+            {"number": number, "cells": list(map(_cell_parts, self.headings, self.rows[number]))}
+            for number in matches[start : start + PAGE_SIZE]
+        ]
+        return {"rows": rows, "matches": len(matches), "total": len(self.rows), "size": PAGE_SIZE}
+
+
+def create_tables(assessment: Assessment, register: Register | None) -> list[Table]:
+    """Return the tables of a bundle, in the order in which the page shows them."""
+    changes = _register_tables(register) if register is not None else {}
+    population = ["Control", *(column.title for column in columns.POPULATION)]
+    sampled = population.index("In the sample")
+    populations = Table(
+        "Populations",
+        "Every resource and event that a control evaluated. To see one population, search for the ID of its control.",
+        population,
+        partial(_population_rows, assessment),
+        ("Control", "Resource", *_EVENT[2:]),
+    )
+    events = Table(
+        "Sampled events",
+        "The events that the sample of each control contains, such as merges and deployments.",
+        population,
+        lambda: (row for row in populations.rows if row[sampled]),
+        ("Control", "Resource", *_EVENT[1:]),
+        takes_conclusions=True,
+    )
+    has_sample = any(test.sample for control in assessment.controls.values() for test in control.tests)
+    found = [
+        Table(
+            "Deviations",
+            "Each finding in the period, with its duration, cause and correction.",
+            _headings("Findings"),
+            partial(tables.finding_rows, assessment, each_resource=False),
+            ("Finding no.", "Control", "Finding", "Dates"),
+            takes_conclusions=True,
+        ),
+        changes.get("Deviations"),
+        changes.get("Sample"),
+        events if has_sample else None,
+        changes.get("Register"),
+        Table(
+            "Controls",
+            "The result of each control, and how its population is determined.",
+            _headings("Controls"),
+            partial(tables.control_rows, assessment, {}),
+            ("Control", "Requirement", "Criteria", "Result", "Resources"),
+        ),
+        populations,
+        Table(
+            "Unknown results",
+            "Resources for which missing evidence prevents a result. They count neither as passed nor as failed.",
+            _headings("Unknown"),
+            partial(tables.unknown_rows, assessment),
+            ("Control", "Resource", "Reason"),
+        ),
+        changes.get("Unknown and mismatches"),
+        Table(
+            "Not observed",
+            "The times in the period without reliable evidence.",
+            _headings("Not observed"),
+            partial(tables.unobserved_rows, assessment),
+            ("First day", "Last day", "Days", "Meaning"),
+        ),
+        Table(
+            "Scope and limits",
+            "What the evidence covers, and what it does not.",
+            ("Topic", "Statement"),
+            lambda: (row for row in tables.overview_rows(assessment) if row[0] not in _ABOUT_FILES),
+        ),
+    ]
+    return [table for table in found if table is not None]
+
+
+def _headings(sheet: str) -> list[str]:
+    return [column.title for column in columns.SHEETS[sheet]]
+
+
+def _population_rows(assessment: Assessment) -> Iterator[Sequence[Cell]]:
+    for name, control in assessment.controls.items():
+        yield from ((name, *row) for row in tables.population_rows(assessment, control))
+
+
+def _register_tables(register: Register) -> dict[str, Table]:
+    """Return a table for each sheet of the register's workbook, by the name of the sheet."""
+    sheets = {sheet.name: sheet for sheet in register_sheets.sheets(register)}
+    tests = [test.heading for test in wording.TESTS.values()]
+    population = f"{summary.describe_population(register)} {summary.describe_completeness(register)} Times are in UTC."
+    found = {
+        "Register": ("Register of changes", population, ("Change", "Title", "Merged at", "Result", "Approved by")),
+        "Deviations": (
+            "Deviations of changes",
+            "Each test that a change in the register failed.",
+            ("Change", "Test", "Result", "What was found"),
+        ),
+        "Unknown and mismatches": ("Unknown in the register", "What could not be read or does not match.", ()),
+    }
+    result = {
+        name: _from_sheet(sheets[name], title, description, main, takes_conclusions=name == "Deviations")
+        for name, (title, description, main) in found.items()
+    }
+    if register.sample is not None:
+        changes = result["Register"]
+        sample = _from_sheet(sheets["Sample"], "", "", ())
+        result["Sample"] = Table(
+            "Sampled changes",
+            summary.describe_sample(register),
+            changes.headings,
+            partial(_sample_rows, changes, sample, tests),
+            ("Change", "Title", "Result", "Deviations and unknown results"),
+            takes_conclusions=True,
+        )
+    return result
+
+
+def _sample_rows(changes: Table, sample: Table, tests: Sequence[str]) -> Iterator[Sequence[Cell]]:
+    """Yield the sampled rows of the register, with the explanation of each test instead of only its result."""
+    sampled = changes.headings.index("In the sample")
+    for row, explained in zip((row for row in changes.rows if row[sampled] == "yes"), sample.rows, strict=True):
+        yield [
+            explained[sample.headings.index(heading)] if heading in tests else cell
+            for heading, cell in zip(changes.headings, row, strict=True)
+        ]
+
+
+def _from_sheet(
+    sheet: Sheet, title: str, description: str, main: Sequence[str], *, takes_conclusions: bool = False
+) -> Table:
+    headings = [heading for heading, _ in sheet.columns if heading not in wording.ASSESSOR_COLUMNS]
+    return Table(title, description, headings, lambda: sheet.rows, main, takes_conclusions=takes_conclusions)
+
+
+def _cell_text(cell: Cell) -> str:
+    if isinstance(cell, Link):
+        return cell.text
+    if isinstance(cell, datetime):
+        return f"{cell:%Y-%m-%d %H:%M}"
+    return cell.isoformat() if isinstance(cell, date) else "" if cell is None else str(cell)
+
+
+def _cell_parts(heading: str, cell: Cell) -> list[Text]:
+    """Return the text of a cell, or its links. The list is empty for an empty cell."""
+    text = _cell_text(cell)
+    if len(text) > _LONGEST:
+        text = f"{text[:_LONGEST]}… ({len(text) - _LONGEST:,} more characters)"
+    elif heading in _URL_COLUMNS:
+        return [_link(line, line) for line in text.split("\n") if line]
+    return [_link(text, cell.url if isinstance(cell, Link) else "")] if text else []
+
+
+def _link(text: str, url: str) -> Text:
+    return Text(escape_controls(text), escape_url(url) if url.startswith("https://") else "")
