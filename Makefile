@@ -4,10 +4,10 @@ export TOOLS
 export PATH := $(TOOLS):$(PATH)
 BIN := .venv/bin
 
-.PHONY: help setup check test coverage policies docs schemas demo cluster reports bench dist
+.PHONY: help setup check test coverage policies docs schemas demo cluster reports bench dist verify-page
 
 help:      ## list the targets
-	@sed -n 's/^\([a-z]*\):.*## /\1\t/p' Makefile
+	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile
 
 setup:     ## install the versions from uv.lock
 	uv sync --quiet --locked --all-extras
@@ -55,3 +55,7 @@ bench:     ## run the benchmarks
 
 dist:      ## build the wheel and the source archive
 	uv build --quiet --out-dir dist
+
+verify-page: ## build dist/verify.html and its SHA-256 hash
+	.ci/tools verify-page
+	$(BIN)/python -m auditor.browser.build dist/verify.html

@@ -29,7 +29,7 @@ def tool(name: str, installer: str = "") -> Path:
     """
     found = shutil.which(name, path=os.pathsep.join([str(tools()), os.environ.get("PATH", os.defpath)]))
     if not found:
-        _lacking(f"{name} is neither in {tools()} nor on PATH: run .ci/tools", installer)
+        lacking(f"{name} is neither in {tools()} nor on PATH: run .ci/tools", installer)
     return Path(found)
 
 
@@ -37,11 +37,12 @@ def folder(name: str, installer: str = "") -> Path:
     """A folder of files that `.ci/tools` lays beside the programs. Without it a test is skipped, or fails, as without
     a program."""
     if not (tools() / name).is_dir():
-        _lacking(f"{name} is not in {tools()}: run .ci/tools {name}", installer)
+        lacking(f"{name} is not in {tools()}: run .ci/tools {name}", installer)
     return tools() / name
 
 
-def _lacking(reason: str, installer: str) -> NoReturn:
+def lacking(reason: str, installer: str) -> NoReturn:
+    """Skip the test, or fail if tools are required and the installer is available."""
     if os.environ.get("AUDITOR_REQUIRE_TOOLS") == "1" and (not installer or shutil.which(installer)):
         pytest.fail(reason, pytrace=False)
     pytest.skip(reason)

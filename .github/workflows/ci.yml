@@ -16,7 +16,7 @@ jobs:
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with: {init-shell: none, generate-run-shell: false}
-      - run: apt-get update -q && apt-get install -qy --no-install-recommends python3-venv
+      - run: apt-get update -q && apt-get install -qy --no-install-recommends python3-venv nodejs npm
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" # its files belong to another user
       - run: .ci/run
 

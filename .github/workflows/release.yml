@@ -10,7 +10,22 @@ env:
   GH_REPO: ${{ github.repository }}
 
 jobs:
+  # A separate job, because the build scripts of Rust crates must not have access to the signing identity.
+  page:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false}
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with: {init-shell: none, generate-run-shell: false}
+      - run: |
+          .ci/tools uv
+          make setup verify-page
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with: {name: page, path: dist/, if-no-files-found: error}
+
   build:
+    needs: page
     runs-on: ubuntu-24.04
     permissions: {actions: read, contents: read, packages: write, id-token: write, attestations: write}
     outputs:
@@ -27,8 +42,14 @@ jobs:
       - run: |
           TOOLS=$RUNNER_TEMP/tools .ci/tools uv
           "$RUNNER_TEMP/tools/uv" build --quiet --wheel --out-dir dist
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with: {name: page, path: "${{ runner.temp }}/page"}
+      - run: cp "$RUNNER_TEMP/page/verify.html" "$RUNNER_TEMP/page/verify.html.sha256" dist/
       - uses: actions/attest@1e69f48acb82d1966a394da916b4c1698aa569d6 # v4.2.2
-        with: {subject-path: "dist/*.whl"}
+        with:
+          subject-path: |
+            dist/*.whl
+            dist/verify.html
 
       - uses: docker/login-action@4907a6ddec9925e35a0a9e82d7399ccc52663121 # v4.1.0
         with: {registry: ghcr.io, username: "${{ github.actor }}", password: "${{ github.token }}"}
@@ -76,4 +97,7 @@ jobs:
         with: {registry: ghcr.io, username: "${{ github.actor }}", password: "${{ github.token }}"}
       - run: docker buildx imagetools create --prefer-index=false --tag "$IMAGE:v$VERSION" "$IMAGE@${{ needs.build.outputs.digest }}"
       - env: {GH_TOKEN: "${{ github.token }}"}
-        run: gh release create "v$VERSION" --target "$GITHUB_SHA" --notes "$IMAGE@${{ needs.build.outputs.digest }}" dist/*
+        run: |
+          (cd dist && sha256sum --check verify.html.sha256)
+          printf 'Image: %s\n\nSHA-256 of verify.html: %s\n' "$IMAGE@${{ needs.build.outputs.digest }}" "$(cut -c1-64 dist/verify.html.sha256)" >notes.md
+          gh release create "v$VERSION" --target "$GITHUB_SHA" --notes-file notes.md dist/*

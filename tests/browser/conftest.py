@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from auditor.browser.build import cache, inputs
 from tests import real
 
 
@@ -15,6 +16,11 @@ from tests import real
 def verify_page(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Return the path of `verify.html`, built from this checkout."""
     real.tool("chromium-headless-shell")
+    if not inputs.are_cached():
+        real.lacking("the inputs of verify.html are missing or outdated: run .ci/tools verify-page", "micromamba")
+    if not (cache.ROOT / ".git").exists():
+        pytest.skip("verify.html is built only from a Git checkout")
+    real.tool("node")
     page = tmp_path_factory.mktemp("page") / "verify.html"
     subprocess.run([sys.executable, "-m", "auditor.browser.build", page], check=True, stdin=subprocess.DEVNULL)
     return page

@@ -19,7 +19,9 @@ def are_cached() -> bool:
 
 
 def main() -> None:
-    """Fill the cache."""
+    """Fill the cache. With `--check`, only return in the exit code whether it is complete."""
+    if sys.argv[1:] == ["--check"]:
+        sys.exit(not are_cached())
     try:
         for download in (downloads.PYODIDE_PACKAGE, *downloads.wheels()):
             download.read()

@@ -99,6 +99,6 @@ class _Instance:
         if sign == "!":
             self._limitation = f"The policy engine of this page ran out of memory or crashed ({value})."
         for function in MISSING_FUNCTIONS:
-            if f"policies cannot call {function}" in value:
-                self._limitation = f"A policy calls `{function}`, which the policy engine of this page does not have."
+            if function in value:  # in the message, or in the line that it quotes, such as `with uuid.parse as …`
+                self._limitation = f"A policy uses `{function}`, which the policy engine of this page does not have."
         raise RuntimeError(value)
