@@ -7,9 +7,11 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
+from typing import Any
 
 import msgspec
 
+from auditor.model.assessment import Assessment
 from auditor.model.bundle import ExportInputs
 from auditor.model.configuration import ManagementResponse
 from auditor.model.register import Register
@@ -33,20 +35,30 @@ def assessment_files(
 
     `store` must contain exactly what the bundle contains, so that both commands get the same files.
     """
-    return assessment.files(
-        store,
-        Period.parse(inputs.period).select_runs(store.runs()),
-        inputs.framework,
-        inputs.period,
-        names=Names(inputs.renamed, lambda: inputs.renamed_controls),
-        sample=inputs.sample,
-        pseudonyms=inputs.pseudonyms,
-        register=register,
-        register_omitted=inputs.register_omitted,
-        version=inputs.version,
-        responses=inputs.responses,
-        on_unmatched=on_unmatched,
-    )
+    runs = Period.parse(inputs.period).select_runs(store.runs())
+    return assessment.files(store, runs, **_options(inputs, register), on_unmatched=on_unmatched)
+
+
+def assess(store: Store, inputs: ExportInputs, register: Register | None) -> Assessment:
+    """Return the assessment that `assessment_files` renders. Raises StoreError."""
+    from auditor.runs.assessment import assessing
+
+    runs = Period.parse(inputs.period).select_runs(store.runs())
+    return assessing.assess(store, runs, assessing.Options(**_options(inputs, register)))
+
+
+def _options(inputs: ExportInputs, register: Register | None) -> dict[str, Any]:
+    return {
+        "framework": inputs.framework,
+        "period": inputs.period,
+        "names": Names(inputs.renamed, lambda: inputs.renamed_controls),
+        "sample": inputs.sample,
+        "pseudonyms": inputs.pseudonyms,
+        "register": register,
+        "register_omitted": inputs.register_omitted,
+        "version": inputs.version,
+        "responses": inputs.responses,
+    }
 
 
 def pack(
