@@ -15,6 +15,7 @@ from auditor.reports import xlsx
 
 _ASSESSOR = (("Conclusion", 22), ("Note", 50))
 _CHECKS = (("Check", 24), ("State", 18), ("Explanation", 70), ("Details", 70), ("Next step", 60))
+_STATES = {"not checked": "not checked here"}
 
 
 class RowConclusion(Struct, frozen=True):
@@ -35,6 +36,8 @@ class Conclusions(Struct, frozen=True):
     conclusion: str
     note: str
     rows: list[RowConclusion]
+    titles: dict[str, str]
+    """Name of a check -> its title on the page."""
     time: str
     """Time of the export, RFC 3339 in UTC."""
 
@@ -42,7 +45,7 @@ class Conclusions(Struct, frozen=True):
 def workbook(conclusions: Conclusions, verification: Verification, summary: Summary, tables: Sequence[Table]) -> bytes:
     """Return the workbook. It lists all deviations and samples, also those without a conclusion."""
     checks = (
-        (summary.titles[check.what], summary.states[check.state], check.said, "\n".join(check.details), check.hint)
+        (conclusions.titles.get(check.what, check.what), _STATES.get(check.state, check.state), check.said, "\n".join(check.details), check.hint)
         for check in verification.checks
     )
     sheets = [

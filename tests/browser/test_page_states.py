@@ -13,7 +13,7 @@ pytestmark = pytest.mark.browser
 WORKER = """
 const check = { what: "file", state: "proven", said: "The ZIP file is valid.", details: [], hint: "" };
 const results = {
-  summarize: { verdict: "", subject: "", titles: {}, states: {}, claims: {}, hashes: [], caveat: "" },
+  summarize: { verdict: "", subject: "", claims: {}, hashes: [], caveat: "" },
   list_tables: [{ title: "Deviations", description: "", headings: ["Finding"], main: [0], conclusions: true, count: 1 }],
   read_rows: { rows: [{ number: 0, cells: [[{ text: "<img src=x>", url: "javascript:alert(1)" }]] }], matches: 1, total: 1, size: 50 },
 };

@@ -58,13 +58,13 @@ function clearChecks() {
 }
 
 /** Show the verdict. `summary` is the result of `summarize` in reading.py. */
-function showVerdict(verification, verdict, summary) {
+function showVerdict(verification, summary) {
   clearChecks();
   verification.checks.forEach(showCheck);
   const isInvalid = verification.exit_code === 1;
   const isProven = verification.checks.every((check) => check.state === "proven");
   byId("result").className = `box ${isInvalid ? "wrong" : isProven ? "proven" : "open"}`;
-  byId("verdict").textContent = visible(verdict);
+  byId("verdict").textContent = visible(summary.verdict);
   byId("subject").replaceChildren(...withCode(summary.subject));
   const lists = Object.entries(summary.claims).map(([title, claims]) =>
     element("div", {}, element("h3", {}, title), element("ul", {}, ...claims.map((claim) => element("li", {}, ...withCode(claim))))),

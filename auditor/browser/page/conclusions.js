@@ -61,7 +61,8 @@ const conclusions = {
     const [assessor, conclusion, note] = OVERALL_FIELDS.map((id) => wellFormed(byId(id).value));
     const rows = hasRows ? [...this.rows.values()].map((entry) => ({ ...entry, note: wellFormed(entry.note) })) : [];
     const name = `conclusions-${this.bundle.slice(0, 12)}.xlsx`;
-    const workbook = await verifier.call("export", { assessor, conclusion, note, rows, time: new Date().toISOString() });
+    const time = new Date().toISOString();
+    const workbook = await verifier.call("export", { assessor, conclusion, note, rows, titles: CHECK_TITLES, time });
     const type = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
     const url = URL.createObjectURL(new Blob([decodeBase64(workbook)], { type }));
     element("a", { href: url, download: name }).click();

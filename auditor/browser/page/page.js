@@ -48,8 +48,7 @@ function clearResults() {
 }
 
 function showProgress(data) {
-  if (data.ready) byId("progress").textContent = "Reading the bundle…";
-  if (data.progress) byId("progress").textContent = `Checking ${visible(data.progress)}…`;
+  if (data.progress) byId("progress").textContent = `${visible(data.progress)}…`;
   if (data.check) showCheck(data.check);
 }
 
@@ -63,15 +62,15 @@ async function verify({ hasTimeLimit = true } = {}) {
   if (verifier.failure) verifier = new Verifier();
   Object.assign(verifier, { hasTimeLimit, onMessage: showProgress, onSlow: (isSlow) => (byId("slow").hidden = !isSlow) });
   clearResults();
-  byId("progress").textContent = verifier.isReady ? "Reading the bundle…" : "Starting…";
+  byId("progress").textContent = "Starting…";
   byId("working").hidden = false;
   let title = "The bundle is not verified";
   try {
-    const { verification, verdict } = await verifier.verify({ ...files });
+    const { verification } = await verifier.verify({ ...files });
     const summary = await verifier.call("summarize");
     if (!conclusions.switchTo(verification.sha256)) return void choose(concludedFiles);
     concludedFiles = { ...files };
-    showVerdict(verification, verdict, summary);
+    showVerdict(verification, summary);
     byId("result").focus();
     byId("concluding").hidden = false;
     if (verification.exit_code === 1) return;

@@ -111,10 +111,9 @@ class Verifier {
     this.onSlow(false);
     if ("error" in data) {
       if (!this.isReady) return this.end(this.stopped(data.error));
-      // The worker responds in order, so an error belongs to the oldest request.
       const failure = new Failure("error", data.error, data.hint);
       if (data.fatal) return this.end(failure);
-      return this.take(data.id ?? this.requests.keys().next().value)?.reject(failure);
+      return this.take(data.id ?? "verification")?.reject(failure);
     }
     if (data.ready) this.isReady = true;
     this.onMessage(data);
