@@ -9,7 +9,8 @@ process.on("uncaughtException", (error) => {
   process.exit(1);
 });
 
-const pyodide = await loadPyodide({ env: { PYTHONHASHSEED: "0" } });
+// Without the columns for tracebacks, the bytecode is smaller.
+const pyodide = await loadPyodide({ env: { PYTHONHASHSEED: "0", PYTHONNODEBUGRANGES: "1" } });
 pyodide.unpackArchive(new Uint8Array(readFileSync("site.zip")), "zip", { extractDir: "/site" });
 pyodide.runPython(`
 import importlib.util, marshal, sys, zipfile

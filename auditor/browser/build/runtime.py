@@ -25,7 +25,8 @@ _SCRIPT = Path(__file__).with_name("precompile.mjs")
 _UNUSED_LIBRARY = (
     "_pyrepl/", "ctypes/macholib/", "dbm/", "doctest.py", "ftplib.py", "http/server.py", "imaplib.py", "mailbox.py",
     "multiprocessing/", "optparse.py", "pdb.py", "pickletools.py", "poplib.py", "pydoc.py", "smtplib.py", "sqlite3/",
-    "unittest/", "wsgiref/", "xmlrpc/",
+    "unittest/", "wsgiref/", "xmlrpc/", "bdb.py", "cProfile.py", "modulefinder.py", "plistlib.py", "profile.py",
+    "pstats.py", "socketserver.py", "trace.py", "encodings/cp7", "encodings/cp8", "encodings/koi8", "encodings/mac_",
 )  # fmt: skip
 _STAMPS = (COMMIT_FILE, f"auditor/{package_data.BUILD_HASH_FILE}")  # change more often than the bytecode
 
