@@ -7,11 +7,12 @@ from datetime import datetime
 
 from msgspec import Struct
 
-from auditor import __version__, package_data
+from auditor import package_data
 from auditor.browser.summary import Summary
 from auditor.browser.tables import Table
 from auditor.model.bundle import Verification
 from auditor.reports import xlsx
+from auditor.version import full_version
 
 _ASSESSOR = (("Conclusion", 22), ("Note", 50))
 _CHECKS = (("Check", 24), ("State", 18), ("Explanation", 70), ("Details", 70), ("Next step", 60))
@@ -80,7 +81,7 @@ def _verification_rows(
     if summary.caveat:
         yield "Limit", summary.caveat
     yield from summary.hashes
-    yield "Version of verify.html", f"auditor {__version__}, build {package_data.build_hash()}"
+    yield "Version of verify.html", f"auditor {full_version()}, build {package_data.build_hash()}"
 
 
 def _sheet(table: Table, entries: Mapping[int, RowConclusion]) -> xlsx.Sheet:

@@ -12,14 +12,16 @@ from auditor.browser.summary import Summary, summarize
 from auditor.browser.tables import Table, create_tables
 from auditor.errors import BundleError
 from auditor.runs.bundle import deriving
-from auditor.runs.bundle.verifying import TrustAnchors, VerifiedBundle
+from auditor.runs.bundle.verifying import VerifiedBundle
 
 
 class Reading:
     """A bundle after its verification."""
 
-    def __init__(self, bundle: VerifiedBundle, verdict: str, trusted: TrustAnchors) -> None:
-        self._verification, self._verdict, self._trusted = bundle.verification, verdict, trusted
+    def __init__(self, bundle: VerifiedBundle, verdict: str, fingerprint: str = "", authorities: bytes = b"") -> None:
+        """`fingerprint` and `authorities` are those of the key and the certificates that the assessor added."""
+        self._verification = bundle.verification
+        self._summary = summarize(bundle.verification, verdict, fingerprint, authorities)
         # the last check can fail after the pages were derived
         self._contents = bundle.contents if bundle.verification.exit_code != 1 else None
 
@@ -31,7 +33,7 @@ class Reading:
 
     def summarize(self) -> Summary:
         """Return the verdict, what is proven, and the hashes."""
-        return summarize(self._verification, self._verdict, self._trusted)
+        return self._summary
 
     def list_tables(self) -> list[dict[str, object]]:
         """Return the tables without their rows. Raises BundleError if the bundle has none."""
@@ -49,5 +51,5 @@ class Reading:
     def export(self, entered: object) -> str:
         """Return the workbook with the conclusions of the assessor, in Base64."""
         parsed = msgspec.convert(entered, conclusions.Conclusions)
-        workbook = conclusions.workbook(parsed, self._verification, self.summarize(), self._tables)
+        workbook = conclusions.workbook(parsed, self._verification, self._summary, self._tables)
         return base64.b64encode(workbook).decode()

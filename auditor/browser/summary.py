@@ -9,7 +9,6 @@ from msgspec import Struct
 from auditor.model.bundle import Verification
 from auditor.reports.words import one_line
 from auditor.runs.bundle.conclusion import NEVER_PROVEN, list_claims
-from auditor.runs.bundle.verifying import TrustAnchors
 
 _CAVEATS = {
     "signature": "It is not proven who signed the bundle, so anyone who had the file could have changed its evidence.",
@@ -33,13 +32,13 @@ class Summary(Struct, frozen=True):
     """Limits of the tables."""
 
 
-def summarize(verification: Verification, verdict: str, trusted: TrustAnchors) -> Summary:
+def summarize(verification: Verification, verdict: str, fingerprint: str, authorities: bytes) -> Summary:
     """Return the summary. For an invalid bundle, it contains nothing that the bundle states about itself."""
     hashes = [("SHA-256 of the bundle", verification.sha256)]
-    if trusted.key is not None:
-        hashes.append(("Fingerprint of the key", trusted.key.fingerprint))
-    if trusted.authorities:
-        hashes.append(("SHA-256 of the certificates", hashlib.sha256(trusted.authorities).hexdigest()))
+    if fingerprint:
+        hashes.append(("Fingerprint of the key", fingerprint))
+    if authorities:
+        hashes.append(("SHA-256 of the certificates", hashlib.sha256(authorities).hexdigest()))
     checks, manifest = verification.checks, verification.manifest
     if wrong := next((check for check in checks if check.state == "wrong"), None):
         steps = [wrong.hint] if wrong.hint else []

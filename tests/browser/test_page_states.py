@@ -1,11 +1,8 @@
 """Bad input and a worker that hangs or fails. A small script takes the place of Python, so these tests are quick."""
 
-import base64
-import gzip
-
 import pytest
 
-from auditor.browser import markup
+from auditor.browser.build import document
 from tests.reports.browsing import Page, browsers
 
 pytestmark = pytest.mark.browser
@@ -44,9 +41,7 @@ def browser():
 
 @pytest.fixture
 def path(tmp_path):
-    part = base64.b64encode(gzip.compress(WORKER.encode())).decode()
-    html = markup.render().replace("<!-- PARTS -->", f'<script type="text/plain" data-part="worker.js">{part}</script>')
-    (tmp_path / "verify.html").write_text(html)
+    (tmp_path / "verify.html").write_text(document.render({"worker.js": WORKER.encode()}, "0.1.0", ""))
     return tmp_path / "verify.html"
 
 

@@ -22,7 +22,7 @@ def read(path):
     trusted = verifying.TrustAnchors()
     for step in verifying.verify_in_steps(path, path.name, trusted, Primitives(), 0, lambda _: None):
         if isinstance(step, verifying.VerifiedBundle):
-            yield Reading(step, "verdict", trusted)
+            yield Reading(step, "verdict")
 
 
 def test_a_large_table_is_read_in_pages():

@@ -43,13 +43,12 @@ function showCheck(check) {
   byId("verification").hidden = false;
 }
 
-/** Return how to follow a hint on this page, if the hint names an option of the command line. */
+/** Return a button for the file that a hint asks for. */
 function nextStep(check) {
-  if (check.state !== "not proven") return [];
   const add = (id, label) => [" ", element("button", { type: "button", onclick: () => byId(id).click() }, label)];
-  if (check.hint.includes("--key")) return add("key", "Add the public key");
-  if (check.hint.includes("--timestamp-ca")) return add("authorities", "Add the certificate");
-  return check.hint.includes("--write-pages") ? [" The tables under Results on this page follow from the runs."] : [];
+  if (check.state !== "not proven") return [];
+  if (check.hint.includes("public key")) return add("key", "Add the public key");
+  return check.hint.includes("root certificate") ? add("authorities", "Add the certificate") : [];
 }
 
 function clearChecks() {
