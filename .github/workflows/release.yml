@@ -21,6 +21,7 @@ jobs:
       - run: |
           .ci/tools uv
           make setup verify-page
+          .venv/bin/auditor export --demo --sample 5 --output dist/demo-evidence.zip
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with: {name: page, path: dist/, if-no-files-found: error}
 
@@ -44,7 +45,7 @@ jobs:
           "$RUNNER_TEMP/tools/uv" build --quiet --wheel --out-dir dist
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with: {name: page, path: "${{ runner.temp }}/page"}
-      - run: cp "$RUNNER_TEMP/page/verify.html" "$RUNNER_TEMP/page/verify.html.sha256" dist/
+      - run: cp "$RUNNER_TEMP"/page/{verify.html,verify.html.sha256,demo-evidence.zip} dist/
       - uses: actions/attest@1e69f48acb82d1966a394da916b4c1698aa569d6 # v4.2.2
         with:
           subject-path: |
