@@ -10,6 +10,7 @@ import importlib
 from auditor import collectors
 
 MODULES = (
+    "auditor.browser.reading",
     "auditor.browser.session",
     "auditor.policy.assemble",
     "auditor.policy.engine.webassembly",
