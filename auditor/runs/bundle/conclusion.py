@@ -19,7 +19,13 @@ _CLAIMS = {
     "pages": "the pages, tables and workbooks show what the runs contain",
 }
 """Name of a check -> what it proves."""
-_NEVER_PROVEN = "that the evidence is a true and complete copy of the systems"
+NEVER_PROVEN = "that the evidence is a true and complete copy of the systems"
+
+
+def list_claims(checks: Sequence[Check], state: str) -> list[str]:
+    """Return what the checks with this state are about, each as the object of "proves"."""
+    claims = (_CLAIMS[check.what] for check in checks if check.state == state and check.what in _CLAIMS)
+    return [claim if claim.startswith(("who ", "when ")) else f"that {claim}" for claim in claims]
 
 
 def conclude(checks: Sequence[Check]) -> str:
@@ -33,4 +39,4 @@ def conclude(checks: Sequence[Check]) -> str:
         for claim, is_proven in reversed(claims)  # the pages first, because an assessor reads them
         if not is_proven
     ]
-    return f"Proven: {'; '.join(proven)}. Not proven: {'; '.join([*unproven, _NEVER_PROVEN])}."
+    return f"Proven: {'; '.join(proven)}. Not proven: {'; '.join([*unproven, NEVER_PROVEN])}."
