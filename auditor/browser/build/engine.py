@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import json
 import os
+import re
+import shutil
 import tempfile
 from pathlib import Path
 from typing import Any
 
 from auditor.browser.build.archives import pack, unpack
 from auditor.browser.build.cache import ROOT, cached, hash_files, run, tools_folder
+from auditor.errors import UsageError
 
 RUST = "1.96.0"  # the version in .ci/tools
 TARGET = "wasm32-unknown-unknown"
@@ -18,14 +21,26 @@ FLAGS = (
     '--cfg=getrandom_backend="unsupported"',  # policies cannot use random numbers
     f"-Clink-arg=-zstack-size={8 * 2**20}",  # the stack of the embedded engine on Linux
     f"-Clink-arg=--max-memory={2**30}",  # of each instance
+    "--cap-lints=allow",
 )
+NARROWING_CASTS = {
+    "src/builtins/arrays.rs": ("n",),
+    "src/builtins/numbers.rs": ("v", "(-v + 1)", "num_elements"),
+    "src/builtins/regex.rs": ("n",),
+    "src/builtins/strings.rs": ("offset", "length"),
+    "src/value/mod.rs": ("index",),
+}
+"""File of regorus -> 64-bit numbers that it converts to `usize`. WebAssembly would drop their upper 32 bits, so that
+`array[4294967296]` is the first element."""
+_CLAMPED_CAST = " (({} as u64).min(1 << 31) as usize)"
 _SOURCES = ("Cargo.toml", "Cargo.lock", "src/lib.rs")
 _LICENSE_NAMES = ("LICENSE", "LICENCE", "COPYING", "COPYRIGHT", "NOTICE", "UNLICENSE")
 
 
 def cache_name() -> str:
     """Return the name of the cached engine. It depends on the sources, the compiler and its flags."""
-    return f"regorus-{hash_files({**_sources(), 'flags': repr((RUST, TARGET, FLAGS)).encode()})}.zip"
+    settings = repr((RUST, TARGET, FLAGS, NARROWING_CASTS, _CLAMPED_CAST))
+    return f"regorus-{hash_files({**_sources(), 'flags': settings.encode()})}.zip"
 
 
 def compiled_engine() -> dict[str, bytes]:
@@ -51,11 +66,25 @@ def compile_engine() -> dict[str, bytes]:
         paths |= {folder: "/engine", rust: "/rust"}
         remapping = [f"--remap-path-prefix={path}={name}" for path, name in paths.items()]
         environment["CARGO_ENCODED_RUSTFLAGS"] = "\x1f".join([*FLAGS, *remapping])
-        run([cargo, "build", "--locked", "--release", "--target", TARGET, "--target-dir=target"], folder, environment)
+        manifest = next(crate["manifest_path"] for crate in crates if crate["name"] == "regorus")
+        _clamp_casts(shutil.copytree(Path(manifest).parent, folder / "regorus"))
+        options = ["--locked", "--release", "--target", TARGET, "--target-dir=target", '--config=paths=["regorus"]']
+        run([cargo, "build", *options], folder, environment)
         files = {MODULE: (folder / "target" / TARGET / "release/auditor_regorus.wasm").read_bytes()}
     for crate in crates:
         files |= _licenses(crate)
     return files
+
+
+def _clamp_casts(crate: Path) -> None:
+    """Change `NARROWING_CASTS` in a copy of regorus, so that large numbers stay larger than any collection."""
+    for name, numbers in NARROWING_CASTS.items():
+        source = (crate / name).read_text(encoding="utf-8")
+        for number in numbers:
+            source, count = re.subn(rf"(?<!\w){re.escape(number)} as usize", _CLAMPED_CAST.format(number), source)
+            if not count:
+                raise UsageError(f"{name} of regorus does not contain `{number} as usize`.", "Update NARROWING_CASTS.")
+        (crate / name).write_text(source, encoding="utf-8")
 
 
 def _sources() -> dict[str, bytes]:

@@ -45,7 +45,8 @@ fn run(engine: &mut Engine, request: &[u8]) -> Result<String> {
     let &[method, name, text] = parts.as_slice() else { bail!("incomplete request") };
     match method {
         "forbid" => {
-            let message = format!("policies cannot call {name}");
+            // The message of the embedded engine, because it becomes part of a report.
+            let message = format!("extension '{name}' raises Python error: ValueError: policies cannot call {name}");
             let refuse = move |_: Vec<Value>| bail!(message.clone());
             engine.add_extension(name.to_owned(), text.parse()?, Box::new(refuse))?;
         }
