@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import sys
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import TypeVar
@@ -60,7 +61,8 @@ def read_repositories(
     pool = ThreadPoolExecutor(AT_ONCE, thread_name_prefix="github")
     empty: list[str] = []
     try:
-        results = pool.map(lambda repository: _read_repository(api, repository, files=files), named)
+        each = map if sys.platform == "emscripten" else pool.map  # `verify.html` has no threads
+        results = each(lambda repository: _read_repository(api, repository, files=files), named)
         for number, (repository, (name, items)) in enumerate(zip(named, results, strict=True), 1):
             quota = "" if api.remaining_quota is None else f", {api.remaining_quota} left"
             api.context.progress(f"github: {number} of {len(named)} repositories, {api.request_count} requests{quota}")
