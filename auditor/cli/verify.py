@@ -125,17 +125,9 @@ def _lines(verification: Verification) -> Iterator[str]:
     """Yield the verdict, the checks and the conclusion."""
     from auditor.cli.terminal import encode_for_stdout
     from auditor.reports.words import one_line
+    from auditor.runs.bundle.conclusion import state_verdict
 
-    open_points = sum(check.state == "not proven" for check in verification.checks)
-    verb = "is" if open_points == 1 else "are"
-    verdict = {
-        0: f"valid, but {open_points} of {len(verification.checks)} checks {verb} not proven"
-        if open_points
-        else "valid",
-        1: "invalid: do not rely on this bundle",
-        2: "this version of auditor cannot verify the bundle completely",
-    }[verification.exit_code]
-    yield one_line(f"{verification.file}: {verdict}")
+    yield one_line(f"{verification.file}: {state_verdict(verification)}")
     if verification.manifest:
         selection = ", ".join(verification.manifest["asked"].values())
         yield one_line(

@@ -201,7 +201,7 @@ def test_equal_responses_are_compared_once(tmp_path, monkeypatch):
     save_run(tmp_path, lambda answers: answers.used.pop(RULES_REQUEST))
     read = []
     monkeypatch.setattr(
-        compare_replay, "_replay_run", lambda _, run, __: read.append(run.number) or replay.ReplayResult()
+        compare_replay, "_replay_run", lambda _, run, *__: read.append(run.number) or replay.ReplayResult()
     )
     result = compare(store)
     assert (result.state, result.said.endswith(". 1 other run had the same responses, or none.")) == ("proven", True)
@@ -212,6 +212,11 @@ def test_equal_responses_are_compared_once(tmp_path, monkeypatch):
 def test_replay_has_a_time_limit(tmp_path, monkeypatch):
     monkeypatch.setattr(compare_replay, "TIMEOUT", 0.01)
     assert "did not finish within 0.01 seconds" in compare(save_run(tmp_path)).details[0]
+
+
+def test_crash_is_not_reported_as_a_timeout(tmp_path, monkeypatch):
+    monkeypatch.setattr(compare_replay.sys, "executable", str(tmp_path / "missing"))
+    assert "cannot start the program" in compare(save_run(tmp_path)).details[0]
 
 
 OUTSIDE = """\

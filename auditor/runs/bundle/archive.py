@@ -56,6 +56,13 @@ class InvalidBundle(Exception):
         self.message, self.details, self.hint = message, list(details), hint
 
 
+NOT_CHECKED_HERE = "This is not checked here"
+
+
+class NotCheckedHere(Exception):
+    """A part of a bundle that only the command line can check. The message is a sentence with the reason."""
+
+
 class BundleArchive(ReadOnlyObjects):
     """The files of a bundle, and its run store as `Objects`."""
 

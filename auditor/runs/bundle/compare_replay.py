@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import os
 import random
+import subprocess
 import sys
 import tempfile
 import time
@@ -27,7 +28,7 @@ from auditor.policy.engine.run import Runs
 from auditor.readers.http.response_store import ResponseStore
 from auditor.reports.words import plural
 from auditor.runs.bundle import reevaluate
-from auditor.runs.bundle.archive import MAX_FILE, MAX_FILES, InvalidBundle
+from auditor.runs.bundle.archive import MAX_FILE, MAX_FILES, NOT_CHECKED_HERE, InvalidBundle
 from auditor.runs.bundle.replay import ANSWERS, EVIDENCE, FILES, ReplayResult, servers
 from auditor.runs.store import Store
 
@@ -43,10 +44,31 @@ _REPLAY = "import sys; sys.path[:] = sys.argv[2:]; from auditor.runs.bundle.repl
 """Program of the separate process."""
 CHANGED = "a response changed during the audit"
 _HINT = "Ask the organization whether the evidence or the responses were changed after the audit."
+Replay = Callable[[Path], ReplayResult]
+
+
+def replay_in_subprocess(folder: Path) -> ReplayResult:
+    """Replay the responses in a folder in a separate process, with limits for time and memory."""
+    command = [sys.executable, "-I", "-c", _REPLAY, str(folder), *filter(None, sys.path)]
+    try:
+        process = Runs().run(command, b"", timeout=TIMEOUT, memory=MEMORY, folder=folder, home=folder)
+    except EngineError as error:
+        if isinstance(error.__context__, subprocess.TimeoutExpired):
+            return ReplayResult(error=f"the comparison did not finish within {TIMEOUT:g} seconds")
+        return ReplayResult(error=f"the comparison failed: {error}")
+    try:
+        return msgspec.json.decode(process.stdout, type=ReplayResult)
+    except msgspec.MsgspecError:
+        return ReplayResult(error=f"the comparison failed with exit code {process.code}")
 
 
 def check(
-    store: Store, runs: Sequence[Run], sizes: Mapping[str, int], most: int, progress: Callable[[str], None]
+    store: Store,
+    runs: Sequence[Run],
+    sizes: Mapping[str, int],
+    most: int,
+    progress: Callable[[str], None],
+    replay: Replay = replay_in_subprocess,
 ) -> Check:
     """Return whether the recorded responses give the facts in the evidence. Raises InvalidBundle if this build
     evaluated the run and the facts differ.
@@ -65,7 +87,7 @@ def check(
             break
         progress(f"run {run.number}")
         start = time.monotonic()
-        results[run.number] = result = _replay_run(store, run, sizes)
+        results[run.number] = result = _replay_run(store, run, sizes, replay)
         failure_time += time.monotonic() - start if result.error else 0
         if result.unexplained and _has_changed_responses(store, run):
             results[run.number] = msgspec.structs.replace(result, not_compared=[*result.not_compared, CHANGED])
@@ -108,6 +130,9 @@ def _summarize(results: Mapping[int, ReplayResult], same: int, left: int, withou
     else:
         message = f"{subject} match the evidence ({plural(sum(result.facts for result in completed), 'fact')})"
     message += f". {plural(same, 'other run')} had the same responses, or none." if same else "."
+    if reasons := dict.fromkeys(result.not_checked for result in results.values() if result.not_checked):
+        said = f"{message} {' '.join(reasons)} {NOT_CHECKED_HERE}."
+        return Check(what=WHAT, state="not checked", said=said, details=reevaluate.shorten_list(details))
     if not details:
         return Check(what=WHAT, state="proven", said=message)
     hint = _HINT if differing else ""
@@ -146,8 +171,8 @@ def _has_changed_responses(store: Store, run: Run) -> bool:
     )
 
 
-def _replay_run(store: Store, run: Run, sizes: Mapping[str, int]) -> ReplayResult:
-    """Replay a run in a separate process and folder. Raises InvalidBundle if the recorded data is damaged."""
+def _replay_run(store: Store, run: Run, sizes: Mapping[str, int], replay: Replay) -> ReplayResult:
+    """Replay a run in a separate folder. Raises InvalidBundle if the recorded data is damaged."""
     if not run.configuration:
         return ReplayResult(error="it was saved without its configuration")
     with tempfile.TemporaryDirectory(prefix="auditor-verify-") as name:
@@ -160,15 +185,7 @@ def _replay_run(store: Store, run: Run, sizes: Mapping[str, int]) -> ReplayResul
             _write_responses(ResponseStore(folder / ANSWERS, now=run.as_of), store, run)
         except reevaluate.MALFORMED as error:
             raise InvalidBundle(f"Run {run.number}: its recorded responses cannot be read: {error}") from None
-        command = [sys.executable, "-I", "-c", _REPLAY, str(folder), *filter(None, sys.path)]
-        try:
-            process = Runs().run(command, b"", timeout=TIMEOUT, memory=MEMORY, folder=folder, home=folder)
-        except EngineError:
-            return ReplayResult(error=f"the comparison did not finish within {TIMEOUT:g} seconds")
-        try:
-            return msgspec.json.decode(process.stdout, type=ReplayResult)
-        except msgspec.MsgspecError:
-            return ReplayResult(error=f"the comparison failed with exit code {process.code}")
+        return replay(folder)
 
 
 def _write_files(folder: Path, texts: Mapping[str, str]) -> None:

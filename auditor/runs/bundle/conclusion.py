@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from auditor.model.bundle import Check
+from auditor.model.bundle import Check, Verification
 
 _CLAIMS = {
     "contents": "the files match their hashes",
@@ -34,3 +34,16 @@ def conclude(checks: Sequence[Check]) -> str:
         if not is_proven
     ]
     return f"Proven: {'; '.join(proven)}. Not proven: {'; '.join([*unproven, _NEVER_PROVEN])}."
+
+
+def state_verdict(verification: Verification) -> str:
+    """Return whether the bundle is valid, as it follows the name of the file."""
+    open_points = sum(check.state == "not proven" for check in verification.checks)
+    verb = "is" if open_points == 1 else "are"
+    return {
+        0: f"valid, but {open_points} of {len(verification.checks)} checks {verb} not proven"
+        if open_points
+        else "valid",
+        1: "invalid: do not rely on this bundle",
+        2: "this version of auditor cannot verify the bundle completely",
+    }[verification.exit_code]

@@ -27,7 +27,14 @@ MAX_CLOCK_SKEW = 300
 _LIMIT = f"{MAX_DELAY // 3600} hours"
 
 
-def check(store: Store, runs: Sequence[Run], authorities: bytes, *, pseudonyms: bool = False) -> Check:
+def check(
+    store: Store,
+    runs: Sequence[Run],
+    authorities: bytes,
+    *,
+    pseudonyms: bool = False,
+    timestamps: timestamp.Timestamps = timestamp.NATIVE,
+) -> Check:
     """Check whether the runs existed at their dates. Raises InvalidBundle for a wrong timestamp, and BundleError.
 
     `authorities` contains the trusted certificates in PEM format.
@@ -35,7 +42,7 @@ def check(store: Store, runs: Sequence[Run], authorities: bytes, *, pseudonyms: 
     if not runs:
         return Check(what=WHAT, state="not proven", said="There is no run whose origin could be shown.")
     last = len(store.record_paths())  # a bundle also contains the first record after the period
-    stamps = _read_timestamps(store, last, authorities)
+    stamps = _read_timestamps(store, last, authorities, timestamps)
     origins = describe_all(store, runs)
     existed = _find_earliest_proofs(stamps, last)
     problems = [*_find_timing_problems(origins), *_find_order_problems(origins), *_find_unproven(origins, existed)]
@@ -64,7 +71,7 @@ def check(store: Store, runs: Sequence[Run], authorities: bytes, *, pseudonyms: 
     )
 
 
-def _read_timestamps(store: Store, last: int, authorities: bytes) -> dict[int, str]:
+def _read_timestamps(store: Store, last: int, authorities: bytes, timestamps: timestamp.Timestamps) -> dict[int, str]:
     """Return the number of each run with a timestamp -> its time. Raises InvalidBundle and BundleError."""
     numbers = list_timestamps(store.objects, last)
     times = {}
@@ -81,14 +88,16 @@ def _read_timestamps(store: Store, last: int, authorities: bytes) -> dict[int, s
                 hint="The timestamp was exchanged, or this run or an earlier one was changed afterwards.",
             ) from None
         if authorities:
-            _verify_signature(number, stamp, record, authorities, times[number])
+            _verify_signature(number, stamp, record, authorities, times[number], timestamps)
     return times
 
 
-def _verify_signature(number: int, stamp: bytes, record: bytes, authorities: bytes, time: str) -> None:
+def _verify_signature(
+    number: int, stamp: bytes, record: bytes, authorities: bytes, time: str, timestamps: timestamp.Timestamps
+) -> None:
     """Check that a trusted authority signed this time. Raises InvalidBundle and BundleError."""
     try:
-        signed_time, _ = timestamp.verify_timestamp(stamp, record, authorities)
+        signed_time, _ = timestamp.verify_timestamp(stamp, record, authorities, timestamps)
     except InvalidBundle as error:
         raise InvalidBundle(
             f"Run {number}: {error.message[0].lower()}{error.message[1:]}",

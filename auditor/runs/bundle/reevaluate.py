@@ -82,7 +82,7 @@ def check(
                     continue
                 progress(f"run {run.number}")
                 start = time.monotonic()
-                exact += _evaluate_again(run, *load_documents(store, run, sizes), library, loaded)
+                exact += _evaluate_again(run, *load_documents(store, run, sizes), library, loaded, progress)
                 failure_time += time.monotonic() - start if run.summary.get("error") else 0
                 if failure_time > MAX_FAILURE_TIME:
                     raise InvalidBundle(
@@ -178,7 +178,12 @@ def load_documents(store: Store, run: Run, sizes: Mapping[str, int]) -> tuple[Ev
 
 
 def _evaluate_again(
-    run: Run, evidence: Evidence, old: Report, library: Library, loaded: evaluation.LoadedPolicies
+    run: Run,
+    evidence: Evidence,
+    old: Report,
+    library: Library,
+    loaded: evaluation.LoadedPolicies,
+    progress: Callable[[str], None],
 ) -> bool:
     """Evaluate a run again. Return whether the report is identical, and not only its statuses. Raises InvalidBundle if
     it differs.
@@ -187,7 +192,13 @@ def _evaluate_again(
     """
     same_build = run.build == package_data.build_hash()
     try:
-        new = evaluation.evaluate(evidence, library, loaded=loaded, timeout=TIMEOUT)
+        new = evaluation.evaluate(
+            evidence,
+            library,
+            loaded=loaded,
+            timeout=TIMEOUT,
+            progress=lambda part: progress(f"run {run.number}: {part}"),
+        )
     except AuditorError as error:
         raise InvalidBundle(f"Run {run.number}: it cannot be evaluated again: {error}") from None
     if differences := list(_different_results(old, new)):

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import hashlib
 import sys
+from collections.abc import Collection
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
@@ -42,6 +43,7 @@ FILES, ANSWERS, EVIDENCE = "files", "answers", "evidence.json"
 SHOWN = 5
 """Maximum number of examples."""
 REDACTED = "a secret was removed from a response"
+INTERNAL_ERROR = "an internal error occurred"
 CLUSTERS = "responses of running clusters are not compared"
 WITHOUT_GIT = (
     "pipelines, approvers, secrets and deployments of gocdnext depend on the Git history, which is not in a bundle"
@@ -77,6 +79,8 @@ class ReplayResult(Struct, kw_only=True):
     """Reasons why other facts cannot be compared."""
     error: str = ""
     """Reason why nothing can be compared."""
+    not_checked: str = ""
+    """Sentence about a part that only the command line can compare."""
 
 
 def servers(aspect: str = "") -> set[str]:
@@ -89,18 +93,23 @@ def servers(aspect: str = "") -> set[str]:
     return {name for name, collector in with_access.items() if not set(SERVER_KINDS).isdisjoint(collector.KINDS)}
 
 
-def replay(folder: Path) -> ReplayResult:
-    """Replay the responses in a folder, and compare the facts with the evidence in it."""
+def replay(folder: Path, unavailable: Collection[str] = ()) -> ReplayResult:
+    """Replay the responses in a folder, and compare the facts with the evidence in it. `unavailable` contains the
+    collectors that cannot run here."""
     evidence = documents.decode((folder / EVIDENCE).read_bytes())
     path = folder / FILES / config.NAME
     try:
         configuration = config.load(path, alone=True)
         server_sources = [entry for entry in configuration.sources if entry.collector in servers()]
+        if omitted := sorted({entry.collector for entry in server_sources}.intersection(unavailable)):
+            create_tasks(replace(configuration, sources=server_sources))  # an invalid source is still an error
+            server_sources = [entry for entry in server_sources if entry.collector not in omitted]
+            evidence = _without_collectors(evidence, omitted)
         collected = _collect(evidence, replace(configuration, sources=server_sources), folder)
     except AuditorError as error:
         return ReplayResult(error=f"its configuration is invalid: {str(error).replace(f'{folder}/{FILES}/', '')}")
     if collected.stopped:
-        return ReplayResult(error="an internal error occurred")
+        return ReplayResult(error=INTERNAL_ERROR)
     missing_files = [name for name in referenced_files(configuration) if not (path.parent / name).is_file()]
     missing_files += [
         gap.reason for gap in collected.gaps if _is_redacted(gap.reason, ResponseStore(folder / ANSWERS, replay=True))
@@ -113,7 +122,17 @@ def replay(folder: Path) -> ReplayResult:
     data = path.read_bytes()
     if MARK.encode() not in data and hashlib.sha256(data).hexdigest() != evidence.configuration.sha256:
         comparison.add_difference(f"the hash of {config.NAME} does not match the evidence", firm=True)
+    if omitted:
+        return replace(
+            comparison.result(), not_checked=f"The responses of the source `{'`, `'.join(omitted)}` must also match."
+        )
     return comparison.result()
+
+
+def _without_collectors(evidence: Evidence, names: Collection[str]) -> Evidence:
+    """Return the evidence without the facts and gaps of these collectors."""
+    facts: dict[str, Any] = {kind: {} for name in names for kind in collectors.load(name).KINDS}
+    return replace(evidence, **facts, gaps=[gap for gap in evidence.gaps if gap.kind.partition(".")[0] not in facts])
 
 
 def _collect(evidence: Evidence, configuration: config.Configuration, folder: Path) -> EvidenceBuilder:

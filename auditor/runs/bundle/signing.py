@@ -17,7 +17,7 @@ import os
 import shlex
 import subprocess
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 import msgspec
 from msgspec import Struct
@@ -45,6 +45,7 @@ COMMAND_TIMEOUT = 120
 MAX_SIGNATURE = 16 * 1024
 """Maximum size of a signature in bytes."""
 SUPPORTED_KEYS = "ECDSA on P-256, Ed25519, or RSA of at least 2,048 bits"
+PRIVATE_KEY_HINT = "To print its public key, run `openssl pkey -in PRIVATE -pubout`."
 Sign = Callable[[bytes], bytes]
 
 
@@ -146,34 +147,61 @@ def sign_with_command(command: str, public: PublicKey) -> Signer:
     return Signer(sign, public)
 
 
-def public_key(data: bytes, name: str) -> PublicKey:
-    """Return a public key in PEM format. Raises BundleError."""
-    from cryptography.exceptions import UnsupportedAlgorithm
-    from cryptography.hazmat.primitives import serialization
+class Keys:
+    """The operations on public keys, with `cryptography`."""
 
+    def load(self, data: bytes) -> Any:
+        """Return a public key in PEM format. Raises ValueError."""
+        from cryptography.exceptions import UnsupportedAlgorithm
+        from cryptography.hazmat.primitives import serialization
+
+        try:
+            return serialization.load_pem_public_key(data)
+        except UnsupportedAlgorithm as error:
+            raise ValueError(error) from None
+
+    def describe(self, key: Any) -> tuple[str, int]:
+        """Return the curve of a key or `rsa`, and the bits of an RSA key."""
+        from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
+
+        if isinstance(key, rsa.RSAPublicKey):
+            return "rsa", key.key_size
+        if isinstance(key, ec.EllipticCurvePublicKey):
+            return key.curve.name, 0
+        return "ed25519" if isinstance(key, ed25519.Ed25519PublicKey) else "", 0
+
+    def encode(self, key: Any) -> bytes:
+        """Return a key as SubjectPublicKeyInfo in DER format."""
+        from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
+
+        return bytes(key.public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo))
+
+    def is_signature(self, key: Any, signature: bytes, data: bytes) -> bool:
+        """Return whether the key created this signature of the data."""
+        return is_signature(key, signature, data)
+
+
+_KEYS = Keys()
+
+
+def public_key(data: bytes, name: str, keys: Keys = _KEYS) -> PublicKey:
+    """Return a public key in PEM format. Raises BundleError."""
     try:
-        key = serialization.load_pem_public_key(data)
-    except (ValueError, UnsupportedAlgorithm):
+        key = keys.load(data)
+    except ValueError:
         is_private = b"PRIVATE KEY" in data
         raise BundleError(
             f"{name}: {'this is a private key' if is_private else 'not a public key in PEM format'}",
-            "To print its public key, run `openssl pkey -in PRIVATE -pubout`."
-            if is_private
-            else f"Supported keys: {SUPPORTED_KEYS}.",
+            PRIVATE_KEY_HINT if is_private else f"Supported keys: {SUPPORTED_KEYS}.",
         ) from None
-    return _check_key_type(key, name)
+    return _check_key_type(key, name, keys)
 
 
-def _check_key_type(key: Any, name: str) -> PublicKey:
+def _check_key_type(key: Any, name: str, keys: Keys = _KEYS) -> PublicKey:
     """Return the key. Raises BundleError if it is too short, or has a type that few programs support."""
-    from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
-
-    if (
-        isinstance(key, ed25519.Ed25519PublicKey)
-        or (isinstance(key, ec.EllipticCurvePublicKey) and isinstance(key.curve, ec.SECP256R1))
-        or (isinstance(key, rsa.RSAPublicKey) and key.key_size >= 2048)
-    ):
-        return key
+    kind, bits = keys.describe(key)
+    if kind in {"ed25519", "secp256r1"} or (kind == "rsa" and bits >= 2048):
+        return cast("PublicKey", key)
     raise BundleError(f"{name}: this type of key is not supported", f"Supported keys: {SUPPORTED_KEYS}.")
 
 
@@ -189,11 +217,9 @@ def _sign(private: Any, message: bytes) -> bytes:
     return signature
 
 
-def fingerprint(public: PublicKey) -> str:
+def fingerprint(public: PublicKey, keys: Keys = _KEYS) -> str:
     """Return the SHA-256 of a key, as in `openssl pkey -pubin -in KEY.pub -outform DER | sha256sum`."""
-    from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
-
-    return hashlib.sha256(public.public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)).hexdigest()
+    return hashlib.sha256(keys.encode(public)).hexdigest()
 
 
 def _to_pem(public: PublicKey) -> str:
@@ -227,7 +253,7 @@ class _Statement(Struct):
     predicate: _Predicate
 
 
-def verify_signature(envelope: bytes, manifest: bytes, public: PublicKey | None) -> str:
+def verify_signature(envelope: bytes, manifest: bytes, public: PublicKey | None, keys: Keys = _KEYS) -> str:
     """Return the fingerprint of the key that signed the manifest. Raises InvalidBundle.
 
     Without `public`, the signature is verified with the key that it contains.
@@ -237,18 +263,19 @@ def verify_signature(envelope: bytes, manifest: bytes, public: PublicKey | None)
         payload = base64.b64decode(decoded.payload, validate=True)
         signatures = [base64.b64decode(signature.sig, validate=True) for signature in decoded.signatures]
         contained_key = msgspec.json.decode(payload, type=_Statement).predicate.public_key
-        key = public or public_key(contained_key.encode(), "its key")
+        key = public or public_key(contained_key.encode(), "its key", keys)
     except (msgspec.MsgspecError, ValueError, RecursionError, BundleError) as error:
         raise InvalidBundle(f"The signature cannot be read: {error}") from None
-    if not any(is_signature(key, signature, encode_for_signing(PAYLOAD_TYPE, payload)) for signature in signatures):
+    signed = encode_for_signing(PAYLOAD_TYPE, payload)
+    if not any(keys.is_signature(key, signature, signed) for signature in signatures):
         if public is None:
             raise InvalidBundle("The signature does not match the key that it contains.")
         raise InvalidBundle(
-            f"The bundle was not signed with the key {fingerprint(public)}.",
+            f"The bundle was not signed with the key {fingerprint(public, keys)}.",
             hint="Check that this is the public key of the organization.",
         )
     check_statement(decoded.payloadType, payload, manifest)
-    return fingerprint(key)
+    return fingerprint(key, keys)
 
 
 def check_statement(kind: str, payload: bytes, manifest: bytes) -> None:

@@ -6,7 +6,11 @@ They can also be verified with `openssl ts -verify -data signature.json -in time
 from __future__ import annotations
 
 import hashlib
+from datetime import datetime
 from types import ModuleType
+from typing import Any
+
+from msgspec import Struct
 
 from auditor.errors import BundleError
 from auditor.model.run import Run
@@ -17,6 +21,19 @@ from auditor.runs.store.timestamps import read_time, timestamp_path
 
 SHA256 = "2.16.840.1.101.3.4.2.1"
 _INSTALL_HINT = "Run `pip install rfc3161-client`."
+
+
+class Timestamp(Struct, frozen=True):
+    """What a timestamp states."""
+
+    time: datetime
+    algorithm: str
+    """Object identifier of the hash algorithm."""
+    digest: bytes
+    names: list[str]
+    """Subjects of the certificates of its signers."""
+    decoded: Any
+    """The timestamp as the library returns it."""
 
 
 def _library() -> ModuleType:
@@ -76,20 +93,20 @@ def request_timestamp(data: bytes, address: str, setting: str = "--timestamp-url
     return response.body
 
 
-def verify_timestamp(stamp: bytes, data: bytes, authorities: bytes) -> tuple[str, str]:
-    """Return the time and the name of the authority in a timestamp. Raises InvalidBundle and BundleError.
+class Timestamps:
+    """The operations on timestamps, with `rfc3161-client`."""
 
-    The signature of the authority is verified only if `authorities` contains trusted certificates in PEM format.
-    """
-    from cryptography import x509
+    def load_authorities(self, authorities: bytes) -> list[Any]:
+        """Return certificates in PEM format. Raises ValueError."""
+        from cryptography import x509
 
-    library = _library()
-    try:
-        roots = x509.load_pem_x509_certificates(authorities) if authorities else []
-    except ValueError:
-        raise BundleError("--timestamp-ca: the file contains no certificates in PEM format") from None
-    try:
-        decoded = library.decode_timestamp_response(stamp)
+        return x509.load_pem_x509_certificates(authorities)
+
+    def read(self, stamp: bytes) -> Timestamp:
+        """Return what a timestamp states. Raises ValueError and BundleError."""
+        from cryptography import x509
+
+        decoded = _library().decode_timestamp_response(stamp)
         imprint = decoded.tst_info.message_imprint
         signers = {(signer.issuer, signer.serial_number) for signer in decoded.signed_data.signer_infos}
         certificates = [x509.load_der_x509_certificate(certificate) for certificate in decoded.signed_data.certificates]
@@ -98,14 +115,39 @@ def verify_timestamp(stamp: bytes, data: bytes, authorities: bytes) -> tuple[str
             for certificate in certificates
             if (certificate.issuer, certificate.serial_number) in signers
         ]
-        moment = format_time(decoded.tst_info.gen_time)
+        return Timestamp(
+            decoded.tst_info.gen_time, imprint.hash_algorithm.dotted_string, imprint.message, names, decoded
+        )
+
+    def find_problem(self, stamp: Timestamp, data: bytes, roots: list[Any]) -> str | None:
+        """Return why none of these authorities signed the timestamp, or None if one did."""
+        library = _library()
+        try:
+            library.VerifierBuilder(roots=roots).build().verify_message(stamp.decoded, data)
+        except library.VerificationError as error:
+            return str(error)
+        return None
+
+
+NATIVE = Timestamps()
+
+
+def verify_timestamp(stamp: bytes, data: bytes, authorities: bytes, timestamps: Timestamps = NATIVE) -> tuple[str, str]:
+    """Return the time and the name of the authority in a timestamp. Raises InvalidBundle and BundleError.
+
+    The signature of the authority is verified only if `authorities` contains trusted certificates in PEM format.
+    """
+    try:
+        roots = timestamps.load_authorities(authorities) if authorities else []
+    except ValueError:
+        raise BundleError("--timestamp-ca: the file contains no certificates in PEM format") from None
+    try:
+        stated = timestamps.read(stamp)
+        moment = format_time(stated.time)
     except ValueError as error:
         raise InvalidBundle(f"The timestamp cannot be read: {error}") from None
-    if imprint.hash_algorithm.dotted_string != SHA256 or imprint.message != hashlib.sha256(data).digest():
+    if stated.algorithm != SHA256 or stated.digest != hashlib.sha256(data).digest():
         raise InvalidBundle("The timestamp belongs to another file.")
-    if roots:
-        try:
-            library.VerifierBuilder(roots=roots).build().verify_message(decoded, data)
-        except library.VerificationError as error:
-            raise InvalidBundle(f"The timestamp was not signed by a trusted authority: {error}") from None
-    return moment, names[0] if names else "an unnamed authority"
+    if roots and (problem := timestamps.find_problem(stated, data, roots)) is not None:
+        raise InvalidBundle(f"The timestamp was not signed by a trusted authority: {problem}")
+    return moment, stated.names[0] if stated.names else "an unnamed authority"

@@ -8,7 +8,7 @@ evaluation, API responses, register of changes, and pages. After a failed check,
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Generator, Iterator, Mapping
 from pathlib import Path
 from typing import BinaryIO
 
@@ -40,9 +40,17 @@ from auditor.runs.bundle import (
     signing,
     timestamp,
 )
-from auditor.runs.bundle.archive import CHUNK_SIZE, BundleArchive, InvalidBundle, decompress
+from auditor.runs.bundle.archive import (
+    CHUNK_SIZE,
+    NOT_CHECKED_HERE,
+    BundleArchive,
+    InvalidBundle,
+    NotCheckedHere,
+    decompress,
+)
 from auditor.runs.bundle.conclusion import conclude
 from auditor.runs.bundle.inputs import check_selection, read_inputs
+from auditor.runs.bundle.primitives import Primitives
 from auditor.runs.bundle.writing import checksum_file
 from auditor.runs.store import Store
 from auditor.runs.store.contents import CONTENTS, REGISTER, content_folder
@@ -50,6 +58,10 @@ from auditor.runs.store.references import referenced_paths
 from auditor.runs.store.timestamps import TIMESTAMPS
 
 MAX_MANIFEST = 1 << 28
+PROGRESS_BYTES = 1 << 25
+"""Bytes that are hashed between two progress messages."""
+PROGRESS_FILES = 2000
+"""Files that are hashed between two progress messages."""
 SHOWN = 5
 """Maximum number of entries in a list."""
 CHECKS = (
@@ -83,6 +95,24 @@ class TrustAnchors(Struct, frozen=True, kw_only=True):
     """Configuration of a private Sigstore. Empty for the public one."""
 
 
+class BundleContents(Struct, frozen=True):
+    """The data from which the pages of a bundle are derived."""
+
+    store: Store
+    inputs: ExportInputs
+    register: Register | None
+
+
+class VerifiedBundle(Struct, frozen=True):
+    """A bundle after all checks."""
+
+    verification: Verification
+    pages: Mapping[str, bytes]
+    """Pages as this build derives them. Empty if an earlier check failed, or if they cannot be derived."""
+    contents: BundleContents | None
+    """None if there are no pages."""
+
+
 def verify(
     path: Path,
     trusted: TrustAnchors,
@@ -96,30 +126,58 @@ def verify(
     At most `most` runs are evaluated again, or all if it is 0. `on_pages` receives the pages as this build derives
     them, path -> content, unless an earlier check fails.
     """
+    for step in verify_in_steps(path, str(path), trusted, Primitives(), most, progress):
+        if isinstance(step, VerifiedBundle):
+            bundle = step
+    if bundle.pages:
+        on_pages(bundle.pages)
+    return bundle.verification
+
+
+def verify_in_steps(
+    path: Path, name: str, trusted: TrustAnchors, primitives: Primitives, most: int, progress: Progress
+) -> Generator[Check | VerifiedBundle | None, None, None]:
+    """Yield each check as soon as it is done, and then the bundle. Raises BundleError, which contains `name`.
+
+    None means that the primitives are waiting for results. The bundle can be read until the iterator ends.
+    """
     try:
         with path.open("rb") as file:
             digest = hashlib.sha256()
             while chunk := file.read(CHUNK_SIZE):
                 digest.update(chunk)
-            bundle = _BundleChecks(file, str(path), trusted, most, progress)
-            verification = _run_checks(bundle, digest.hexdigest())
+                if file.tell() % PROGRESS_BYTES == 0:
+                    progress(f"the first {file.tell() >> 20:,} MiB")
+            bundle = _BundleChecks(file, name, trusted, most, progress, primitives)
+            checks: list[Check] = []
+            for what in CHECKS:
+                check = _run_check(bundle, what)
+                while primitives.is_waiting():
+                    yield None
+                    check = _run_check(bundle, what)
+                if check is not None:
+                    checks.append(primitives.reword(check))
+                    yield checks[-1]
+                    if check.state == "wrong":
+                        break
+            yield bundle.finish(_summarize(bundle, checks, digest.hexdigest()))
     except OSError as error:
-        raise BundleError(f"{path}: {error.strerror or error}") from None
+        raise BundleError(f"{name}: {error.strerror or error}") from None
     except BundleError as error:
-        raise BundleError(f"{path}: {error}", error.hint) from None
-    if bundle.derived:
-        on_pages(bundle.derived)
-    return verification
+        raise BundleError(f"{name}: {error}", error.hint) from None
 
 
-def _run_checks(bundle: _BundleChecks, sha256: str) -> Verification:
-    checks: list[Check] = []
-    for name in CHECKS:
-        try:
-            checks += filter(None, [getattr(bundle, name)()])
-        except InvalidBundle as error:
-            checks.append(Check(what=name, state="wrong", said=error.message, details=error.details, hint=error.hint))
-            break
+def _run_check(bundle: _BundleChecks, name: str) -> Check | None:
+    try:
+        check: Check | None = getattr(bundle, name)()
+    except InvalidBundle as error:
+        return Check(what=name, state="wrong", said=error.message, details=error.details, hint=error.hint)
+    except NotCheckedHere as error:
+        return Check(what=name, state="not checked", said=f"{error} {NOT_CHECKED_HERE}.")
+    return check
+
+
+def _summarize(bundle: _BundleChecks, checks: list[Check], sha256: str) -> Verification:
     states = {check.state for check in checks}
     return Verification(
         file=bundle.name,
@@ -139,7 +197,10 @@ class _BundleChecks:
     manifest: Manifest | None = None
     _inputs: ExportInputs
 
-    def __init__(self, file: BinaryIO, name: str, trusted: TrustAnchors, most: int, progress: Progress) -> None:
+    def __init__(
+        self, file: BinaryIO, name: str, trusted: TrustAnchors, most: int, progress: Progress, primitives: Primitives
+    ) -> None:
+        self._primitives = primitives
         self.name, self._file, self._trusted, self._most, self._progress = name, file, trusted, most, progress
         self._sizes: dict[str, int] = {}
         self._runs: list[Run] = []
@@ -148,6 +209,11 @@ class _BundleChecks:
         self._register: Register | None = None
         self.derived: Mapping[str, bytes] = {}
         """Pages as this build derives them."""
+
+    def finish(self, verification: Verification) -> VerifiedBundle:
+        """Return what the checks have read and derived."""
+        contents = BundleContents(self._store, self._inputs, self._register) if self.derived else None
+        return VerifiedBundle(verification, self.derived, contents)
 
     def file(self) -> Check:
         """Check whether the ZIP file is safe to read, and looks the same in every program."""
@@ -174,7 +240,9 @@ class _BundleChecks:
             )
         if SUMS not in self._zip.files or self._zip.content(SUMS) != checksum_file(manifest, data):
             raise InvalidBundle(f"{SUMS} does not match {MANIFEST}.")
-        for path in self._zip.files:
+        for number, path in enumerate(self._zip.files, 1):
+            if number % PROGRESS_FILES == 0:
+                self._progress(f"file {number:,} of {len(self._zip.files):,}")
             if path not in CLOSING and self._hash_file(path) != manifest.files[path]:
                 raise InvalidBundle(f"{path} was changed: its hash does not match {MANIFEST}.")
         return Check(what="contents", state="proven", said=f"The hashes of all files match {MANIFEST}.")
@@ -235,7 +303,7 @@ class _BundleChecks:
             return self._keyless_signature(signature)
         if identity.name:
             raise InvalidBundle("The bundle was signed with a key, but --identity requires a keyless signature.")
-        fingerprint = signing.verify_signature(signature, self._manifest, key)
+        fingerprint = signing.verify_signature(signature, self._manifest, key, self._primitives.keys)
         if key is not None:
             return Check(
                 what="signature", state="proven", said=f"The bundle was signed with the specified key, {fingerprint}."
@@ -252,7 +320,7 @@ class _BundleChecks:
         if self._trusted.key is not None:
             raise InvalidBundle("The bundle has a keyless signature, but --key requires a signature with a key.")
         try:
-            signer = keyless.verify_signature(signature, self._manifest, expected, self._trusted.sigstore)
+            signer = self._primitives.verify_keyless(signature, self._manifest, expected, self._trusted.sigstore)
         except BundleError as error:
             if expected.name:
                 raise
@@ -285,7 +353,7 @@ class _BundleChecks:
         stamped_file = SIGNATURE if SIGNATURE in self._zip.files else MANIFEST
         try:
             moment, authority = timestamp.verify_timestamp(
-                self._zip.content(STAMP), self._zip.content(stamped_file), authorities
+                self._zip.content(STAMP), self._zip.content(stamped_file), authorities, self._primitives.timestamps
             )
         except BundleError as error:
             if authorities:
@@ -360,7 +428,13 @@ class _BundleChecks:
     def origin(self) -> Check:
         """Check when, by whom and from what the runs were written."""
         selected = Period.parse(self._inputs.period).select_runs(self._all_runs)
-        return provenance.check(self._store, selected, self._trusted.authorities, pseudonyms=self._inputs.pseudonyms)
+        return provenance.check(
+            self._store,
+            selected,
+            self._trusted.authorities,
+            pseudonyms=self._inputs.pseudonyms,
+            timestamps=self._primitives.timestamps,
+        )
 
     def judgement(self) -> Check:
         """Evaluate the runs again, and compare the results with the reports."""
@@ -409,7 +483,9 @@ class _BundleChecks:
             return Check(
                 what=compare_replay.WHAT, state="not proven", said="There is no run with responses to compare."
             )
-        return compare_replay.check(self._store, self._runs, self._sizes, self._most, self._progress)
+        return compare_replay.check(
+            self._store, self._runs, self._sizes, self._most, self._progress, self._primitives.replay
+        )
 
     def register(self) -> Check | None:
         """Derive the register of changes again, if the bundle contains one."""
