@@ -1,0 +1,73 @@
+"""The operations that the page replaces, and its wording. The checks themselves are those of `auditor verify`."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from msgspec.structs import replace
+
+from auditor.browser.keys import PageKeys
+from auditor.browser.timestamps import PageTimestamps
+from auditor.browser.webcrypto import WebCrypto
+from auditor.model.bundle import Check
+from auditor.runs.bundle import keyless, pages, replay, signing
+from auditor.runs.bundle.archive import NOT_CHECKED_HERE, NotCheckedHere
+from auditor.runs.bundle.primitives import Primitives
+
+_NATIVE_COLLECTORS = ("registry",)
+"""Collectors that need `cryptography`."""
+_CRASHED = replay.ReplayResult(error=replay.INTERNAL_ERROR, not_checked="The comparison failed in this browser.")
+_WORDING = {
+    "--key requires": "the public key that you added requires",
+    "and specify it with --key": "and add it on this page",
+    "--timestamp-ca requires": "the root certificate that you added requires",
+    "Specify the root certificate of this authority with --timestamp-ca": "Add the root certificate of this authority on this page",
+    "Specify the root certificate of the authority with --timestamp-ca": "Add the root certificate of the authority on this page",
+    "The file for --timestamp-ca": "The certificate file that you added",
+    "--timestamp-ca: the file": "the certificate file that you added",
+    "Specify a ZIP file": "Choose a ZIP file",
+    "Use the version of `auditor` that": "Use the `verify.html` of the version that",
+    signing.PRIVATE_KEY_HINT: "Add the public key instead. Tell the owner of the private key that it was disclosed.",
+    pages.READ_DERIVED: "Do not rely on these files. Ask the organization for a new export.",
+}
+"""Text of the command line -> text of the page."""
+
+
+def reword(text: str) -> str:
+    """Return a message that names the controls of the page instead of options."""
+    for original, replacement in _WORDING.items():
+        text = text.replace(original, replacement)
+    return text
+
+
+def is_not_checked_here(check: Check) -> bool:
+    """Return whether only the command line can complete a check."""
+    return check.state == "not checked" and check.said.endswith(f"{NOT_CHECKED_HERE}.")
+
+
+class PagePrimitives(Primitives):
+    """The operations for one bundle in a browser."""
+
+    def __init__(self, hint: str) -> None:
+        """`hint` names the command for everything that is not checked here."""
+        self._hint = hint
+        self.crypto = WebCrypto()
+        self.keys, self.timestamps = PageKeys(self.crypto), PageTimestamps(self.crypto)
+
+    def verify_keyless(self, signature: bytes, manifest: bytes, identity: keyless.Identity, custom: bytes) -> str:
+        raise NotCheckedHere("The bundle has a keyless signature, which requires `auditor` with the extra `keyless`.")
+
+    def replay(self, folder: Path) -> replay.ReplayResult:
+        """Replay in the worker, which has no access to the network or to other files of the user."""
+        try:
+            result = replay.replay(folder, _NATIVE_COLLECTORS)
+        except Exception:  # the command line also continues after a crash
+            return _CRASHED
+        return _CRASHED if result.error == replay.INTERNAL_ERROR else result
+
+    def is_waiting(self) -> bool:
+        return self.crypto.is_waiting()
+
+    def reword(self, check: Check) -> Check:
+        hint = self._hint if is_not_checked_here(check) else reword(check.hint)
+        return replace(check, said=reword(check.said), hint=hint)
