@@ -10,7 +10,6 @@ import importlib
 from auditor import collectors
 
 MODULES = (
-    "auditor.browser.reading",
     "auditor.browser.session",
     "auditor.policy.assemble",
     "auditor.policy.engine.webassembly",

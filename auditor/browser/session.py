@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import gc
-import importlib
 import shlex
 from collections.abc import Callable, Generator, Mapping
 from pathlib import Path
@@ -12,6 +11,7 @@ from pathlib import Path
 import msgspec
 
 from auditor.browser.primitives import PagePrimitives, is_not_checked_here, reword
+from auditor.browser.reading import Reading
 from auditor.errors import AuditorError, BundleError
 from auditor.model.bundle import Check, Verification
 from auditor.reports.words import one_line, plural
@@ -23,7 +23,7 @@ MAX_MEBIBYTES = {"bundle": 1024, "key": 1, "authorities": 1}
 """Maximum size of each file."""
 _OPTIONS = {"bundle": "", "key": "--key ", "authorities": "--timestamp-ca "}
 _open_files = contextlib.ExitStack()
-_verified: list[verifying.VerifiedBundle] = []
+_verified: list[Reading] = []
 """The last bundle, if its verification has ended."""
 
 
@@ -59,7 +59,8 @@ def verify(folder: str, names: str, post: Callable[[str], None]) -> Generator[st
             elif isinstance(step, Check):
                 send(check=step)
             else:
-                _verified.append(step)
+                fingerprint = signing.fingerprint(trusted.key, primitives.keys) if trusted.key else ""
+                _verified.append(Reading(step, _verdict(step.verification), fingerprint, trusted.authorities))
                 _open_files.callback(steps.close)
                 send(verification=step.verification, verdict=_verdict(step.verification))
                 return
@@ -70,13 +71,13 @@ def verify(folder: str, names: str, post: Callable[[str], None]) -> Generator[st
 
 
 def call(name: str, arguments: str) -> str:
-    """Call a function of `reading` with the last bundle, and return the message with its result."""
+    """Call a method of `Reading` for the last bundle, and return the message with its result."""
     if not _verified:
         return msgspec.json.encode({"error": "No bundle is open.", "hint": "Choose a bundle first."}).decode()
-    function = getattr(importlib.import_module("auditor.browser.reading"), name)
+    function = getattr(_verified[0], name)
     values = msgspec.json.decode(arguments)
     try:
-        result = function(_verified[0], **values) if isinstance(values, dict) else function(_verified[0], *values)
+        result = function(**values) if isinstance(values, dict) else function(*values)
     except AuditorError as error:
         return msgspec.json.encode({"error": str(error), "hint": error.hint}).decode()
     return msgspec.json.encode({"result": result}).decode()

@@ -10,8 +10,8 @@
 //                    {id, result}
 //                    {error: TEXT, hint: TEXT}              with `id` for a call, with `fatal` if the worker is unusable
 //
-// Messages are handled in their order. A call runs `reading.NAME(bundle, *arguments)`, or `**arguments` for an object.
-// `bundle` is a `verifying.VerifiedBundle`, and the result is sent as JSON data.
+// Messages are handled in their order. A call runs `Reading.NAME(*arguments)`, or `**arguments` for an object.
+// The result is sent as JSON data.
 "use strict";
 
 const INDEX = "https://verify.invalid/";
