@@ -19,6 +19,7 @@ PYODIDE_SHA256 = "9a52704e0ae5b07aaacb8e4fed9f1658e8024694a078695ea45ac79dee4cef
 PIP = "pip==25.3"
 _NATIVE = "*-cp314-cp314-*manylinux*_x86_64.whl"  # only its Python files are used
 WHEELS = {
+    "asn1crypto": "*-none-any.whl",
     "jinja2": "*-none-any.whl",
     "markupsafe": _NATIVE,
     "msgspec": "*-cp314-cp314-pyemscripten_2026_0_wasm32.whl",
