@@ -21,7 +21,7 @@ FLAGS = (
     '--cfg=getrandom_backend="unsupported"',  # policies cannot use random numbers
     f"-Clink-arg=-zstack-size={8 * 2**20}",  # the stack of the embedded engine on Linux
     f"-Clink-arg=--max-memory={2**30}",  # of each instance
-    "--cap-lints=allow",
+    "--cap-lints=warn",  # as for other crates, although regorus is compiled from a copy
 )
 NARROWING_CASTS = {
     "src/builtins/arrays.rs": ("n",),
