@@ -14,6 +14,7 @@ from auditor.browser.primitives import PagePrimitives, is_not_checked_here, rewo
 from auditor.browser.reading import Reading
 from auditor.errors import AuditorError, BundleError
 from auditor.model.bundle import Check, Verification
+from auditor.policy.engine import BrowserLimitation
 from auditor.reports.words import one_line, plural
 from auditor.runs.bundle import signing, verifying
 from auditor.runs.bundle.archive import NOT_CHECKED_HERE, NotCheckedHere
@@ -66,6 +67,8 @@ def verify(folder: str, names: str, post: Callable[[str], None]) -> Generator[st
                 return
     except AuditorError as error:
         send(error=reword(str(error)), hint=reword(error.hint))
+    except BrowserLimitation as error:
+        send(error=f"{files['bundle']}: {error} {NOT_CHECKED_HERE}.", hint=hint)
     except NotCheckedHere as error:
         send(error=f"{files['key']}: {error} {NOT_CHECKED_HERE}.", hint=hint)
 

@@ -39,6 +39,7 @@ async function start(parts) {
   pyodide.unpackArchive(parts["site.zip"], "zip", { extractDir: "/site" });
   pyodide.registerJsModule("page", { instantiate_regorus: regorusFactory(regorus) });
   pyodide.runPython("import os, sys; os.geteuid = os.getuid; sys.path.insert(0, '/site')");
+  pyodide.runPython("from auditor.browser.preloading import preload; preload()");
   return { pyodide, session: pyodide.pyimport("auditor.browser.session") };
 }
 
