@@ -25,7 +25,7 @@ _WORDING = {
     "Specify the root certificate of the authority with --timestamp-ca": "Add the root certificate of the authority on this page",
     "The file for --timestamp-ca": "The certificate file that you added",
     "--timestamp-ca: the file": "the certificate file that you added",
-    "Specify a ZIP file": "Choose a ZIP file",
+    "Specify a ZIP file that `auditor export` wrote.": "Choose the ZIP file from the organization. If this is that file, download it again or ask for a new copy.",
     "Use the version of `auditor` that": "Use the `verify.html` of the version that",
     signing.PRIVATE_KEY_HINT: "Add the public key instead. Tell the owner of the private key that it was disclosed.",
     pages.READ_DERIVED: "Do not rely on these files. Ask the organization for a new export.",
