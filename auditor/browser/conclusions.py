@@ -45,8 +45,15 @@ class Conclusions(Struct, frozen=True):
 
 def workbook(conclusions: Conclusions, verification: Verification, summary: Summary, tables: Sequence[Table]) -> bytes:
     """Return the workbook. It lists all deviations and samples, also those without a conclusion."""
+    states = _STATES | ({"proven": "no error found"} if verification.exit_code == 1 else {})
     checks = (
-        (conclusions.titles.get(check.what, check.what), _STATES.get(check.state, check.state), check.said, "\n".join(check.details), check.hint)
+        (
+            conclusions.titles.get(check.what, check.what),
+            states.get(check.state, check.state),
+            check.said,
+            "\n".join(check.details),
+            check.hint,
+        )
         for check in verification.checks
     )
     sheets = [

@@ -93,7 +93,6 @@ def test_verify_read_and_conclude(page, folder):
     assert book["Checks"].max_row - 1 == page.locator("#checks > li").count()
     first = {head.value: cell for head, cell in zip(book["Deviations"][1], book["Deviations"][2], strict=True)}
     assert (first["Conclusion"].value, first["Note"].value, first["Note"].data_type) == ("Exception", FORMULA, "s")
-    page.click("#remove-key")
 
 
 def test_an_invalid_bundle_shows_no_results(page, folder):
@@ -103,6 +102,7 @@ def test_an_invalid_bundle_shows_no_results(page, folder):
     page.set_input_files("#bundle", folder / "edited.zip")
     page.wait_for_selector("#verdict >> text=edited.zip: invalid")
     assert not page.is_visible("#reading")
+    assert page.locator(".proven").count() == 0
     assert json.loads(files["manifest.json"])["organization"] not in page.inner_text("main")
 
 

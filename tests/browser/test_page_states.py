@@ -166,7 +166,9 @@ def test_texts_stay_text(page):
 def test_unsaved_conclusions(page):
     """They survive a new key. Another bundle and closing the tab need a confirmation."""
     answers, dialogs = [False, True, False], []
-    page.on("dialog", lambda dialog: (dialogs.append(dialog.type), dialog.accept() if answers.pop(0) else dialog.dismiss()))
+    page.on(
+        "dialog", lambda dialog: (dialogs.append(dialog.type), dialog.accept() if answers.pop(0) else dialog.dismiss())
+    )
     choose(page, "a.zip")
     page.fill("#table textarea", "Asked the team.")
     choose(page, "key.pub", "key")

@@ -47,6 +47,7 @@ def test_only_https_urls_are_links(url):
 def test_the_register_and_its_sample(run, tmp_path):  # noqa: F811
     """A conclusion about a sampled change is exported beside it. If only the last check fails, there are no tables."""
     files = export(run, tmp_path, "--sample", "5")
+    assert b"<code>verify.html.sha256</code>" in files["index.html"]
     changes = json.loads(files["register/register.json"])["rows"]
     sampled = [row["id"] for row in changes if row["sampled"]]
     for reading in read(tmp_path / "evidence.zip"):
@@ -56,7 +57,14 @@ def test_the_register_and_its_sample(run, tmp_path):  # noqa: F811
         sample = titles.index("Sampled changes")
         number = reading.read_rows(sample, sampled[3], 0)["rows"][0]["number"]
         rows = [{"table": sample, "row": number, "conclusion": "Exception", "note": ""}]
-        entered = {"assessor": "", "conclusion": "", "note": "", "rows": rows, "titles": {}, "time": "2026-12-01T00:00:00Z"}
+        entered = {
+            "assessor": "",
+            "conclusion": "",
+            "note": "",
+            "rows": rows,
+            "titles": {},
+            "time": "2026-12-01T00:00:00Z",
+        }
         book = openpyxl.load_workbook(io.BytesIO(base64.b64decode(reading.export(entered))))
     exported = [(row[0], row[4]) for row in book["Sampled changes"].values]
     assert exported[1:] == [(name, "Exception" if name == sampled[3] else None) for name in sampled]

@@ -20,11 +20,16 @@ const STATES = {
   "not checked": { sign: "?", name: "not checked here", style: "open" },
   wrong: { sign: "✕", name: "wrong", style: "wrong" },
 };
+/** The state of the checks before a failed one. They prove nothing about an invalid bundle. */
+const SUPERSEDED = { sign: "·", name: "no error found", style: "soft" };
+const MAX_DETAILS = 200;
 const checkTitle = (check) => CHECK_TITLES[check.what] ?? check.what;
 
-function showCheck(check) {
-  const { sign, name, style } = STATES[check.state];
-  const details = (check.details ?? []).map((detail) => element("li", {}, ...withCode(detail)));
+function showCheck(check, { sign, name, style } = STATES[check.state]) {
+  const details = check.details.slice(0, MAX_DETAILS).map((detail) => element("li", {}, ...withCode(detail)));
+  if (check.details.length > MAX_DETAILS) {
+    details.push(element("li", {}, `and ${formatNumber(check.details.length - MAX_DETAILS)} more`));
+  }
   const item = element(
     "li",
     {},
@@ -59,8 +64,10 @@ function clearChecks() {
 /** Show the verdict. `summary` is the result of `summarize` in reading.py. */
 function showVerdict(verification, summary) {
   clearChecks();
-  verification.checks.forEach(showCheck);
   const isInvalid = verification.exit_code === 1;
+  for (const check of verification.checks) {
+    showCheck(check, isInvalid && check.state === "proven" ? SUPERSEDED : STATES[check.state]);
+  }
   const isProven = verification.checks.every((check) => check.state === "proven");
   byId("result").className = `box ${isInvalid ? "wrong" : isProven ? "proven" : "open"}`;
   byId("verdict").textContent = visible(summary.verdict);
