@@ -25,8 +25,6 @@ class BrowserLimitation(Exception):
     This is no AuditorError, because it must neither become an `unknown` result nor count against a bundle.
     """
 
-    hint = "Run `auditor verify` on the command line."
-
 
 class Value(Struct, frozen=True):
     """The value of a control. It has not been validated."""
