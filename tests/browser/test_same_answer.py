@@ -96,7 +96,9 @@ def assert_incomplete(worker, bundle, what, options="", **trusted):
 @functools.cache
 def empty_bundle():
     with tempfile.TemporaryDirectory() as folder:
-        return making.pack_store(Store(folder))
+        store = Store(folder)
+        store.add(manipulations.new_run(0))
+        return making.pack_store(store, first=2)
 
 
 def with_file(path, create):

@@ -24,6 +24,8 @@ async function start(parts) {
     const name = String(url).slice(INDEX.length);
     return new Response(parts[name], { headers: { "content-type": "application/wasm" } });
   };
+  // Pyodide refuses to start if importScripts() works, but a page that is opened from disk has no module workers.
+  globalThis.importScripts = undefined;
   const load = (name) => import(URL.createObjectURL(new Blob([parts[name]], { type: "text/javascript" })));
   const [{ loadPyodide }, runtime, regorus] = await Promise.all([
     load("pyodide.mjs"),
