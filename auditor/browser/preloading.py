@@ -11,9 +11,16 @@ from auditor import collectors
 
 MODULES = (
     "auditor.browser.session",
+    "auditor.collectors.github.changes",
+    "auditor.collectors.github.deployments",
+    "auditor.collectors.github.steps",
+    "auditor.collectors.kubernetes.policy_kinds",
     "auditor.policy.assemble",
+    "auditor.policy.baseline",
     "auditor.policy.engine.webassembly",
+    "auditor.policy.missing_production",
     "auditor.policy.verdict",
+    "auditor.reports.baseline",
     "auditor.reports.csv",
     "auditor.reports.html.pages",
     "auditor.reports.oscal",
@@ -22,6 +29,9 @@ MODULES = (
     "auditor.runs.assessment.page",
     "auditor.runs.assessment.tables",
     "encodings.cp437",
+    "gzip",
+    "importlib.resources.readers",
+    "tarfile",
     "xlsxwriter",
 )
 
