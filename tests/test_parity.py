@@ -18,7 +18,7 @@ from tests.test_traps import BASES, TRAPS, name
 
 pytestmark = pytest.mark.opa
 PARTS = 8
-DOCUMENTS_PER_PROCESS = 40
+DOCUMENTS_PER_PROCESS = 80
 
 
 @pytest.fixture(autouse=True, scope="module")
@@ -73,7 +73,7 @@ def unread_kinds(control):
 
 
 def differences(records, opa):
-    """Yield the trap and the control of each recorded answer that opa does not give. Starting opa takes a second, so
+    """Yield the trap and the control of each recorded answer that opa does not give. Starting opa is slow, so
     documents with similar controls share a process."""
     records = sorted(records, key=lambda record: (len(record[2]), sorted(record[2])))
     for start in range(0, len(records), DOCUMENTS_PER_PROCESS):
