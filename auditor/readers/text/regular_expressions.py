@@ -80,6 +80,8 @@ def search_all(pattern: str, texts: Iterable[str]) -> dict[str, list[str]]:
 
 
 def _run(pattern: str, texts: list[str]) -> list[list[str]]:
+    if sys.platform == "emscripten":  # a browser has no processes; verify.html ends a worker that makes no progress
+        return [list(dict.fromkeys(match[0] for match in re.finditer(pattern, text))) for text in texts]
     request = json.dumps([pattern, texts, MAX_SECONDS]).encode()
     try:
         process = subprocess.run(
