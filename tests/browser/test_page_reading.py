@@ -15,6 +15,7 @@ from auditor.cli import cli
 from auditor.cli.execution import run_guarded
 from auditor.runs.store import Store
 from tests.bundle import making
+from tests.bundle.test_register import auditor, export, run  # noqa: F401 (fixtures)
 from tests.reports.browsing import Page, browsers
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -93,6 +94,9 @@ def test_verify_read_and_conclude(page, folder):
     assert book["Checks"].max_row - 1 == page.locator("#checks > li").count()
     first = {head.value: cell for head, cell in zip(book["Deviations"][1], book["Deviations"][2], strict=True)}
     assert (first["Conclusion"].value, first["Note"].value, first["Note"].data_type) == ("Exception", FORMULA, "s")
+    page.set_input_files("#bundle", folder / "key.pub")  # without a bundle, removing the key starts no verification
+    page.wait_for_selector("#problem")
+    page.click("#remove-key")
 
 
 def test_an_invalid_bundle_shows_no_results(page, folder):
@@ -113,6 +117,19 @@ def test_a_file_that_is_not_a_bundle(page, folder):
     page.wait_for_selector("#problem >> text=other.zip: not an evidence bundle")
     assert page.inner_text("#problem-hint")
     assert not page.is_visible("#result")
+
+
+def test_a_register_with_a_ticket_pattern(page, run, tmp_path):  # noqa: F811
+    """The page derives the register without the process that searches for tickets, and shows all of its changes."""
+    changes = json.loads(export(run, tmp_path)["register/register.json"])["rows"]
+    assert any(row["tickets"] for row in changes)
+    page.set_input_files("#bundle", tmp_path / "evidence.zip")
+    page.wait_for_selector("#verdict >> text=evidence.zip")
+    assert page.inner_text("[data-check=register] .state") == "✓ proven"
+    page.click("#tabs >> text=Register of changes")
+    page.click("#next")
+    page.wait_for_selector("#matches >> text=Rows 51")
+    assert page.locator("td[data-heading=Change]").all_inner_texts() == [row["id"] for row in changes[50:100]]
 
 
 def test_no_request_leaves_the_page_or_the_worker(browser, page, tmp_path):
