@@ -54,8 +54,6 @@ class _Instance:
         self._limitation = ""
         self.alive = True
         self._worker = Worker(SimpleNamespace(Engine=lambda: self))
-        for name, arguments in MISSING_FUNCTIONS.items():
-            self.add_extension(name, arguments, None)
 
     def request(
         self, header: Mapping[str, Any], payload: bytes = b"", *, timeout: float
@@ -64,7 +62,8 @@ class _Instance:
 
         `timeout` has no effect: only the page can interrupt a query, by ending its Web Worker.
         """
-        reply, body = self._worker.ask({**header, "memory": None}, payload)
+        forbidden = {**header.get("forbidden", {}), **MISSING_FUNCTIONS}
+        reply, body = self._worker.ask({**header, "forbidden": forbidden, "memory": None}, payload)
         if reply.get("failed") in {"memory", "panic"}:
             self._limitation = "The browser does not have enough memory for the policy engine."
         if self._limitation:
