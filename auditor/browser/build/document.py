@@ -1,11 +1,11 @@
 """Assemble the HTML file from `page/page.html`, which has these placeholders:
 
-    /* include NAME */    a script or style sheet in the same folder
-    SCRIPT_HASHES         in the content security policy: the hashes of all `<script>` elements without attributes
-    STYLE_HASHES          the same for `<style>` elements
-    <!-- VERSION -->      the version with its commit
-    <!-- LICENSES -->     the licenses, as text for a `<pre>` element
-    <!-- PARTS -->        the files for the Web Worker, compressed with gzip and encoded as Base64
+/* include NAME */    a script or style sheet in the same folder
+SCRIPT_HASHES         in the content security policy: the hashes of all `<script>` elements without attributes
+STYLE_HASHES          the same for `<style>` elements
+<!-- VERSION -->      the version with its commit
+<!-- LICENSES -->     the licenses, as text for a `<pre>` element
+<!-- PARTS -->        the files for the Web Worker, compressed with gzip and encoded as Base64
 """
 
 from __future__ import annotations

@@ -37,7 +37,9 @@ def version() -> str:
 
 def _prebuilt_metadata() -> bytes:
     policies = library.load()
-    return metadata_cache.prebuild({control.path: policies.modules[control.path] for control in policies.controls.values()})
+    return metadata_cache.prebuild(
+        {control.path: policies.modules[control.path] for control in policies.controls.values()}
+    )
 
 
 def _commit() -> str:
