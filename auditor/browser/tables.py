@@ -25,6 +25,7 @@ _LONGEST = 20_000
 _URL_COLUMNS = ("Page", "Job")
 _ABOUT_FILES = ("Where to look", "Format version", "Register of changes")
 """Rows of the overview that describe the files in the bundle."""
+_ABOUT_CONTROLS = ("Deviations", "Controls", "Populations", "Unknown results", "Not observed")
 _EVENT = ("Control", "Event", "Result", "Finding, or reason for an unknown result")
 
 
@@ -153,7 +154,9 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
             lambda: (row for row in tables.overview_rows(assessment) if row[0] not in _ABOUT_FILES),
         ),
     ]
-    return [table for table in found if table is not None]
+    # without evaluated controls, an empty table would look like a result without deviations
+    omitted = () if assessment.controls else _ABOUT_CONTROLS
+    return [table for table in found if table is not None and table.title not in omitted]
 
 
 def _headings(sheet: str) -> list[str]:
