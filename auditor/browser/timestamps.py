@@ -112,8 +112,9 @@ class PageTimestamps(timestamp.Timestamps):
         algorithm = signer["signature_algorithm"]
         require(len(algorithm) == 2 and algorithm["parameters"].dump() in {b"", b"\5\0"}, "signature algorithm")
         require(algorithm.signature_algo and signer.native, "signer")
-        encoded = [attribute.dump() for attribute in signer["signed_attrs"]]
-        require(encoded == sorted(encoded), "encoding")
+        for name, values in (("attributes", signer["signed_attrs"]), ("certificates", signed["certificates"])):
+            encoded = [value.dump() for value in values]
+            require(encoded == sorted(encoded), f"order of {name}")
         require(all(choice.name == "certificate" for choice in signed["certificates"]), "certificate")
         included = [self._load(choice.chosen.dump()) for choice in signed["certificates"]]
         issuer, serial = signer["sid"].chosen["issuer"], signer["sid"].chosen["serial_number"].native

@@ -45,9 +45,9 @@ SELECTED = (
     "exchanged policy",
     "exchanged policy, other build",
 )
-LIBRARY_TEXT = re.compile(r"(trusted authority|timestamp cannot be read): [^\"]*")
+LIBRARY_TEXT = re.compile(r'(trusted authority|timestamp cannot be read): (?:[^"\\]|\\.)*')
 """Messages that continue with the text of a library."""
-CUSTOM_POLICY = "custom/own.rego"
+CUSTOM_POLICY = "own/duties/own_quorum.rego"
 
 
 @pytest.fixture(scope="module", params=["chromium", "firefox"])

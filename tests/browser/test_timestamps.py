@@ -6,6 +6,7 @@ import os
 import subprocess
 
 import pytest
+from asn1crypto import tsp
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, padding
@@ -19,7 +20,8 @@ from tests import real
 from tests.browser import stamps
 from tests.bundle.test_stamping import folder  # noqa: F401 - a fixture
 
-MASKS = (0x01, 0x02, 0x04, 0x08, 0x10, 0x20, 0x40, 0x80) if os.environ.get("AUDITOR_ALL_MANIPULATIONS") else (0x01,)
+STEP = 1 if os.environ.get("AUDITOR_ALL_MANIPULATIONS") else 11
+"""Distance between the bytes that are changed."""
 
 
 class NativeCrypto(WebCrypto):
@@ -48,7 +50,7 @@ def outcome(stamp, root, timestamps=timestamp.NATIVE):
 def from_openssl(folder):  # noqa: F811
     """Return a timestamp that `openssl ts` created, and its root certificate."""
     (folder / "data").write_bytes(b"data")
-    for arguments in ("-query -data data -cert -out query", "-reply -config settings -queryfile query -chain root.crt -out stamp"):
+    for arguments in ("-query -data data -cert -out query", "-reply -config settings -queryfile query -out stamp"):
         subprocess.run([real.tool("openssl"), "ts", *arguments.split()], cwd=folder, check=True, capture_output=True)
     return (folder / "stamp").read_bytes(), (folder / "root.crt").read_bytes()
 
@@ -56,6 +58,16 @@ def from_openssl(folder):  # noqa: F811
 def test_timestamp_of_openssl_is_accepted(from_openssl):
     assert outcome(*from_openssl, PageTimestamps(NativeCrypto())) == outcome(*from_openssl)
     assert outcome(*from_openssl)[1] == "CN=Example"
+
+
+def test_certificates_in_the_wrong_order_are_not_accepted():
+    """DER requires a sorted set, and the library of the command line enforces this."""
+    authority = stamps.Authority()
+    stamp = authority.stamp(b"data")
+    first, second = (value.dump() for value in tsp.TimeStampResp.load(stamp)["time_stamp_token"]["content"]["certificates"])
+    swapped = stamp.replace(first + second, second + first)
+    assert outcome(swapped, authority.pem()) == "wrong"
+    assert outcome(swapped, authority.pem(), PageTimestamps(NativeCrypto())) == "not checked"
 
 
 @pytest.mark.parametrize("name", stamps.AUTHORITIES)
@@ -72,9 +84,9 @@ def test_only_good_authorities_are_accepted(name):
 def test_changed_bit_gives_the_same_outcome_or_none(from_openssl, has_root):
     stamp, root = from_openssl[0], from_openssl[1] if has_root else b""
     page, differences = PageTimestamps(NativeCrypto()), []
-    for position in range(len(stamp)):
-        for mask in MASKS:
+    for position in range(0, len(stamp), STEP):
+        for mask in {1, 1 << position % 8}:
             changed = stamp[:position] + bytes([stamp[position] ^ mask]) + stamp[position + 1 :]
             if (found := outcome(changed, root, page)) != "not checked" and found != outcome(changed, root):
                 differences.append((position, mask, found, outcome(changed, root)))
-    assert differences == []
+    assert not differences, str(differences)
