@@ -206,7 +206,7 @@ def test_unusable_keys(worker):
         (making.PUBLIC[:60] + making.PUBLIC[64:], "not a public key"),
         (stamps.Authority().pem(), "not a public key"),
         (making.to_pem(ec.generate_private_key(ec.SECP384R1()))[1], "not supported"),
-        (making.to_pem(rsa.generate_private_key(65537, 1024))[1], "not supported"),  # noqa: S505
+        (making.to_pem(rsa.generate_private_key(65537, 1024))[1], "not supported"),
     ):
         assert reason in compare(worker, empty_bundle(), key=key)
 

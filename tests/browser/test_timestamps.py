@@ -64,7 +64,9 @@ def test_certificates_in_the_wrong_order_are_not_accepted():
     """DER requires a sorted set, and the library of the command line enforces this."""
     authority = stamps.Authority()
     stamp = authority.stamp(b"data")
-    first, second = (value.dump() for value in tsp.TimeStampResp.load(stamp)["time_stamp_token"]["content"]["certificates"])
+    first, second = (
+        value.dump() for value in tsp.TimeStampResp.load(stamp)["time_stamp_token"]["content"]["certificates"]
+    )
     swapped = stamp.replace(first + second, second + first)
     assert outcome(swapped, authority.pem()) == "wrong"
     assert outcome(swapped, authority.pem(), PageTimestamps(NativeCrypto())) == "not checked"
