@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from datetime import datetime
+from itertools import pairwise
 from typing import Any
 
 from asn1crypto import core, x509
@@ -115,7 +116,7 @@ def check_chain(
         chain += candidates
     for depth, certificate in enumerate(chain):
         _check_certificate(certificate, depth, time)
-    for certificate, issuer in zip(chain, chain[1:], strict=False):
+    for certificate, issuer in pairwise(chain):
         signed = certificate["tbs_certificate"].dump()
         if not is_signed_by(crypto, issuer, certificate["signature_algorithm"], certificate.signature, signed):
             raise Untrusted("the signature of a certificate is invalid")

@@ -96,9 +96,9 @@ def in_firefox(harness: Path) -> Iterator[Worker]:
                 return json.load(response)["value"]
 
         options = {"binary": str(firefox.resolve()), "args": ["-headless"], "log": {"level": "fatal"}}
-        wanted = {"moz:firefoxOptions": options, "timeouts": {"script": None}}
+        wanted = {"moz:firefoxOptions": options, "timeouts": {"script": 600_000}}
         session = f"/session/{request('/session', {'capabilities': {'alwaysMatch': wanted}})['sessionId']}"
         cleanup.callback(request, session, {}, "DELETE")
         request(f"{session}/url", {"url": harness.as_uri()})
-        script = "return window.send(JSON.parse(arguments[0]))"
-        yield Worker(lambda sent: request(f"{session}/execute/sync", {"script": script, "args": [json.dumps(sent)]}))
+        script = "window.send(JSON.parse(arguments[0])).then(arguments[1], (error) => arguments[1](String(error)))"
+        yield Worker(lambda sent: request(f"{session}/execute/async", {"script": script, "args": [json.dumps(sent)]}))
