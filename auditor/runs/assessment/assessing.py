@@ -19,6 +19,7 @@ from auditor.model.framework import Framework
 from auditor.model.history import Redefined
 from auditor.model.record import ORGANIZATION
 from auditor.model.register import Register
+from auditor.model.renames import resolve_renames
 from auditor.model.report import AskedControl, Report
 from auditor.model.run import Run
 from auditor.policy.frameworks import frameworks
@@ -35,7 +36,7 @@ from auditor.runs.assessment.population import RunResults, summarize_aspect
 from auditor.runs.assessment.responses import find_responses
 from auditor.runs.assessment.spans import Span, find_skipped_runs, find_spans
 from auditor.runs.history import NO_RENAMES, Names, days
-from auditor.runs.history.reading import Reader, RunEntry, StoredResult, load_runs, resolve_renames
+from auditor.runs.history.reading import Reader, RunEntry, StoredResult, load_runs
 from auditor.runs.history.timeline import Timeline, create_timeline, run_reference
 from auditor.runs.store import Store
 
@@ -85,7 +86,7 @@ def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
         criteria=_criteria(frameworks()[options.framework], evidence, relevant),
         controls=evidence,
         rule_changes=list(causes.rule_changes(relevant)),
-        others=len(controls) - len(relevant),
+        others=sorted(controls.keys() - relevant.keys()),
         **_describe_scope(last.report),
     )
 
@@ -97,7 +98,7 @@ def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options)
     requested = Period.parse(options.period)
     period = requested.with_runs(runs)
     all_days = sorted(run.as_of[:10] for run in store.runs())
-    origins = {run.number: provenance.describe(store, run) for run in runs}
+    origins = {origin.number: origin for origin in provenance.describe_all(store, runs)}
     doubtful = {number for number, origin in origins.items() if origin.warning}
     return Assessment(
         organization=store.organization,

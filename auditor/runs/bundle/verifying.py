@@ -374,11 +374,12 @@ class _BundleChecks:
         """Check whether the records of all runs exist, and the contents of the requested runs."""
         assert self.manifest is not None
         requested = self.manifest.runs
+        numbers = set(requested)
         self._inputs = read_inputs(self._zip, self.manifest)
         try:
             self._store = Store(self._zip)
             self._all_runs = all_runs = self._store.runs()
-            self._runs = [run for run in all_runs if requested and requested[0] <= run.number <= requested[-1]]
+            self._runs = [run for run in all_runs if run.number in numbers]
             referenced = set().union(*(referenced_paths(self._store, run) for run in self._runs))
         except (StoreError, msgspec.MsgspecError, RecursionError, UnicodeDecodeError) as error:
             raise InvalidBundle(str(error)) from None
@@ -473,7 +474,11 @@ class _BundleChecks:
         if unchanged := len(self._runs) - evaluated:
             said += f" The data of {plural(unchanged, 'other run')} did not change."
         if reworded or reevaluation.changed_policies:
-            hint = "Verify the bundle with the build that evaluated the runs. Install it from a source that you trust."
+            hint = (
+                "This is expected after an upgrade of `auditor`, but this build cannot distinguish earlier policies and "
+                "messages from edited ones. Ask the organization which commit of `auditor` evaluated the runs. Install "
+                "it from a source that you trust, and verify the bundle with it."
+            )
             return Check(what=name, state="not proven", said=said, details=details, hint=hint)
         return Check(what=name, state="proven", said=said, details=details)
 
@@ -515,7 +520,9 @@ def _describe_changed_policies(paths: list[str]) -> list[str]:
     """Return a note if built-in policies differ from this build."""
     policies = plural(len(paths), "built-in policy differs", "built-in policies differ")
     names = ", ".join(reevaluate.shorten_list([path.removeprefix("policies/") for path in paths]))
-    return [f"{policies} from this build of `auditor`, and may have been weakened: {names}."] if paths else []
+    return (
+        [f"{policies} from this build of `auditor`, and may have been updated or weakened: {names}."] if paths else []
+    )
 
 
 def _format_runs(first: int, last: int) -> str:
