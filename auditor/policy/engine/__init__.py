@@ -7,6 +7,7 @@ evaluated in separate processes with limits, so that a malicious policy can only
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Protocol, Self
 
@@ -15,6 +16,14 @@ from msgspec import Struct
 from auditor.errors import AuditorError, UsageError
 
 NAMES = ("embedded", "opa")
+_IN_BROWSER = sys.platform == "emscripten"
+
+
+class BrowserLimitation(Exception):
+    """The engine in a browser cannot evaluate a policy that the embedded engine may be able to evaluate.
+
+    This is no AuditorError, because it must neither become an `unknown` result nor count against a bundle.
+    """
 
 
 class Value(Struct, frozen=True):
@@ -97,8 +106,12 @@ class Engine(Protocol):
 
 
 def open_engine(name: str) -> Engine:
-    """Return the engine `embedded` or `opa` after checking that it is a supported version. Raises EngineError, or
-    UsageError for another name."""
+    """Return the engine `embedded` or `opa` after checking that it is a supported version. In a browser,
+    `embedded` is its WebAssembly build. Raises EngineError, or UsageError for another name."""
+    if name == "embedded" and _IN_BROWSER:
+        from auditor.policy.engine.webassembly import open_webassembly
+
+        return open_webassembly()
     if name == "embedded":
         from auditor.policy.engine.embedded import open_embedded
 

@@ -1,0 +1,43 @@
+"""Import the modules that a verification needs, while the page waits for a file.
+
+The build stores these modules as bytecode. A module that is missing here is compiled when it is first used.
+"""
+
+from __future__ import annotations
+
+import importlib
+
+from auditor import collectors
+
+MODULES = (
+    "auditor.browser.session",
+    "auditor.collectors.github.changes",
+    "auditor.collectors.github.deployments",
+    "auditor.collectors.github.steps",
+    "auditor.collectors.kubernetes.policy_kinds",
+    "auditor.policy.assemble",
+    "auditor.policy.baseline",
+    "auditor.policy.engine.webassembly",
+    "auditor.policy.missing_production",
+    "auditor.policy.verdict",
+    "auditor.reports.baseline",
+    "auditor.reports.csv",
+    "auditor.reports.html.pages",
+    "auditor.reports.oscal",
+    "auditor.reports.xlsx",
+    "auditor.runs.assessment.assessing",
+    "auditor.runs.assessment.page",
+    "auditor.runs.assessment.tables",
+    "encodings.cp437",
+    "gzip",
+    "importlib.resources.readers",
+    "tarfile",
+    "xlsxwriter",
+)
+
+
+def preload() -> None:
+    """Import `MODULES` and the descriptions of the collectors."""
+    for name in MODULES:
+        importlib.import_module(name)
+    collectors.load_all()

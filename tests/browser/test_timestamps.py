@@ -1,0 +1,94 @@
+"""The page never accepts a timestamp that the command line rejects. `cryptography` replaces WebCrypto here."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+
+import pytest
+from asn1crypto import tsp
+from cryptography.exceptions import InvalidSignature
+from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives.asymmetric import ec, padding
+
+from auditor.browser.timestamps import PageTimestamps
+from auditor.browser.webcrypto import WebCrypto
+from auditor.errors import BundleError
+from auditor.runs.bundle import timestamp
+from auditor.runs.bundle.archive import InvalidBundle, NotCheckedHere
+from tests import real
+from tests.browser import stamps
+from tests.bundle.test_stamping import folder  # noqa: F401 - a fixture
+
+STEP = 1 if os.environ.get("AUDITOR_ALL_MANIPULATIONS") else 11
+"""Distance between the bytes that are changed."""
+
+
+class NativeCrypto(WebCrypto):
+    def is_signature(self, key, signature, data, hash_name="sha256"):
+        algorithm = getattr(hashes, hash_name.upper())()
+        scheme = (padding.PKCS1v15(), algorithm) if key.kind == "rsa" else (ec.ECDSA(algorithm),)
+        try:
+            serialization.load_der_public_key(key.der).verify(signature, data, *scheme)
+        except InvalidSignature:
+            return False
+        return True
+
+
+def outcome(stamp, root, timestamps=timestamp.NATIVE):
+    try:
+        return timestamp.verify_timestamp(stamp, b"data", root, timestamps)
+    except InvalidBundle:
+        return "wrong"
+    except NotCheckedHere:
+        return "not checked"
+    except BundleError:
+        return "error"
+
+
+@pytest.fixture(scope="module")
+def from_openssl(folder):  # noqa: F811
+    """Return a timestamp that `openssl ts` created, and its root certificate."""
+    (folder / "data").write_bytes(b"data")
+    for arguments in ("-query -data data -cert -out query", "-reply -config settings -queryfile query -out stamp"):
+        subprocess.run([real.tool("openssl"), "ts", *arguments.split()], cwd=folder, check=True, capture_output=True)
+    return (folder / "stamp").read_bytes(), (folder / "root.crt").read_bytes()
+
+
+def test_timestamp_of_openssl_is_accepted(from_openssl):
+    assert outcome(*from_openssl, PageTimestamps(NativeCrypto())) == outcome(*from_openssl)
+    assert outcome(*from_openssl)[1] == "CN=Example"
+
+
+def test_certificates_in_the_wrong_order_are_not_accepted():
+    """DER requires a sorted set, and the library of the command line enforces this."""
+    authority = stamps.Authority()
+    stamp = authority.stamp(b"data")
+    first, second = (
+        value.dump() for value in tsp.TimeStampResp.load(stamp)["time_stamp_token"]["content"]["certificates"]
+    )
+    swapped = stamp.replace(first + second, second + first)
+    assert outcome(swapped, authority.pem()) == "wrong"
+    assert outcome(swapped, authority.pem(), PageTimestamps(NativeCrypto())) == "not checked"
+
+
+@pytest.mark.parametrize("name", stamps.AUTHORITIES)
+def test_only_good_authorities_are_accepted(name):
+    arguments, state = stamps.AUTHORITIES[name]
+    authority = stamps.Authority(**arguments)
+    stamp, root = authority.stamp(b"data"), authority.pem()
+    expected = outcome(stamp, root)
+    assert (expected == "wrong") == (state != "proven")
+    assert outcome(stamp, root, PageTimestamps(NativeCrypto())) == (state if state == "not checked" else expected)
+
+
+@pytest.mark.parametrize("has_root", [True, False])
+def test_changed_bit_gives_the_same_outcome_or_none(from_openssl, has_root):
+    stamp, root = from_openssl[0], from_openssl[1] if has_root else b""
+    page, differences = PageTimestamps(NativeCrypto()), []
+    for position in range(0, len(stamp), STEP):
+        for mask in {1, 1 << position % 8}:
+            changed = stamp[:position] + bytes([stamp[position] ^ mask]) + stamp[position + 1 :]
+            if (found := outcome(changed, root, page)) != "not checked" and found != outcome(changed, root):
+                differences.append((position, mask, found, outcome(changed, root)))
+    assert not differences, str(differences)
