@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import ssl
 import subprocess
 
 import pytest
@@ -60,16 +61,18 @@ def test_timestamp_of_openssl_is_accepted(from_openssl):
     assert outcome(*from_openssl)[1] == "CN=Example"
 
 
-def test_certificates_in_the_wrong_order_are_not_accepted():
-    """DER requires a sorted set, and the library of the command line enforces this."""
+def test_certificates_in_any_order_are_accepted():
+    """DER requires a sorted set, but some authorities use the order of the chain."""
     authority = stamps.Authority()
     stamp = authority.stamp(b"data")
     first, second = (
         value.dump() for value in tsp.TimeStampResp.load(stamp)["time_stamp_token"]["content"]["certificates"]
     )
     swapped = stamp.replace(first + second, second + first)
-    assert outcome(swapped, authority.pem()) == "wrong"
-    assert outcome(swapped, authority.pem(), PageTimestamps(NativeCrypto())) == "not checked"
+    assert swapped != stamp
+    for timestamps in (timestamp.NATIVE, PageTimestamps(NativeCrypto())):
+        assert outcome(swapped, authority.pem(), timestamps) == ("2026-11-26T15:00:00Z", "CN=leaf,O=Example\\, Inc.")
+        assert outcome(swapped, authority.pem("middle"), timestamps) == "wrong"
 
 
 @pytest.mark.parametrize("name", stamps.AUTHORITIES)
@@ -92,3 +95,19 @@ def test_changed_bit_gives_the_same_outcome_or_none(from_openssl, has_root):
             if (found := outcome(changed, root, page)) != "not checked" and found != outcome(changed, root):
                 differences.append((position, mask, found, outcome(changed, root)))
     assert not differences, str(differences)
+
+
+@pytest.mark.parametrize("part", ["timestamp", "root file"])
+def test_changed_root_certificate_gives_the_same_outcome_or_none(part):
+    """No signature protects the root certificate, so only the parsers can reject a change."""
+    authority = stamps.Authority(includes=("leaf", "middle", "root"))
+    stamp, root = authority.stamp(b"data"), authority.pem()
+    der, page, compared = ssl.PEM_cert_to_DER_cert(root.decode()), PageTimestamps(NativeCrypto()), 0
+    for position in range(0, len(der), STEP):
+        changed = der[:position] + bytes([der[position] ^ 1]) + der[position + 1 :]
+        pem = ssl.DER_cert_to_PEM_cert(changed).encode()
+        files = (stamp.replace(der, changed), root) if part == "timestamp" else (stamp, pem)
+        if (found := outcome(*files, page)) != "not checked":
+            assert found == outcome(*files), position
+            compared += 1
+    assert compared

@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import ssl
 import subprocess
 import threading
 from types import SimpleNamespace as Answer
@@ -237,3 +238,23 @@ def test_audit_export_and_verify_with_timestamps(folder, authority, tmp_path, mo
     code, output, _ = run("verify", "evidence.zip", "--timestamp-ca", str(folder / "root.crt"), "--format", "json")
     states = {check["what"]: check["state"] for check in json.loads(output)["checks"]}
     assert (code, states["origin"], states["time"]) == (0, "proven", "not proven")
+
+
+def test_certificates_in_any_order_are_accepted(folder):
+    """Some authorities do not sort their certificates, although DER requires it."""
+
+    def answer(request):
+        (folder / "query").write_bytes(request.rfile.read(int(request.headers["Content-Length"])))
+        command = [real.tool("openssl"), "ts", "-reply", "-config", "settings", "-queryfile", "query"]
+        command += ["-chain", "root.crt"]
+        body = subprocess.run(command, cwd=folder, check=True, capture_output=True).stdout
+        low, high = sorted(
+            ssl.PEM_cert_to_DER_cert(path.read_text()) for path in (folder / "root.crt", folder / "authority.crt")
+        )
+        body = body.replace(low + high, high + low)
+        assert high + low in body
+        return Answer(status=200, headers={"Content-Type": "application/timestamp-reply"}, body=body, drip=0)
+
+    for address in serve(answer):
+        stamp = timestamp.request_timestamp(b"manifest", address)
+    assert timestamp.verify_timestamp(stamp, b"manifest", (folder / "root.crt").read_bytes())[1] == "CN=Example"

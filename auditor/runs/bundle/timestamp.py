@@ -17,7 +17,7 @@ from auditor.model.run import Run
 from auditor.readers.text.times import format_time
 from auditor.runs.bundle.archive import InvalidBundle
 from auditor.runs.store import VERIFY_HINT, Store, record_path
-from auditor.runs.store.timestamps import read_time, timestamp_path
+from auditor.runs.store.timestamps import read_time, sort_certificates, timestamp_path
 
 SHA256 = "2.16.840.1.101.3.4.2.1"
 _INSTALL_HINT = "Run `pip install rfc3161-client`."
@@ -81,7 +81,7 @@ def request_timestamp(data: bytes, address: str, setting: str = "--timestamp-url
             "Check that this is the URL of a timestamp authority.",
         )
     try:
-        decoded = library.decode_timestamp_response(response.body)
+        decoded = library.decode_timestamp_response(sort_certificates(response.body))
         if decoded.tst_info.nonce != request.nonce:
             raise BundleError(
                 f"{setting}: the response from the timestamp authority does not match the request",
@@ -142,7 +142,7 @@ def verify_timestamp(stamp: bytes, data: bytes, authorities: bytes, timestamps: 
     except ValueError:
         raise BundleError("--timestamp-ca: the file contains no certificates in PEM format") from None
     try:
-        stated = timestamps.read(stamp)
+        stated = timestamps.read(sort_certificates(stamp))
         moment = format_time(stated.time)
     except ValueError as error:
         raise InvalidBundle(f"The timestamp cannot be read: {error}") from None

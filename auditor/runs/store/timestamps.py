@@ -8,7 +8,9 @@ timestamps and verifies their signatures.
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Iterator
 from datetime import UTC, datetime
+from itertools import islice
 
 from auditor.readers.text.times import format_time
 from auditor.runs.store.objects import Objects
@@ -19,6 +21,9 @@ _SHA256 = bytes.fromhex("608648016503040201")
 _TST_INFO = (0, 1, 1, 0, 2, 1, 0, 0)
 """Position of TSTInfo in a file: TimeStampResp, timeStampToken, content, SignedData, encapContentInfo, eContent, its
 octet string, and the sequence in it."""
+_CERTIFICATES = (0, 1, 1, 0, 3)
+"""Position of the certificates, which follow encapContentInfo."""
+_MAX_CERTIFICATES = 100
 
 
 def timestamp_path(number: int) -> str:
@@ -46,17 +51,34 @@ def read_time(stamp: bytes, record: bytes) -> str:
     return format_time(time)
 
 
+def sort_certificates(stamp: bytes) -> bytes:
+    """Return a timestamp with its certificates in the order that DER requires. A damaged one is returned unchanged.
+
+    Some authorities use the order of the chain, which `rfc3161-client` rejects. The order is not signed.
+    """
+    try:
+        content = _find_element(stamp, *_CERTIFICATES)
+        certificates = [header + body for header, body in islice(_split_elements(content), _MAX_CERTIFICATES)]
+    except IndexError:
+        return stamp
+    return stamp.replace(b"".join(certificates), b"".join(sorted(certificates)), 1)
+
+
 def _find_element(data: bytes, *positions: int) -> bytes:
     """Return the content of a nested DER element, given its position on each level. Raises IndexError."""
     for position in positions:
-        start = end = 0
-        for _ in range(position + 1):
-            length, start = data[end + 1], end + 2
-            if length & 0x80:  # the other bits give the number of bytes that contain the length
-                size = length & 0x7F
-                length, start = int.from_bytes(data[start : start + size]), start + size
-            end = start + length
-        if end > len(data):
-            raise IndexError(end)
-        data = data[start:end]
+        _, data = list(islice(_split_elements(data), position + 1))[position]
     return data
+
+
+def _split_elements(data: bytes) -> Iterator[tuple[bytes, bytes]]:
+    """Yield the header and the content of consecutive DER elements. Raises IndexError."""
+    end = 0
+    while (first := end) < len(data):
+        length, start = data[first + 1], first + 2
+        if length & 0x80:  # the other bits give the number of bytes that contain the length
+            size = length & 0x7F
+            length, start = int.from_bytes(data[start : start + size]), start + size
+        if (end := start + length) > len(data):
+            raise IndexError(end)
+        yield data[first:start], data[start:end]
