@@ -1,5 +1,8 @@
 """Verify Ed25519ph signatures (RFC 8032, 5.1), which cosign 3 creates. WebCrypto does not support them.
 
+An envelope does not name its algorithm. Without this module, the page could therefore not tell a wrong Ed25519 signature
+from a valid Ed25519ph signature. `tests/browser/test_ed25519.py` compares the results with those of libsodium.
+
 All values are public, so the arithmetic does not need to take constant time.
 """
 
