@@ -92,6 +92,7 @@ def test_page_has_its_hash_version_and_licenses(verify_page):
     assert f"auditor {product.version()}<" in text
     for name in ("Pyodide 3", "regorus 0.13.0/LICENSE", *(f"{name.replace('-', '_')} " for name in downloads.WHEELS)):
         assert name in text
+    assert "Copyright notices for The Rust Standard Library" in text
 
 
 @pytest.mark.browser

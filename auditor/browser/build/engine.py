@@ -37,6 +37,11 @@ _SOURCES = ("Cargo.toml", "Cargo.lock", "src/lib.rs")
 _LICENSE_NAMES = ("LICENSE", "LICENCE", "COPYING", "COPYRIGHT", "NOTICE", "UNLICENSE")
 
 
+def toolchain() -> Path:
+    """Return the folder in which `.ci/tools` installs Rust."""
+    return tools_folder() / f".rust-{RUST}"
+
+
 def cache_name() -> str:
     """Return the name of the cached engine. It depends on the sources, the compiler and its flags."""
     settings = repr((RUST, TARGET, FLAGS, NARROWING_CASTS, _CLAMPED_CAST))
@@ -50,7 +55,7 @@ def compiled_engine() -> dict[str, bytes]:
 
 def compile_engine() -> dict[str, bytes]:
     """Compile the engine without the cache. Cargo checks each crate against its hash in `Cargo.lock`."""
-    rust = tools_folder() / f".rust-{RUST}"
+    rust = toolchain()
     cargo = rust / "bin/cargo"
     environment = {name: value for name, value in os.environ.items() if not _affects_compiler(name)}
     environment["PATH"] = f"{cargo.parent}{os.pathsep}{os.environ.get('PATH', os.defpath)}"

@@ -7,14 +7,15 @@ from __future__ import annotations
 
 import sys
 
-from auditor.browser.build import downloads, engine
+from auditor.browser.build import downloads, engine, licenses
 from auditor.browser.build.cache import cache_path
 from auditor.errors import AuditorError
 
 
 def are_cached() -> bool:
     """Return whether the page can be built without a download and without the Rust compiler."""
-    names = [engine.cache_name(), downloads.PYODIDE_PACKAGE.name, *(wheel.name for wheel in downloads.wheels())]
+    names = [engine.cache_name(), licenses.RUST_CACHE, downloads.PYODIDE_PACKAGE.name]
+    names += [wheel.name for wheel in downloads.wheels()]
     return all(cache_path(name).is_file() for name in names)
 
 
@@ -26,6 +27,7 @@ def main() -> None:
         for download in (downloads.PYODIDE_PACKAGE, *downloads.wheels()):
             download.read()
         engine.compiled_engine()
+        licenses.rust_licenses()
     except AuditorError as error:
         sys.exit(f"{error} {error.hint}")
 
