@@ -15,6 +15,7 @@ MODULES = (
     "auditor.collectors.github.deployments",
     "auditor.collectors.github.steps",
     "auditor.collectors.kubernetes.policy_kinds",
+    "auditor.collectors.registry.collecting",
     "auditor.policy.assemble",
     "auditor.policy.baseline",
     "auditor.policy.engine.webassembly",

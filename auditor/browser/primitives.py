@@ -6,16 +6,18 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
+from auditor.browser.image_keys import ImageKeys
 from auditor.browser.keys import PageKeys
 from auditor.browser.timestamps import PageTimestamps
 from auditor.browser.webcrypto import WebCrypto
 from auditor.model.bundle import Check
+from auditor.readers.oci import trust
 from auditor.runs.bundle import keyless, pages, replay, signing
 from auditor.runs.bundle.archive import NOT_CHECKED_HERE, NotCheckedHere
 from auditor.runs.bundle.primitives import Primitives
 
 _NATIVE_COLLECTORS = ("registry",)
-"""Collectors that need `cryptography`."""
+"""Collectors that need `cryptography` for a trusted root of Sigstore and for unusual keys."""
 _CRASHED = replay.ReplayResult(error=replay.INTERNAL_ERROR, not_checked="The comparison failed in this browser.")
 _WORDING = {
     "--key requires": "the public key that you added requires",
@@ -60,7 +62,12 @@ class PagePrimitives(Primitives):
     def replay(self, folder: Path) -> replay.ReplayResult:
         """Replay in the worker, which has no access to the network or to other files of the user."""
         try:
-            result = replay.replay(folder, _NATIVE_COLLECTORS)
+            with trust.use_operations(ImageKeys(self.crypto)):
+                result = replay.replay(folder)
+            if self.is_waiting():  # a difference would end the check before it collects the signatures of later runs
+                return replay.ReplayResult()
+            if result.error == replay.INTERNAL_ERROR:  # ImportError and NotCheckedHere also stop a collector
+                result = replay.replay(folder, _NATIVE_COLLECTORS)
         except Exception:  # the command line also continues after a crash
             return _CRASHED
         return _CRASHED if result.error == replay.INTERNAL_ERROR else result

@@ -7,6 +7,7 @@ deterministic.
 from __future__ import annotations
 
 import logging
+import sys
 import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -66,7 +67,8 @@ def collect(config: Config, context: CollectContext) -> Iterator[Item]:
     pool = ThreadPoolExecutor(MAX_CONCURRENT, thread_name_prefix="registry")
     results: dict[str, ImageResult] = {}
     try:
-        for number, result in enumerate(pool.map(reader.read_image, images_to_read), 1):
+        each = map if sys.platform == "emscripten" else pool.map  # `verify.html` has no threads
+        for number, result in enumerate(each(reader.read_image, images_to_read), 1):
             context.progress(f"registry: {number} of {len(images_to_read)} images")
             for manifest in result.manifests:
                 context.answered(manifest.answer, manifest.value, uri=manifest.uri)

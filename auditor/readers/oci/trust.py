@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import hashlib
 import re
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
+from contextvars import ContextVar
 from typing import Any
 
 from msgspec import Struct
@@ -61,19 +64,72 @@ def may_be_github(issuer: str) -> bool:
     return issuer.startswith("^") or _GITHUB.search(issuer) is not None
 
 
+class KeyOperations:
+    """The operations on public keys, with `cryptography`. `verify.html` replaces them."""
+
+    def load(self, pem: bytes) -> tuple[Any, bytes]:
+        """Return a public key and its SubjectPublicKeyInfo. Raises ValueError."""
+        from cryptography.exceptions import UnsupportedAlgorithm
+        from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat, load_pem_public_key
+
+        try:
+            public = load_pem_public_key(pem)
+        except UnsupportedAlgorithm as error:
+            raise ValueError(error) from None
+        return public, public.public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)
+
+    def describe(self, public: Any) -> tuple[str, int]:
+        """Return the algorithm of a key (`ecdsa`, `rsa`, `ed25519`, or "" for another one) and its size in bits."""
+        from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
+
+        if isinstance(public, ec.EllipticCurvePublicKey):
+            return "ecdsa", public.key_size
+        if isinstance(public, rsa.RSAPublicKey):
+            return "rsa", public.key_size
+        return ("ed25519", 256) if isinstance(public, ed25519.Ed25519PublicKey) else ("", 0)
+
+    def verify(self, public: Any, signature: bytes, data: bytes, algorithm: str, hash_names: Sequence[str]) -> bool:
+        """Return whether the key created this signature with one of the hashes. Ed25519 includes Ed25519ph."""
+        from cryptography.exceptions import InvalidSignature
+        from cryptography.hazmat.primitives import hashes
+        from cryptography.hazmat.primitives.asymmetric import ec, padding
+
+        for name in hash_names:
+            hashing = getattr(hashes, name.upper())()
+            with suppress(InvalidSignature):
+                if algorithm == "ecdsa":
+                    public.verify(signature, data, ec.ECDSA(hashing))
+                elif algorithm == "rsa":
+                    public.verify(signature, data, padding.PKCS1v15(), hashing)
+                else:
+                    public.verify(signature, data)
+                return True
+        return algorithm == "ed25519" and _is_prehashed_signature(public, signature, data)
+
+
+_NATIVE = KeyOperations()
+_operations = ContextVar("key_operations", default=_NATIVE)
+
+
+@contextmanager
+def use_operations(operations: KeyOperations) -> Iterator[None]:
+    """Replace the operations behind `load_key` and `is_signature` in this thread."""
+    token = _operations.set(operations)
+    try:
+        yield
+    finally:
+        _operations.reset(token)
+
+
 def load_key(signer: str, pem: bytes) -> Key:
     """Load a PEM file with exactly one public key. Raises ValueError with a clause."""
-    from cryptography.exceptions import UnsupportedAlgorithm
-    from cryptography.hazmat.primitives import serialization
-
     blocks = _PEM_BLOCK.findall(pem)
     if len(blocks) != 1 or not blocks[0].endswith(b"PUBLIC KEY"):
         raise ValueError("contains several keys" if len(blocks) > 1 else "contains no public key")
     try:
-        public = serialization.load_pem_public_key(pem)
-    except (ValueError, UnsupportedAlgorithm):
+        public, der = _operations.get().load(pem)
+    except ValueError:
         raise ValueError("contains an invalid key") from None
-    der = public.public_bytes(serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)
     return Key(signer, hashlib.sha256(der).hexdigest(), der, public)
 
 
@@ -83,30 +139,14 @@ def is_signature(public: Any, signature: bytes, data: bytes) -> bool:
     Supports the algorithms of cosign: ECDSA with SHA-256 or with the hash for the size of the curve, RSA with PKCS#1
     v1.5 and SHA-256, Ed25519, and Ed25519ph since version 3.
     """
-    from cryptography.exceptions import InvalidSignature
-    from cryptography.hazmat.primitives import hashes
-    from cryptography.hazmat.primitives.asymmetric import ec, ed25519, padding, rsa
-
-    attempts: list[tuple[Any, ...]] = []
-    if isinstance(public, ec.EllipticCurvePublicKey):
-        curve_hash: hashes.HashAlgorithm = (
-            hashes.SHA512() if public.key_size > 384 else hashes.SHA384() if public.key_size > 256 else hashes.SHA256()
-        )
-        attempts = [
-            (ec.ECDSA(algorithm),)
-            for algorithm in {type(candidate): candidate for candidate in (hashes.SHA256(), curve_hash)}.values()
-        ]
-    elif isinstance(public, rsa.RSAPublicKey) and public.key_size >= MIN_RSA_BITS:
-        attempts = [(padding.PKCS1v15(), hashes.SHA256())]
-    elif isinstance(public, ed25519.Ed25519PublicKey):
-        attempts = [()]
-    for parameters in attempts:
-        try:
-            public.verify(signature, data, *parameters)
-        except InvalidSignature:
-            continue
-        return True
-    return isinstance(public, ed25519.Ed25519PublicKey) and _is_prehashed_signature(public, signature, data)
+    operations = _operations.get()
+    algorithm, bits = operations.describe(public)
+    if not algorithm or (algorithm == "rsa" and bits < MIN_RSA_BITS):
+        return False
+    hash_names = ["sha256"]
+    if algorithm == "ecdsa" and bits > 256:
+        hash_names.append("sha512" if bits > 384 else "sha384")
+    return operations.verify(public, signature, data, algorithm, hash_names)
 
 
 def _is_prehashed_signature(public: Any, signature: bytes, data: bytes) -> bool:
