@@ -12,28 +12,36 @@ import functools
 import json
 import os
 import re
+import shutil
 import tempfile
+from collections import Counter
 from pathlib import Path
+from types import SimpleNamespace
 
 import msgspec
 import pytest
+from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 from nacl import bindings
 
+from auditor import package_data
 from auditor.browser.primitives import reword
 from auditor.cli.export import command as export_command
 from auditor.errors import BundleError
 from auditor.policy import evaluation, library
+from auditor.readers.http.response_store import ResponseStore
+from auditor.readers.oci import trust
 from auditor.runs.bundle import MANIFEST, SIGNATURE, STAMP, keyless, signing, verifying
 from auditor.runs.bundle.conclusion import state_verdict
 from auditor.runs.store import Store, record_path
 from auditor.runs.store.timestamps import timestamp_path
-from tests import auditing
+from tests import answering, auditing
 from tests.browser import driving, stamps
 from tests.bundle import making, manipulations, test_rereading
 from tests.bundle.making import read_zip, write_zip
 from tests.bundle.manipulations import MANIPULATIONS
+from tests.registry import test_keys, writing
 
 pytestmark = pytest.mark.browser
 SELECTED = (
@@ -48,6 +56,9 @@ SELECTED = (
 LIBRARY_TEXT = re.compile(r'(trusted authority|timestamp cannot be read): (?:[^"\\]|\\.)*')
 """Messages that continue with the text of a library."""
 CUSTOM_POLICY = "own/duties/own_quorum.rego"
+DEMO_SIGNATURE = (
+    "GET ghcr.io/v2/my-org/pay/manifests/sha256-b9545ff7f3c9244af4c18e9d6e91903120330cab582b85bde69f3644dede527c.sig"
+)
 
 
 @pytest.fixture(scope="module", params=["chromium", "firefox"])
@@ -255,8 +266,97 @@ def test_recorded_responses(worker, change, state, tmp_path):
     assert compare(worker, export(tmp_path / "runs"))["answers"] == state
 
 
-def test_responses_of_registries_are_not_checked_here(worker, tmp_path):
-    test_rereading.save_run(tmp_path, base="registry")
+def export_demo(folder):
+    (folder / "key.pem").write_bytes(making.KEY)
+    options = ["--demo", "--sign-key", str(folder / "key.pem"), "--output", str(folder / "evidence.zip")]
+    export_command.main(options, standalone_mode=False)
+    return (folder / "evidence.zip").read_bytes()
+
+
+def test_demo(worker, tmp_path):
+    """The responses are not proven, because those of clusters and gocdnext are not compared."""
+    states = compare(worker, export_demo(tmp_path), key=making.PUBLIC)
+    assert (states["answers"], {"not checked", "wrong"} & {*states.values()}) == ("not proven", set())
+
+
+def test_demo_whose_evidence_accepts_an_invalid_image_signature(worker, tmp_path, monkeypatch):
+    demo = shutil.copytree(auditing.FIXTURES / "demo", tmp_path / "demo")
+    responses = ResponseStore(demo / package_data.RESPONSES, replay=True)
+    response = responses.find(DEMO_SIGNATURE)
+    text = re.search(rb'cosign/signature": ?"([^"]+)"', response.body)[1]
+    good = base64.b64decode(text)
+    bad = good[:-1] + bytes([good[-1] ^ 1])
+    responses.save(msgspec.structs.replace(response, body=response.body.replace(text, base64.b64encode(bad))))
+    data_folder, is_signature = package_data.data_folder, trust.is_signature
+    with monkeypatch.context() as patch:
+        patch.setattr(package_data, "data_folder", lambda name: demo if name == "demo" else data_folder(name))
+        patch.setattr(trust, "is_signature", lambda key, value, data: value == bad or is_signature(key, value, data))
+        bundle = export_demo(tmp_path)
+    states = compare(worker, bundle, key=making.PUBLIC)
+    assert (states["signature"], states["judgement"], states["answers"]) == ("proven", "proven", "wrong")
+
+
+def save_registry_run(folder, shelf, keys, **options):
+    """Save a run that reads the tag `v1` from a shelf, and return its evidence. `keys` are in PEM format."""
+    base = folder / "base"
+    base.mkdir()
+    for number, key in enumerate(keys):
+        (base / f"{number}.pub").write_bytes(key)
+    signers = [{"name": f"signer-{number}", "public_key": f"{number}.pub"} for number in range(len(keys))]
+    configuration = {
+        "organization": "my-org",
+        "scope": {"production": {"images": ["ghcr.io/my-org/*"]}, "signers": signers},
+        "sources": {"registry": {"images": ["ghcr.io/my-org/my-app:v1"], **options}},
+    }
+    (base / "auditor.yaml").write_bytes(msgspec.yaml.encode(configuration))
+    (base / answering.NAME).write_text(json.dumps(shelf.answers()))
+    shutil.copy(auditing.FIXTURES / "registry/sigstore/trusted_root.json", base)
+    test_rereading.save_run(folder, base=base)
+    return test_rereading.collect_base(base)[0]
+
+
+def test_image_signatures_with_each_type_of_key(worker, tmp_path):
+    """Each key has a valid signature and one of other data. The short RSA key has no valid one."""
+    signers = [
+        test_keys.on_curve(ec.SECP256R1(), hashes.SHA256()),
+        test_keys.on_curve(ec.SECP384R1(), hashes.SHA256()),
+        test_keys.on_curve(ec.SECP384R1(), hashes.SHA384()),
+        test_keys.on_curve(ec.SECP521R1(), hashes.SHA512()),
+        test_keys.by_ed25519(hashed=False),
+        test_keys.by_ed25519(hashed=True),
+        test_keys.by_rsa(2048),
+        test_keys.by_rsa(1024),
+    ]
+    shelf = writing.Shelf()
+    digest = shelf.image("v1")
+    for _, sign in signers:
+        key = SimpleNamespace(sign=lambda data, _, sign=sign: sign(data))
+        shelf.sign(digest, key)
+        shelf.sign(digest, key, over=b"other")
+    document = save_registry_run(tmp_path, shelf, list(dict.fromkeys(writing.pem(key) for key, _ in signers)))
+    assert Counter(fact.verified for fact in document.image_signature.values()) == {True: 7, False: 9}
+    assert compare(worker, export(tmp_path / "runs"))["answers"] == "proven"
+
+
+def move_off_the_curve(key):
+    der = key.public_key().public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)
+    text = base64.encodebytes(der[:-1] + bytes([der[-1] ^ 1]))
+    return b"-----BEGIN PUBLIC KEY-----\n%b-----END PUBLIC KEY-----\n" % text
+
+
+@pytest.mark.parametrize(
+    ("key", "options"),
+    [
+        (writing.pem(), {"trusted_root": "trusted_root.json"}),
+        (writing.pem(ec.derive_private_key(7, ec.SECP256K1())), {}),
+        (move_off_the_curve(ec.derive_private_key(7, ec.SECP384R1())), {}),
+    ],
+    ids=["trusted root", "other curve", "invalid point"],
+)
+def test_registry_that_needs_cryptography_is_not_checked_here(worker, key, options, tmp_path):
+    shelf = writing.Shelf()
+    shelf.sign(shelf.image("v1"))
+    save_registry_run(tmp_path, shelf, [key], **options)
     check = assert_incomplete(worker, export(tmp_path / "runs"), "answers")
     assert ("`registry`" in check["said"], check["details"]) == (True, [])
 
