@@ -274,7 +274,7 @@ def export_demo(folder):
 
 
 def test_demo(worker, tmp_path):
-    """The responses are not proven, because those of clusters and gocdnext are not compared."""
+    """The responses are not proven, because those of running clusters are not compared."""
     states = compare(worker, export_demo(tmp_path), key=making.PUBLIC)
     assert (states["answers"], {"not checked", "wrong"} & {*states.values()}) == ("not proven", set())
 
@@ -335,7 +335,10 @@ def test_image_signatures_with_each_type_of_key(worker, tmp_path):
         shelf.sign(digest, key, over=b"other")
     document = save_registry_run(tmp_path, shelf, list(dict.fromkeys(writing.pem(key) for key, _ in signers)))
     assert Counter(fact.verified for fact in document.image_signature.values()) == {True: 7, False: 9}
-    assert compare(worker, export(tmp_path / "runs"))["answers"] == "proven"
+    bundle = export(tmp_path / "runs")
+    assert compare(worker, bundle)["answers"] == "proven"
+    steps = [message.get("progress") or message.get("check", {}).get("what") for message in worker.verify(bundle)]
+    assert steps[steps.index("judgement") + 1 : steps.index("answers")] == ["Checking run 1"] * 2
 
 
 def move_off_the_curve(key):
