@@ -133,7 +133,7 @@ def _lines(verification: Verification) -> Iterator[str]:
         yield one_line(
             f"{verification.manifest['organization']}, {selection}; written by auditor {verification.manifest['tool'].get('version', '?')}"
         )
-    if open_points and verification.exit_code == 0:
+    if verification.exit_code == 0 and any(check.state == "not proven" for check in verification.checks):
         yield "A check is not proven if it can be neither confirmed nor disproved. An arrow marks the next step."
     yield ""
     for check in verification.checks:
