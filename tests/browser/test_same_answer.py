@@ -118,6 +118,11 @@ def test_several_runs_with_a_register(worker):
     assert {states[name] for name in ("signature", "judgement", "register", "pages")} == {"proven"}
 
 
+def test_progress_counts_the_runs(worker):
+    messages = worker.verify(manipulations.honest_bundle())
+    assert {"progress": "Checking run 2 (2 of 3)"} in messages
+
+
 def test_custom_policy_with_pseudonyms(worker, tmp_path):
     text = auditing.library().modules[manipulations.POLICY]
     modules = {**auditing.library().modules, CUSTOM_POLICY: text.replace("gate_quorum", "own_quorum")}

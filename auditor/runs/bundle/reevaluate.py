@@ -68,6 +68,7 @@ def check(
     needed = [number for number in _runs_to_evaluate(runs) if number not in set(later)]
     # the selection must be unpredictable, or the other runs could be manipulated
     selected = set(random.SystemRandom().sample(needed, most) if 0 < most < len(needed) else needed)
+    positions = {number: position for position, number in enumerate(sorted(selected), 1)}
     exact, failure_time = 0, 0.0
     custom_policies: set[str] = set()
     changed_policies: set[str] = set()
@@ -80,9 +81,12 @@ def check(
             for run in same_policies:
                 if run.number not in selected:
                     continue
-                progress(f"run {run.number}")
+                label = f"run {run.number}"
+                if len(selected) > 1:
+                    label += f" ({positions[run.number]:,} of {len(selected):,})"
+                progress(label)
                 start = time.monotonic()
-                exact += _evaluate_again(run, *load_documents(store, run, sizes), library, loaded, progress)
+                exact += _evaluate_again(run, *load_documents(store, run, sizes), library, loaded, progress, label)
                 failure_time += time.monotonic() - start if run.summary.get("error") else 0
                 if failure_time > MAX_FAILURE_TIME:
                     raise InvalidBundle(
@@ -184,6 +188,7 @@ def _evaluate_again(
     library: Library,
     loaded: evaluation.LoadedPolicies,
     progress: Callable[[str], None],
+    label: str,
 ) -> bool:
     """Evaluate a run again. Return whether the report is identical, and not only its statuses. Raises InvalidBundle if
     it differs.
@@ -197,7 +202,7 @@ def _evaluate_again(
             library,
             loaded=loaded,
             timeout=TIMEOUT,
-            progress=lambda part: progress(f"run {run.number}: {part}"),
+            progress=lambda part: progress(f"{label}: {part}"),
         )
     except AuditorError as error:
         raise InvalidBundle(f"Run {run.number}: it cannot be evaluated again: {error}") from None
