@@ -28,6 +28,11 @@ _WORDING = {
     "Specify a ZIP file that `auditor export` wrote.": "Choose the ZIP file from the organization. If this is that file, download it again or ask for a new copy.",
     "Use the version of `auditor` that": "Use the `verify.html` of the version that",
     signing.PRIVATE_KEY_HINT: "Add the public key instead. Tell the owner of the private key that it was disclosed.",
+    "To sign a bundle, use": "Ask the organization for a signed bundle, which it creates with",
+    "To add a timestamp, use": "Ask the organization for a bundle with a timestamp, which it creates with",
+    "To add a timestamp to future runs, set": "For timestamps on future runs, ask the organization to set",
+    "Install it from a source that you trust, and verify the bundle with it.": "Use the `verify.html` of that release, or ask a colleague to install that commit and run `auditor verify`.",
+    f"{pages.READ_DERIVED} Or ask the organization for an export with this build.": "Read the tables on this page instead of these files, or use the `verify.html` of the release that wrote the bundle.",
     pages.READ_DERIVED: "Do not rely on these files. Ask the organization for a new export.",
 }
 """Text of the command line -> text of the page."""
