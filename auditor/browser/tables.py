@@ -114,10 +114,10 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
     found = [
         Table(
             "Deviations",
-            "Each finding in the period, with its duration, cause and correction.",
-            _headings("Findings"),
-            partial(tables.finding_rows, assessment, each_resource=False),
-            ("Finding no.", "Control", "Finding", "Dates"),
+            "Each finding in the period, with its duration, cause and correction. To see the findings for a criterion, search for its ID.",
+            ["Criteria", *_headings("Findings")],
+            partial(_deviation_rows, assessment),
+            ("Finding no.", "Control", "Resource", "Finding", "Dates"),
             takes_conclusions=True,
         ),
         changes.get("Deviations"),
@@ -161,6 +161,12 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
 
 def _headings(sheet: str) -> list[str]:
     return [column.title for column in columns.SHEETS[sheet]]
+
+
+def _deviation_rows(assessment: Assessment) -> Iterator[Sequence[Cell]]:
+    control = _headings("Findings").index("Control")
+    for row in tables.finding_rows(assessment, each_resource=False):
+        yield (", ".join(assessment.controls[str(row[control])].clauses), *row)
 
 
 def _population_rows(assessment: Assessment) -> Iterator[Sequence[Cell]]:

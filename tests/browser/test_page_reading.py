@@ -67,6 +67,8 @@ def test_verify_read_and_conclude(page, folder):
     page.locator("#table textarea").first.fill(FORMULA)
     page.locator("#table select").first.select_option("Exception")
     assert "not proven who signed" in page.inner_text("#caveat")
+    assert page.is_visible("#meaning")
+    assert page.locator("td[data-heading=Resource]").first.inner_text()
     with page.expect_file_chooser() as chooser:
         page.click("[data-check=signature] button")
     chooser.value.set_files(folder / "key.pub")
@@ -94,6 +96,7 @@ def test_verify_read_and_conclude(page, folder):
     assert book["Checks"].max_row - 1 == page.locator("#checks > li").count()
     first = {head.value: cell for head, cell in zip(book["Deviations"][1], book["Deviations"][2], strict=True)}
     assert (first["Conclusion"].value, first["Note"].value, first["Note"].data_type) == ("Exception", FORMULA, "s")
+    assert "CC8.1" in first["Criteria"].value
     page.set_input_files("#bundle", folder / "key.pub")  # without a bundle, removing the key starts no verification
     page.wait_for_selector("#problem")
     page.click("#remove-key")
@@ -105,7 +108,7 @@ def test_an_invalid_bundle_shows_no_results(page, folder):
     (folder / "edited.zip").write_bytes(making.write_zip({**files, "index.html": b"Passed"}, anew=False))
     page.set_input_files("#bundle", folder / "edited.zip")
     page.wait_for_selector("#verdict >> text=edited.zip: invalid")
-    assert not page.is_visible("#reading")
+    assert not any(map(page.is_visible, ("#reading", "#meaning")))
     assert page.locator(".proven").count() == 0
     assert json.loads(files["manifest.json"])["organization"] not in page.inner_text("main")
 

@@ -156,6 +156,20 @@ def test_a_dropped_folder(page, tmp_path):
     wait_for(page, "#problem", "A folder cannot be verified")
 
 
+def test_a_search_that_matches_all_rows(page):
+    """The page confirms the search, although the table does not change."""
+    choose(page, "a.zip")
+    page.fill("#search", "img")
+    wait_for(page, "#matches", "of 1 that match")
+
+
+def test_a_long_note_is_visible(page):
+    """The field grows with its text."""
+    choose(page, "a.zip")
+    page.fill("#table textarea", "Asked the team.\n" * 5)
+    assert page.eval_on_selector("#table textarea", "note => note.scrollHeight <= note.clientHeight")
+
+
 def test_texts_stay_text(page):
     """Markup in a cell is shown, and only an `https:` URL becomes a link."""
     choose(page, "a.zip")

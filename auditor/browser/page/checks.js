@@ -79,6 +79,6 @@ function showVerdict(verification, summary) {
   byId("hashes").replaceChildren(...descriptions(summary.hashes.map(([name, hash]) => [name, [element("code", {}, hash)]])));
   byId("caveat").textContent = summary.caveat;
   byId("caveat").hidden = !summary.caveat;
-  byId("to-reading").hidden = isInvalid;
+  byId("to-reading").hidden = byId("meaning").hidden = isInvalid;
   byId("result").hidden = false;
 }

@@ -64,6 +64,7 @@ async function verify({ hasTimeLimit = true } = {}) {
   clearResults();
   byId("progress").textContent = "Starting…";
   byId("working").hidden = false;
+  byId("working").scrollIntoView({ block: "nearest" });
   let title = "The bundle is not verified";
   try {
     const { verification } = await verifier.verify({ ...files });

@@ -58,9 +58,10 @@ class Tables {
     const request = ++this.lastRequest;
     byId("matches").textContent = "Loading…";
     byId("pager").hidden = true;
+    const query = wellFormed(byId("search").value).trim();
     try {
-      const page = await this.verifier.call("read_rows", this.index, wellFormed(byId("search").value), start);
-      if (request === this.lastRequest) this.show(page, start);
+      const page = await this.verifier.call("read_rows", this.index, query, start);
+      if (request === this.lastRequest) this.show(page, start, query);
     } catch (failure) {
       if (request !== this.lastRequest) return;
       byId("matches").textContent = "The rows cannot be shown.";
@@ -68,13 +69,13 @@ class Tables {
     }
   }
 
-  show({ rows, matches, total, size }, start) {
+  show({ rows, matches, total, size }, start, query) {
     Object.assign(this, { start, size });
     byId("table").tBodies[0].replaceChildren(...rows.flatMap((row) => this.createRows(row)));
     byId("table").hidden = !rows.length;
     const range = `Rows ${formatNumber(start + 1)} to ${formatNumber(start + rows.length)} of ${formatNumber(matches)}`;
-    const filtered = matches < total ? ` that match (${formatNumber(total)} in total)` : "";
-    const empty = total ? `None of the ${formatNumber(total)} rows matches.` : "This table has no rows.";
+    const filtered = query ? ` that match (${formatNumber(total)} in total)` : "";
+    const empty = total ? `No row matches (${formatNumber(total)} in total).` : "This table has no rows.";
     byId("matches").textContent = rows.length ? range + filtered : empty;
     byId("pager").hidden = matches <= size;
     byId("previous").disabled = start === 0;
