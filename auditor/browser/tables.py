@@ -117,7 +117,7 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
             "Each finding in the period, with its duration, cause and correction. To see the findings for a criterion, search for its ID.",
             ["Criteria", *_headings("Findings")],
             partial(_deviation_rows, assessment),
-            ("Finding no.", "Control", "Resource", "Finding", "Dates"),
+            ("Finding no.", "Control", "Aspect", "Resource", "Finding", "Dates"),
             takes_conclusions=True,
         ),
         changes.get("Deviations"),

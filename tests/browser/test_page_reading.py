@@ -68,7 +68,7 @@ def test_verify_read_and_conclude(page, folder):
     page.locator("#table select").first.select_option("Exception")
     assert "not proven who signed" in page.inner_text("#caveat")
     assert page.is_visible("#meaning")
-    assert page.locator("td[data-heading=Resource]").first.inner_text()
+    assert all(page.locator(f"td[data-heading={name}]").first.inner_text() for name in ("Aspect", "Resource"))
     with page.expect_file_chooser() as chooser:
         page.click("[data-check=signature] button")
     chooser.value.set_files(folder / "key.pub")
