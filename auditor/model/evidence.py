@@ -22,6 +22,7 @@ from auditor.model.facts import (
     organization,
     pipelines,
     rollouts,
+    services,
 )
 from auditor.model.facts import ci_server as servers
 from auditor.model.facts import repository as repositories
@@ -102,6 +103,8 @@ class Facts(Record, frozen=True, kw_only=True):
     migration_contract: Mapping[str, migrations.MigrationContract] = {}
     federation_trust: Mapping[str, federation.FederationTrust] = {}
     hosted_repository: Mapping[str, hosting.HostedRepository] = {}
+    repository_access: Mapping[str, hosting.RepositoryAccess] = {}
+    team: Mapping[str, hosting.Team] = {}
     hosted_code_owners: Mapping[str, hosting.HostedCodeOwners] = {}
     branch: Mapping[str, hosting.Branch] = {}
     branch_rule: Mapping[str, hosting.BranchRule] = {}
@@ -118,6 +121,7 @@ class Facts(Record, frozen=True, kw_only=True):
     gate: Mapping[str, pipelines.Gate] = {}
     quorum_override: Mapping[str, pipelines.QuorumOverride] = {}
     ci_server: Mapping[str, servers.CiServer] = {}
+    server_group: Mapping[str, servers.ServerGroup] = {}
     server_project: Mapping[str, servers.ServerProject] = {}
     server_secret: Mapping[str, servers.ServerSecret] = {}
     server_pipeline: Mapping[str, servers.ServerPipeline] = {}
@@ -138,6 +142,7 @@ class Facts(Record, frozen=True, kw_only=True):
     probe: Mapping[str, kubernetes.Probe] = {}
     workload_refusal: Mapping[str, rollouts.WorkloadRefusal] = {}
     deployer: Mapping[str, accounts.Deployer] = {}
+    cluster_user: Mapping[str, accounts.ClusterUser] = {}
     secret: Mapping[str, accounts.ClusterSecret] = {}
     rollout: Mapping[str, rollouts.Rollout] = {}
     analysis: Mapping[str, rollouts.Analysis] = {}
@@ -145,6 +150,7 @@ class Facts(Record, frozen=True, kw_only=True):
     image: Mapping[str, images.Image] = {}
     image_signature: Mapping[str, images.ImageSignature] = {}
     image_attestation: Mapping[str, images.ImageAttestation] = {}
+    service: Mapping[str, services.Service] = {}
     signer: Mapping[str, organization.Signer] = {}
     waiver: Mapping[str, organization.Waiver] = {}
     schedule: Mapping[str, organization.Schedule] = {}
@@ -212,7 +218,9 @@ AUDIT_KINDS = frozenset({"schedule", "waiver"})
 """Fact types that describe the audit itself."""
 
 
-ORGANIZATION_KINDS = AUDIT_KINDS | {"image", "image_signature", "image_attestation", "signer", "scope", "ci_server"}
+ORGANIZATION_KINDS = AUDIT_KINDS | {
+    "image", "image_signature", "image_attestation", "signer", "scope", "ci_server", "server_group", "team",
+}  # fmt: skip
 """Fact types that belong to no repository or cluster, and settings that apply to all of them."""
 
 

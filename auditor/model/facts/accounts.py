@@ -21,6 +21,20 @@ class Deployer(Fact, frozen=True, kw_only=True):
     all roles and bindings could be read."""
 
 
+class ClusterUser(Fact, frozen=True, kw_only=True):
+    """A user or group of people that can change production workloads directly, without a pipeline.
+
+    ID: `CLUSTER/people/User/NAME` or `CLUSTER/people/Group/NAME`.
+    """
+
+    account: str
+    """Name of the user, or `group:NAME`."""
+    namespaces: list[str]
+    """Production namespaces in which the account can change workloads."""
+    grants: list[Remark]
+    """Bindings that allow the changes, each as a sentence."""
+
+
 class ClusterSecret(Fact, frozen=True, kw_only=True):
     """A Secret in a production namespace, without its values.
 

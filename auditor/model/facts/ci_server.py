@@ -18,6 +18,21 @@ class CiServer(Fact, frozen=True, kw_only=True):
     """Whether the server accepts requests without credentials."""
 
 
+class ServerGroup(Fact, frozen=True, kw_only=True):
+    """A group of users on a gocdnext server, or the users with a role.
+
+    ID: `organization/gocdnext/HOST/groups/NAME`, or `organization/gocdnext/HOST/roles/ROLE` for `maintainer` and `admin`.
+    The role `maintainer` includes administrators.
+    """
+
+    name: str
+    """Name of the group or role."""
+    members: list[str]
+    """E-mail addresses of the members whose account is enabled and has the role `maintainer` or `admin`."""
+    complete: bool | None = True
+    """`true` if there are no other such members, `null` if this is unknown."""
+
+
 class ServerProject(Fact, frozen=True, kw_only=True):
     """The project of a repository on a gocdnext server.
 
@@ -86,6 +101,8 @@ class ServerGate(Fact, frozen=True, kw_only=True):
     """Number of required approvals: on the server or in Git, whichever is higher."""
     groups: list[str]
     """Groups that can approve."""
+    enforced: bool | None = False
+    """Whether a compliance policy of the server adds the gate, so that no pipeline file can remove it."""
     approvers: list[str] = []
     """Users who can approve without a group."""
     people: list[str] | None

@@ -50,6 +50,46 @@ class HostedRepository(Fact, frozen=True, kw_only=True):
     """Latest release tag in each format, such as `v1.4.0` and `charts/v0.9.1`. `v1.0.0` if there is none."""
 
 
+class DeployKey(Record, frozen=True, kw_only=True):
+    """A deploy key with write access."""
+
+    title: str
+    """Title of the key. In `scope.people`, the key is `deploy-key:TITLE`."""
+    added_by: str
+    """Login of the person who added the key. Empty if GitHub does not name one."""
+    at: At
+
+
+class RepositoryAccess(Fact, frozen=True, kw_only=True):
+    """The accounts that can write to a repository, directly or through a team or the organization.
+
+    ID: `REPOSITORY#access`.
+    """
+
+    writers: list[str]
+    """Logins with at least the role `write`."""
+    maintainers: list[str] = []
+    """Logins with at least the role `maintain`."""
+    administrators: list[str] = []
+    """Logins with the role `admin`."""
+    complete: bool | None = True
+    """`true` if no other account has one of these roles, `null` if this is unknown."""
+    deploy_keys: list[DeployKey] | None = []
+    """Deploy keys with write access. Read only if deploy keys can bypass a rule."""
+
+
+class Team(Fact, frozen=True, kw_only=True):
+    """A team on GitHub that owns files, reviews deployments or can bypass rules, or the owners of an organization.
+
+    ID: `organization/teams/OWNER/SLUG` in lower case, or `organization/owners/OWNER`.
+    """
+
+    members: list[str]
+    """Logins of the members, including those of child teams."""
+    complete: bool | None = True
+    """`true` if there are no other members, `null` if this is unknown."""
+
+
 class HostedCodeOwners(Fact, frozen=True, kw_only=True):
     """The errors that GitHub reports for the CODEOWNERS file.
 
@@ -139,6 +179,10 @@ class BranchRule(Fact, frozen=True, kw_only=True):
     """Whether deletion of the branch is blocked."""
     force_pushers: list[str] | None = []
     """Actors that can force-push although the rule blocks it for others."""
+    restricts_pushes: bool = False
+    """Whether only `pushers` can push to the branch or merge into it."""
+    pushers: list[str] | None = []
+    """Actors that can push or merge if `restricts_pushes` is `true`, written as in `bypass.actor`."""
 
 
 class TagRule(Fact, frozen=True, kw_only=True):
@@ -218,6 +262,9 @@ class Environment(Fact, frozen=True, kw_only=True):
     unrestricted: list[Remark] | None = []
     """Settings that let any branch or tag deploy. Empty if only selected ones can, and for other environments than
     production."""
+    refs: list[str] | None = []
+    """Patterns of the branches and tags that can deploy, such as `branch main` and `tag v*`, or `protected branches`.
+    Empty if there is no such list, and for other environments than production."""
     administrators_bypass: bool | None = False
     """Whether administrators can bypass these rules."""
 

@@ -1,0 +1,161 @@
+"""The input of the count: who can do what to one service, independent of the products.
+
+The count runs twice. In the open run, everything that could not be read permits as much as possible. In the closed
+run, it permits nothing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Literal
+
+from msgspec import Struct
+
+from auditor.model.gap import Gap
+from auditor.model.place import At
+
+Account = str
+"""`SYSTEM:NAME` in lower case, such as `github:ana`, `key:my-org/pay/ci`, `gocdnext:ana@example.com` or `cluster:ana`. A
+name that starts with `?` stands for a person who is known to exist, but not by name: `github:?1`."""
+Unread = tuple[Gap, ...]
+"""Reasons why something is not fully known. Empty if it is."""
+Requirement = Literal["pull request", "approvals", "code owner review", "fresh approvals", "last push approved"]
+
+
+class People(Struct, frozen=True, eq=False):
+    """Who uses which account. All services share one instance."""
+
+    holders: Mapping[Account, frozenset[str]] = {}
+    """Account -> names of the people who can use it; empty for a machine account whose key no person holds. Any other
+    account belongs to one person, who has no other account in the same system. In the open run, this person can also
+    have one such account in each other system."""
+
+
+class Group(Struct, frozen=True, kw_only=True):
+    """The accounts in one system that have a permission."""
+
+    name: str
+    """Description of one member, such as "a member of `my-org/sre`" or "an administrator"."""
+    system: str
+    accounts: frozenset[Account]
+    """Accounts that are known to have the permission. Services share equal sets, so their hashes are computed once."""
+    unread: Unread = ()
+    """If not empty, every account of the system can have the permission in the open run, including unnamed ones."""
+    at: At
+
+
+class Fix(Struct, frozen=True, kw_only=True):
+    """A change of a file or setting."""
+
+    control: str
+    """ID of the control that requires it. Empty if there is none."""
+    text: str
+    """What to change, as an instruction."""
+    at: At
+
+
+class Bypass(Struct, frozen=True, kw_only=True):
+    """A permission to ignore rules of a branch."""
+
+    group: Group
+    requirements: frozenset[Requirement]
+    """Requirements that do not apply to the group."""
+    at: At
+
+
+class Branch(Struct, frozen=True, kw_only=True):
+    """A branch with all its rules combined, or other Git references that a job runs: any branch, or tags."""
+
+    name: str
+    """Description, such as "`main`", "any branch" or "a tag `v*`"."""
+    writers: Group
+    """Accounts that can push to the repository and approve pull requests."""
+    pushers: Group | None = None
+    """Accounts that can push to this branch or merge into it. None if all writers can."""
+    pull_request: bool = False
+    approvals: int = 0
+    dismisses_stale: bool = False
+    last_push: bool = False
+    code_owner_review: bool = False
+    workflows_approve: At | None = None
+    """Location of the setting that lets a writer approve a pull request with a workflow. None if there is none."""
+    workflows_unread: Unread = ()
+    """If not empty, workflows can approve pull requests in the open run."""
+    bypasses: tuple[Bypass, ...] = ()
+    """A bypass list that could not be read is one entry, whose group has `unread` and no accounts."""
+    unread: Unread = ()
+    """If not empty, there can be more rules: nobody can change the branch in the closed run."""
+    fix: Fix | None = None
+    """For references other than a production branch: how to limit the job to `Job.protected`."""
+    at: At
+    """Location of the rule that requires reviews. Without such a rule, the location of the branch."""
+
+
+class Gate(Struct, frozen=True, kw_only=True):
+    """An approval gate before a job."""
+
+    name: str
+    required: int
+    approvers: Group
+    kept_by_server: bool = False
+    """Whether the gate still applies if a change edits the pipeline file."""
+    excludes: Literal["", "starter", "author"] = ""
+    """Account that cannot approve: the one that started the run, or the one that made the last edit."""
+    bypass: Group | None = None
+    """Accounts that can start the job without the approvals."""
+    unread: Unread = ()
+    """If not empty, the gate is absent in the open run, and nobody can pass it in the closed run."""
+    at: At
+
+
+Owners = tuple[Group | None, ...]
+"""The code owners of some files, one entry for each different set of owners; None for files without owners. A change
+can edit any one of these files."""
+
+
+class Job(Struct, frozen=True, kw_only=True):
+    """A job that changes production or has the credentials for it, with one of its triggers. A branch that Argo CD or
+    Flux deploys is a job without a `definition`."""
+
+    name: str
+    """Such as `main/deploy`."""
+    source: Branch
+    """Branch whose content the job runs or deploys."""
+    owners: Owners = (None,)
+    """Code owners of this content."""
+    protected: Branch | None = None
+    """Production branch that replaces `source` and `definition` after their `fix`."""
+    trigger: str
+    """How the job starts, such as `on a push` or `manually`."""
+    starters: Group | None = None
+    """Accounts that can start the job. None if it starts without a person; the account that pushed or merged is then
+    the starter."""
+    gates: tuple[Gate, ...] = ()
+    definition: Branch | None = None
+    """Branch from which the CI system reads the pipeline file. None if no file can change the job."""
+    definition_owners: Owners = (None,)
+    """Code owners of the pipeline files."""
+    unread: Unread = ()
+    """If not empty, the job exists only in the open run."""
+    at: At
+
+
+class DirectAccess(Struct, frozen=True, kw_only=True):
+    """A permission to change production without Git."""
+
+    type: Literal["CI server", "cluster"]
+    name: str
+    """Name of the server or cluster."""
+    group: Group
+    gates: tuple[Gate, ...] = ()
+    """Approval gates that the CI server adds to every pipeline."""
+    fix: Fix
+    """How to remove the permission."""
+
+
+class Permissions(Struct, frozen=True, kw_only=True):
+    """Everything that can change one service in production."""
+
+    people: People
+    jobs: tuple[Job, ...] = ()
+    direct: tuple[DirectAccess, ...] = ()

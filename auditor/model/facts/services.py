@@ -1,0 +1,103 @@
+"""How many people it takes to change production. These facts are derived from the facts of all sources."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from auditor.model.place import At
+from auditor.model.record import Fact, Record
+
+MOST_PEOPLE = 6
+"""Largest number of people that is searched for. `least` is one more if that many are not enough."""
+PathType = Literal["job", "job file", "CI server", "cluster"]
+Entry = Literal["review", "bypass", "push", ""]
+StepType = Literal["earlier", "edit", "review", "merge", "start", "gate", "apply"]
+
+
+class PathStep(Record, frozen=True, kw_only=True):
+    """One action on a path to production."""
+
+    type: StepType
+    """Type of action. `earlier`: it happens before the last edit, so its people do not count."""
+    text: str
+    """Who does what, as a sentence."""
+    people: list[str] = []
+    """Examples of people who can take this action. Empty if no person is needed."""
+    at: At
+    """Location of the line or setting that allows or requires the action."""
+
+
+class ProductionPath(Record, frozen=True, kw_only=True):
+    """A sequence of permitted actions that changes production."""
+
+    type: PathType
+    """`job`: a job deploys the change; `job file`: the same change also edits the pipeline; `CI server`: a person sends
+    a pipeline to the CI server; `cluster`: a person changes a workload."""
+    entry: Entry = ""
+    """How the change reaches the branch. `review`: with a pull request; `bypass`: with a permission to bypass the
+    rules; `push`: no rule requires a review. Empty if the path does not use Git."""
+    name: str
+    """Name of the job (`main/deploy`), the CI server or the cluster."""
+    trigger: str = ""
+    """How the job starts, such as `on a push` or `manually`. Empty if there is no job."""
+    approvals: int = 0
+    """Number of approvals that the approval gates on this path require."""
+    summary: str
+    """The path in one sentence."""
+    least: int
+    """Number of people that the path needs at least."""
+    most: int
+    """Number of people that is proven to be enough. 0 if the path depends on evidence that could not be read."""
+    steps: list[PathStep]
+    """The actions of `most` people. If `most` is 0, those of `least` people."""
+    closed_by: list[str] = []
+    """IDs of the controls whose fixes close the path, or make it need more people."""
+    at: At
+    """Location of the job, or of the permission."""
+
+
+class ProvenFix(Record, frozen=True, kw_only=True):
+    """A fix, and the number of people after this fix and all previous ones in the list."""
+
+    control: str
+    """ID of the control that requires the fix. Empty if there is none."""
+    text: str
+    """What to change, as an instruction."""
+    least: int
+    """`service.least` after the fix."""
+    most: int
+    """`service.most` after the fix."""
+    at: At
+    """Location of the line or setting to change."""
+
+
+class Administrators(Record, frozen=True, kw_only=True):
+    """People who can change the rules themselves. They do not affect the number."""
+
+    system: str
+    """What they administer, such as `GitHub`."""
+    people: list[str]
+    """Names of the people. Empty if they were not read."""
+
+
+class Service(Fact, frozen=True, kw_only=True):
+    """A repository that changes production, with the smallest number of people who must act on a change after its last
+    edit, including the edit.
+
+    ID: `REPOSITORY`.
+    """
+
+    least: int
+    """Number of people that all evaluated paths need at least."""
+    most: int
+    """Number of people that is proven to be enough. 0 if no path is proven."""
+    exact: bool | None = True
+    """`true` if `least` and `most` do not depend on evidence that could not be read, otherwise `null`."""
+    paths: list[ProductionPath]
+    """All paths: the proven ones by `most`, then the others by `least`."""
+    fixes: list[ProvenFix] = []
+    """Fixes that together make a change need more people. Empty if none is known."""
+    not_evaluated: list[str] = []
+    """Paths that no configured source covers, such as `permissions in the cluster`."""
+    administrators: list[Administrators] = []
+    """People who can change the rules, for each system."""
