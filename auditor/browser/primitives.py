@@ -19,22 +19,33 @@ from auditor.runs.bundle.primitives import Primitives
 _NATIVE_COLLECTORS = ("registry",)
 """Collectors that need `cryptography` for a trusted root of Sigstore and for unusual keys."""
 _CRASHED = replay.ReplayResult(error=replay.INTERNAL_ERROR, not_checked="The comparison failed in this browser.")
-_WORDING = {
+WORDING = {
     "--key requires": "the public key that you added requires",
     "and specify it with --key": "and add it on this page",
     "--timestamp-ca requires": "the root certificate that you added requires",
-    "Specify the root certificate of this authority with --timestamp-ca": "Add the root certificate of this authority on this page",
-    "Specify the root certificate of the authority with --timestamp-ca": "Add the root certificate of the authority on this page",
+    "Specify the root certificate of this authority with --timestamp-ca": (
+        "Add the root certificate of this authority on this page"
+    ),
+    "Specify the root certificate of the authority with --timestamp-ca": (
+        "Add the root certificate of the authority on this page"
+    ),
     "The file for --timestamp-ca": "The certificate file that you added",
     "--timestamp-ca: the file": "the certificate file that you added",
-    "Specify a ZIP file that `auditor export` wrote.": "Choose the ZIP file from the organization. If this is that file, download it again or ask for a new copy.",
+    "Specify a ZIP file that `auditor export` wrote.": (
+        "Choose the ZIP file from the organization. If this is that file, download it again or ask for a new copy."
+    ),
     "Use the version of `auditor` that": "Use the `verify.html` of the version that",
     signing.PRIVATE_KEY_HINT: "Add the public key instead. Tell the owner of the private key that it was disclosed.",
     "To sign a bundle, use": "Ask the organization for a signed bundle, which it creates with",
     "To add a timestamp, use": "Ask the organization for a bundle with a timestamp, which it creates with",
     "To add a timestamp to future runs, set": "For timestamps on future runs, ask the organization to set",
-    "Install it from a source that you trust, and verify the bundle with it.": "Use the `verify.html` of that release, or ask a colleague to install that commit and run `auditor verify`.",
-    f"{pages.READ_DERIVED} Or ask the organization for an export with this build.": "Read the tables on this page instead of these files, or use the `verify.html` of the release that wrote the bundle.",
+    "Install it from a source that you trust, and verify the bundle with it.": (
+        "Use the `verify.html` of that release, or ask a colleague to install that commit and run `auditor verify`."
+    ),
+    f"{pages.READ_DERIVED} Or ask the organization for an export with this build.": (
+        "Read the tables on this page instead of these files, or use the `verify.html` of the release "
+        "that wrote the bundle."
+    ),
     pages.READ_DERIVED: "Do not rely on these files. Ask the organization for a new export.",
 }
 """Text of the command line -> text of the page."""
@@ -42,7 +53,7 @@ _WORDING = {
 
 def reword(text: str) -> str:
     """Return a message that names the controls of the page instead of options."""
-    for original, replacement in _WORDING.items():
+    for original, replacement in WORDING.items():
         text = text.replace(original, replacement)
     return text
 

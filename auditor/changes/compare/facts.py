@@ -276,7 +276,9 @@ def rename_id(identity: str, names: Mapping[str, str]) -> str:
 
 def _with_short_names(renamed: Mapping[str, str], old_id: str, new_id: str) -> Mapping[str, str]:
     """Return the new names. For a renamed fact, add the last part of its ID, which its fields can contain."""
-    return renamed if old_id == new_id else ChainMap({old_id.rpartition("/")[2]: new_id.rpartition("/")[2]}, renamed)  # type: ignore[arg-type]
+    if old_id == new_id:
+        return renamed
+    return ChainMap({old_id.rpartition("/")[2]: new_id.rpartition("/")[2]}, renamed)  # type: ignore[arg-type]
 
 
 def _changed_fields(
