@@ -1,10 +1,19 @@
-"""Count the people that a change to production needs. `permissions.py` describes the input."""
+"""Count the people that a change to production needs.
+
+    permissions -> routes -> reviews, plans -> search -> counter -> paths, steps
+    (the input)    (paths)   (roles to fill)   (people)  (two runs)  (texts)
+
+`remedies.py` proposes changes to the permissions, and `fixes.py` proves them by counting again.
+"""
 
 from __future__ import annotations
 
 from msgspec import Struct
 
+from auditor.analysis.people.counter import TOO_MANY, Counter
+from auditor.analysis.people.paths import describe_paths
 from auditor.analysis.people.permissions import Permissions, Unread
+from auditor.analysis.people.routes import list_paths
 from auditor.model.facts.services import ProductionPath, ProvenFix
 
 
@@ -12,6 +21,8 @@ class Count(Struct, frozen=True, kw_only=True):
     """The result for one service. The fields are those of the fact `service`."""
 
     least: int
+    """`MOST_PEOPLE + 1` if that many people are not enough, which includes a service without any path. `most` is then
+    0, and `paths` and `unread` are empty."""
     most: int
     paths: list[ProductionPath]
     fixes: list[ProvenFix]
@@ -21,4 +32,14 @@ class Count(Struct, frozen=True, kw_only=True):
 
 def count_people(permissions: Permissions) -> Count:
     """Return the smallest number of people that can change the service, with all paths."""
-    raise NotImplementedError
+    counter = Counter(permissions.people)
+    least, most = counter.interval(permissions)
+    routes = dict.fromkeys(path.route for path in list_paths(permissions))
+    gaps = [gap for route in routes for part in counter.decisive_unread(route, most or TOO_MANY) for gap in part]
+    return Count(
+        least=least,
+        most=most,
+        paths=describe_paths(permissions, counter),
+        fixes=[],
+        unread=tuple(dict.fromkeys(gaps)),
+    )

@@ -1,0 +1,20 @@
+"""The IDs of the controls that close paths."""
+
+from __future__ import annotations
+
+from auditor.analysis.people.permissions import Gate
+
+PULL_REQUEST = "branches.pull_request_required"
+APPROVALS = "branches.approvals_required"
+STALE_APPROVALS = "branches.stale_approvals_dismissed"
+LAST_PUSH = "branches.last_push_approved"
+NO_BYPASS = "branches.no_bypass"
+CODE_OWNERS = "duties.code_owners_cover_risk"
+GATED = "duties.production_gated"
+GATE_APPROVALS = "duties.gate_quorum"
+ENVIRONMENTS = "duties.environments_guarded"
+
+
+def is_environment(gate: Gate) -> bool:
+    """Return whether a gate is a GitHub environment. It can exclude the starter, but not require more approvals."""
+    return gate.kept_by_server and gate.approvers.system == "github"

@@ -1,0 +1,133 @@
+"""Describe the paths of a service. Paths that differ only in a job of the same pipeline file become one."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from auditor.analysis.people import controls
+from auditor.analysis.people.counter import TOO_MANY, Counter, Solution, size_of
+from auditor.analysis.people.permissions import DirectAccess, Job, Permissions
+from auditor.analysis.people.plans import Plan
+from auditor.analysis.people.routes import Change, Path, list_paths
+from auditor.analysis.people.steps import capitalize, join_words, list_steps, quote
+from auditor.model.facts.services import ProductionPath
+
+
+def describe_paths(permissions: Permissions, counter: Counter) -> list[ProductionPath]:
+    """Return the paths that can exist: the proven ones by `most`, then the others by `least`."""
+    alike: dict[object, list[Path]] = {}
+    for path in list_paths(permissions):
+        target = path.target
+        key = (path.type, path.route, target.at.source, _trigger(path)) if isinstance(target, Job) else path
+        alike.setdefault(key, []).append(path)
+    described = []
+    for path, *others in alike.values():
+        if possible := counter.possible(path.route):
+            proven = counter.proven(path.route)
+            names = {other.target.name for other in others} - {path.target.name}
+            described.append(_describe(path, len(names), size_of(possible), proven or possible, bool(proven)))
+    return sorted(described, key=lambda path: (path.most or TOO_MANY, path.least))
+
+
+def _trigger(path: Path) -> str:
+    if isinstance(path.target, DirectAccess):
+        return ""
+    return path.target.trigger if path.type == "job" else "on a push"
+
+
+def _describe(path: Path, other_jobs: int, least: int, solution: Solution, proven: bool) -> ProductionPath:
+    target, change, plan = path.target, path.route.change, solution.plan
+    return ProductionPath(
+        type=path.type,
+        entry=change.entry if change else "",
+        name=target.name,
+        trigger="manually" if path.type == "job file" and plan.starters else _trigger(path),
+        approvals=sum(passage.gate.required for passage in plan.passages if not passage.bypass),
+        summary=capitalize(_summarize(path, plan, other_jobs)),
+        least=least,
+        most=size_of(solution) if proven else 0,
+        steps=list_steps(path, solution),
+        closed_by=list(dict.fromkeys(filter(None, _list_controls(path, plan)))),
+        at=target.at if isinstance(target, Job) else target.group.at,
+    )
+
+
+def _summarize(path: Path, plan: Plan, other_jobs: int) -> str:
+    target, change, name = path.target, path.route.change, quote(path.target.name)
+    gates = _summarize_gates(path, plan)
+    if isinstance(target, DirectAccess):
+        if target.type == "cluster":
+            return f"{target.group.name} changes a workload directly in the cluster {name}."
+        return f"{target.group.name} sends a pipeline to the CI server {name}, which runs it {gates}."
+    assert change
+    if other_jobs:
+        name += f" (or {_count(other_jobs, 'other job')})"
+    if path.type == "job file":
+        return f"{_summarize_change(change, plan, 'a pipeline change')}, and the edited {name} runs {gates}."
+    start = f"{plan.starters.name} starts {name}, which" if plan.starters else name
+    return f"{_summarize_change(change, plan, 'a change')}, and {start} runs {gates}."
+
+
+def _summarize_change(change: Change, plan: Plan, what: str) -> str:
+    review, branch = plan.review, change.branch
+    approvals = []
+    if review.fresh:
+        approvals.append(_count(review.fresh, "approval"))
+    if review.earlier:
+        approvals.append(f"{_count(review.earlier, 'approval')} of an earlier state")
+    if review.workflow == "approves":
+        approvals.append("the approval of a workflow")
+    how = f"with {join_words(approvals)}" if approvals else "without a review"
+    if change.bypasses:
+        return f"{change.bypasses[0].group.name} bypasses the rules of {branch.name} to add {what} {how}"
+    if review.fresh and not change.rules.last_push:
+        return f"a reviewer pushes {what} to another person's pull request, which reaches {branch.name} {how}"
+    return f"{what} reaches {branch.name} {how}"
+
+
+def _summarize_gates(path: Path, plan: Plan) -> str:
+    parts = [
+        f"{'a bypass of' if bypass else _count(gate.required, 'approval') + ' in'} {quote(gate.name)}"
+        for gate, bypass, _ in plan.passages
+    ]
+    if parts:
+        return f"after {join_words(parts)}"
+    if any(gate.unread for gate in path.route.gates):
+        return "unless an approval gate that could not be read stops it"
+    return "without an approval gate"
+
+
+def _count(number: int, noun: str) -> str:
+    return f"{number} {noun}{'' if number == 1 else 's'}"
+
+
+def _list_controls(path: Path, plan: Plan) -> Iterator[str]:
+    """Yield the controls that close a path or make it need more people, in the order of the steps."""
+    target, change = path.target, path.route.change
+    if isinstance(target, DirectAccess):
+        yield target.fix.control
+        return
+    assert change
+    branch = change.branch
+    if change.bypasses or plan.review.workflow:
+        yield controls.NO_BYPASS
+    if branch.fix:
+        yield branch.fix.control
+    elif not change.bypasses:
+        if not branch.pull_request:
+            yield controls.PULL_REQUEST
+        if branch.approvals and not branch.dismisses_stale:
+            yield controls.STALE_APPROVALS
+        if branch.approvals and not branch.last_push:
+            yield controls.LAST_PUSH
+        yield controls.APPROVALS
+    if path.type == "job file":
+        if change.entry == "review":
+            yield controls.CODE_OWNERS
+    elif not target.gates and target.definition:
+        yield controls.GATED
+    for gate, bypass, _ in plan.passages:
+        if not controls.is_environment(gate):
+            yield controls.GATE_APPROVALS
+        elif bypass or not gate.excludes:
+            yield controls.ENVIRONMENTS

@@ -1,0 +1,131 @@
+"""List the paths to production that the permissions allow, before any people are chosen."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import lru_cache
+from typing import NamedTuple
+
+from msgspec import Struct
+
+from auditor.analysis.people.permissions import (
+    Branch,
+    Bypass,
+    DirectAccess,
+    Gate,
+    Group,
+    Job,
+    Owners,
+    Permissions,
+    Requirement,
+    Unread,
+)
+from auditor.model.facts.services import Entry, PathType
+
+
+class Rules(NamedTuple):
+    """The rules of a branch that apply to the account that merges."""
+
+    pull_request: bool = False
+    approvals: int = 0
+    code_owner_review: bool = False
+    dismisses_stale: bool = False
+    last_push: bool = False
+
+    @property
+    def requires_review(self) -> bool:
+        return bool(self.approvals or self.code_owner_review or self.last_push)
+
+
+class Change(Struct, frozen=True, kw_only=True, cache_hash=True):
+    """How a change reaches a branch."""
+
+    branch: Branch
+    rules: Rules
+    owners: Owners
+    """The change edits the files of one of these entries."""
+    bypasses: tuple[Bypass, ...] = ()
+    """The account that merges has all of these."""
+
+    @property
+    def entry(self) -> Entry:
+        return "bypass" if self.bypasses else "review" if self.rules.requires_review else "push"
+
+
+class Route(Struct, frozen=True, kw_only=True, cache_hash=True):
+    """Everything that determines how many people a path needs. Equal routes are counted once."""
+
+    change: Change | None = None
+    """None if the path does not use Git."""
+    starters: tuple[Group | None, ...] = (None,)
+    """Alternatives for who starts the job or uses the direct access. None: the merge starts the job."""
+    gates: tuple[Gate, ...] = ()
+    unread: Unread = ()
+
+
+class Path(NamedTuple):
+    """A route, and the job or direct access that it leads through."""
+
+    type: PathType
+    route: Route
+    target: Job | DirectAccess
+
+
+def list_paths(permissions: Permissions) -> Iterator[Path]:
+    """Yield all paths, including those for which there are too few people."""
+    for job in permissions.jobs:
+        yield from paths_through(job)
+    for access in permissions.direct:
+        yield Path(access.type, Route(starters=(access.group,), gates=access.gates), access)
+
+
+@lru_cache(maxsize=256)
+def paths_through(job: Job) -> tuple[Path, ...]:
+    """Return the paths through a job. The first one is the regular deployment."""
+    routes = [
+        Route(change=change, starters=(job.starters,), gates=job.gates, unread=job.unread)
+        for change in _list_changes(job.source, job.owners)
+    ]
+    paths = [Path("job", route, job) for route in routes]
+    if job.definition:
+        # A pipeline file can run any command, so the change needs neither the source branch nor its code owners.
+        gates = tuple(gate for gate in job.gates if gate.kept_by_server)
+        # Keeping the manual start helps only if the account that merges must approve a gate that excludes the starter.
+        keeps_start = job.starters and any(gate.excludes == "starter" for gate in gates)
+        starters = (None, job.starters) if keeps_start else (None,)
+        for change in _list_changes(job.definition, job.definition_owners):
+            route = Route(change=change, starters=starters, gates=gates, unread=job.unread)
+            if route not in routes:
+                paths.append(Path("job file", route, job))
+    return tuple(paths)
+
+
+@lru_cache(maxsize=256)
+def _list_changes(branch: Branch, owners: Owners) -> tuple[Change, ...]:
+    """Return the regular change, and one for each bypass or combination of bypasses that removes another rule."""
+
+    def build(bypasses: tuple[Bypass, ...]) -> Change:
+        ignored = {requirement for bypass in bypasses for requirement in bypass.requirements}
+        rules = _remaining_rules(branch, bool(owners) and None not in owners, ignored)
+        return Change(branch=branch, rules=rules, owners=owners if rules.code_owner_review else (), bypasses=bypasses)
+
+    changes = [build(())]
+    for bypass in branch.bypasses:
+        for change in changes[:]:
+            combined = build((*change.bypasses, bypass))
+            if change.rules.requires_review and combined.rules != change.rules:
+                if not change.bypasses or combined.rules != build((bypass,)).rules:
+                    changes.append(combined)
+    return tuple(changes)
+
+
+def _remaining_rules(branch: Branch, owned: bool, ignored: set[Requirement]) -> Rules:
+    if not branch.pull_request or "pull request" in ignored:
+        return Rules()
+    return Rules(
+        pull_request=True,
+        approvals=0 if "approvals" in ignored else branch.approvals,
+        code_owner_review=owned and branch.code_owner_review and "code owner review" not in ignored,
+        dismisses_stale=branch.dismisses_stale and "fresh approvals" not in ignored,
+        last_push=branch.last_push and "last push approved" not in ignored,
+    )

@@ -1,0 +1,171 @@
+"""Describe the actions of a solution, with example people."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from string import ascii_uppercase
+
+from auditor.analysis.people.accounts import ANYBODY, Accounts, Actor, system_of, unnamed
+from auditor.analysis.people.counter import Solution
+from auditor.analysis.people.permissions import DirectAccess, Job
+from auditor.analysis.people.plans import EDIT, MERGE, OWNER, REVIEW, START
+from auditor.analysis.people.reviews import eligible_owners
+from auditor.analysis.people.routes import Change, Path
+from auditor.model.facts.services import PathStep, StepType
+from auditor.model.place import At
+
+
+def quote(name: str) -> str:
+    """Return a name in backticks, unless it is a description that already has some."""
+    return name if "`" in name else f"`{name}`"
+
+
+def join_words(words: Sequence[str]) -> str:
+    """Return "a", "a and b" or "a, b and c"."""
+    return words[0] if len(words) == 1 else f"{', '.join(words[:-1])} and {words[-1]}"
+
+
+def capitalize(text: str) -> str:
+    """Return the text with a capital first letter."""
+    return text[:1].upper() + text[1:]
+
+
+def list_actors(solution: Solution) -> dict[str, list[Actor]]:
+    """Return the people of each role. A person who is assumed to have several accounts keeps the first name."""
+    names: dict[int, str] = {}
+    actors: dict[str, list[Actor]] = {}
+    for role, parts in solution.cast.parts.items():
+        for seat, layer in parts:
+            bit = solution.cast.seats[seat][layer.home]
+            actor = unnamed(layer.system, f"seat{seat}") if bit == ANYBODY else solution.run.directory.actor(layer, bit)
+            actors.setdefault(role, []).append(Actor(names.setdefault(seat, actor.person), actor.account))
+    return actors
+
+
+def list_steps(path: Path, solution: Solution) -> list[PathStep]:
+    """Return the steps of a path in the order in which they happen."""
+    return list(_Steps(path, solution).all())
+
+
+class _Steps:
+    def __init__(self, path: Path, solution: Solution) -> None:
+        self.path, self.plan, self.run = path, solution.plan, solution.run
+        self.actors = list_actors(solution)
+        self.letters: dict[str, str] = {}
+        self.accounts: dict[tuple[str, str], str] = {}
+
+    def all(self) -> Iterator[PathStep]:
+        target, change = self.path.target, self.path.route.change
+        if isinstance(target, DirectAccess):
+            action = (
+                f"change{{s}} a workload in the cluster {quote(target.name)}"
+                if target.type == "cluster"
+                else f"send{{s}} a pipeline to the CI server {quote(target.name)} and start{{s}} it"
+            )
+            yield self.step("apply", self.actors[START], action, target.group.at, target.group.name)
+            yield from self.gates()
+        elif change:
+            yield from self.earlier(change)
+            yield from self.change(change, target)
+            yield self.start(target)
+            yield from self.gates()
+
+    def earlier(self, change: Change) -> Iterator[PathStep]:
+        """Yield the steps before the last edit. They need accounts that give no approval after it."""
+        review, branch = self.plan.review, change.branch
+        if not (review.fresh or review.earlier):
+            return
+        writers = self.run.members(branch.writers)
+        used = {actor.account for role in (OWNER, REVIEW) for actor in self.actors.get(role, ())}
+        editor = self.actors.get(EDIT, self.actors[MERGE])[0]
+
+        def take(accounts: Accounts) -> Actor | None:
+            free = (actor for actor in self.run.directory.actors(accounts) if actor.account not in used)
+            first = next(free, None)
+            actor = next(free, first) if first and first.account == editor.account else first
+            if actor:
+                used.add(actor.account)
+            return actor
+
+        approvers, missing = [], review.earlier
+        if review.owner and not review.owner_is_fresh:
+            # If no owner is free, an owner gives the approval after the last edit.
+            approvers.append(take(eligible_owners(review.owner, branch.writers, self.run)))
+            missing -= 1 if approvers[0] or change.rules.approvals <= 1 else 0
+        approvers += [take(writers) for _ in range(missing)]
+        if review.workflow == "opens":
+            yield PathStep(type="earlier", text="A workflow opens a pull request.", at=self.workflow_at(change))
+        else:
+            is_free = editor.account in branch.writers.accounts and editor.account not in used
+            author = editor if is_free else take(writers)
+            if author and (author != editor or any(approvers)):
+                yield self.step("earlier", [author], "open{s} a pull request with a harmless change", branch.at)
+        if any(approvers):
+            action = "approve{s} this state. Later pushes do not dismiss approvals"
+            yield self.step("earlier", [actor for actor in approvers if actor], action, branch.at)
+
+    def change(self, change: Change, job: Job) -> Iterator[PathStep]:
+        review, branch, merger = self.plan.review, change.branch, self.actors[MERGE]
+        editor = self.actors.get(EDIT, merger)
+        what = "a change to the pipeline file" if self.path.type == "job file" else "a change"
+        bypass = change.bypasses[0] if change.bypasses else None
+        group = bypass.group if bypass else branch.pushers
+        at, member = bypass.at if bypass else branch.at, group.name if group else ""
+        if not change.rules.pull_request and editor == merger:
+            how = ", bypassing the branch rules" if bypass else ""
+            yield self.step("edit", editor, f"push{{es}} to {branch.name}{how}: {what} without a review", at, member)
+            return
+        yield self.step("edit", editor, f"push{{es}} {what} to a pull request", branch.writers.at)
+        if review.owner and review.owner_is_fresh:
+            action = "approve{s} the pull request as a code owner"
+            yield self.step("review", self.actors[OWNER], action, review.owner.at, review.owner.name)
+        if REVIEW in self.actors:
+            yield self.step("review", self.actors[REVIEW], "approve{s} the pull request", branch.at)
+        if review.workflow == "approves":
+            yield PathStep(type="review", text="A workflow approves the pull request.", at=self.workflow_at(change))
+        how = ", bypassing branch rules" if bypass else ""
+        yield self.step("merge", merger, f"merge{{s}} the pull request into {branch.name}{how}", at, member)
+
+    def workflow_at(self, change: Change) -> At:
+        return change.branch.workflows_approve or change.branch.at
+
+    def start(self, job: Job) -> PathStep:
+        if starters := self.plan.starters:
+            return self.step("start", self.actors[START], f"start{{s}} {quote(job.name)}", job.at, starters.name)
+        if self.path.type == "job":
+            return PathStep(type="start", text=f"{quote(job.name)} starts {job.trigger}.", at=job.at)
+        removed = [quote(gate.name) for gate in job.gates if not gate.kept_by_server]
+        without = f", without {join_words(removed)}" if removed else ""
+        return PathStep(type="start", text=f"The edited job {quote(job.name)} starts on the push{without}.", at=job.at)
+
+    def gates(self) -> Iterator[PathStep]:
+        for gate, bypass, role in self.plan.passages:
+            action = f"{'bypass{es}' if bypass else 'approve{s}'} the approval gate {quote(gate.name)}"
+            at = bypass.at if bypass else gate.at
+            yield self.step("gate", self.actors[role], action, at, (bypass or gate.approvers).name)
+
+    def step(self, kind: StepType, actors: list[Actor], action: str, at: At, member: str = "") -> PathStep:
+        """Return a step. In `action`, `{s}` and `{es}` mark the endings of verbs in the singular."""
+        one = len(actors) == 1
+        action = action.replace("{s}", "s" if one else "").replace("{es}", "es" if one else "")
+        who = join_words([self.introduce(actor) for actor in actors])
+        if member:
+            who += f" ({member})" if one else f" (each {member})"
+        people = list(dict.fromkeys(self.name(actor.person) for actor in actors))
+        return PathStep(type=kind, text=capitalize(f"{who} {action}."), people=people, at=at)
+
+    def name(self, person: str) -> str:
+        if ":?" not in person:
+            return person.partition(":")[2] or person
+        letter = ascii_uppercase[len(self.letters) % len(ascii_uppercase)]
+        return self.letters.setdefault(person, f"person {letter}")
+
+    def introduce(self, actor: Actor) -> str:
+        """Return the name of a person, and the account if it is not obvious."""
+        name = self.name(actor.person)
+        text = name if actor.person in self.letters else f"`{name}`"
+        system, _, login = actor.account.partition(":")
+        first = self.accounts.setdefault((actor.person, system), login)
+        if login.startswith("?") or (login == first and login.partition("@")[0] == name.lower().partition("@")[0]):
+            return text
+        return f"{text} with the {'deploy key' if system_of(actor.account) == 'key' else 'account'} `{login}`"
