@@ -12,6 +12,7 @@ NO_BYPASS = "branches.no_bypass"
 CODE_OWNERS = "duties.code_owners_cover_risk"
 GATED = "duties.production_gated"
 GATE_APPROVALS = "duties.gate_quorum"
+APPROVERS = "duties.approvers_staffed"
 ENVIRONMENTS = "duties.environments_guarded"
 
 

@@ -33,7 +33,7 @@ class Counter:
     """Solves routes and keeps the results, because most routes of a service stay the same after a fix."""
 
     def __init__(self, people: People) -> None:
-        self._directory = directory_of(people)
+        self.directory = directory_of(people)
         self._unread: dict[Route, list[Unread]] = {}
         self._solutions: dict[tuple[Route, frozenset[Unread]], Solution | None] = {}
         self._casts: dict[tuple[tuple[Role, ...], bool], Cast | None] = {}
@@ -67,12 +67,12 @@ class Counter:
 
     def _list_unread(self, route: Route) -> list[Unread]:
         if route not in self._unread:
-            self._unread[route] = list_unread(route, self._directory)
+            self._unread[route] = list_unread(route, self.directory)
         return self._unread[route]
 
     def _solve(self, route: Route, opened: frozenset[Unread]) -> Solution | None:
         if (route, opened) not in self._solutions:
-            run, best = Run(self._directory, opened), None
+            run, best = Run(self.directory, opened), None
             for plan in list_plans(route, run):
                 key = (plan.roles, run.opens(UNDECLARED))
                 if key not in self._casts:

@@ -9,7 +9,8 @@ from auditor.analysis.people.counter import TOO_MANY, Counter, Solution, size_of
 from auditor.analysis.people.permissions import DirectAccess, Job, Permissions
 from auditor.analysis.people.plans import Plan
 from auditor.analysis.people.routes import Change, Path, list_paths
-from auditor.analysis.people.steps import capitalize, join_words, list_steps, quote
+from auditor.analysis.people.steps import list_steps
+from auditor.analysis.people.words import capitalize, count_noun, join_words, quote
 from auditor.model.facts.services import ProductionPath
 
 
@@ -43,7 +44,7 @@ def _describe(path: Path, other_jobs: int, least: int, solution: Solution, prove
         name=target.name,
         trigger="manually" if path.type == "job file" and plan.starters else _trigger(path),
         approvals=sum(passage.gate.required for passage in plan.passages if not passage.bypass),
-        summary=capitalize(_summarize(path, plan, other_jobs)),
+        summary=capitalize(("" if proven else "not proven: ") + _summarize(path, plan, other_jobs)),
         least=least,
         most=size_of(solution) if proven else 0,
         steps=list_steps(path, solution),
@@ -61,7 +62,7 @@ def _summarize(path: Path, plan: Plan, other_jobs: int) -> str:
         return f"{target.group.name} sends a pipeline to the CI server {name}, which runs it {gates}."
     assert change
     if other_jobs:
-        name += f" (or {_count(other_jobs, 'other job')})"
+        name += f" (or {count_noun(other_jobs, 'other job')})"
     if path.type == "job file":
         return f"{_summarize_change(change, plan, 'a pipeline change')}, and the edited {name} runs {gates}."
     start = f"{plan.starters.name} starts {name}, which" if plan.starters else name
@@ -72,22 +73,22 @@ def _summarize_change(change: Change, plan: Plan, what: str) -> str:
     review, branch = plan.review, change.branch
     approvals = []
     if review.fresh:
-        approvals.append(_count(review.fresh, "approval"))
+        approvals.append(count_noun(review.fresh, "approval"))
     if review.earlier:
-        approvals.append(f"{_count(review.earlier, 'approval')} of an earlier state")
+        approvals.append(f"{count_noun(review.earlier, 'approval')} of an earlier state")
     if review.workflow == "approves":
         approvals.append("the approval of a workflow")
     how = f"with {join_words(approvals)}" if approvals else "without a review"
     if change.bypasses:
         return f"{change.bypasses[0].group.name} bypasses the rules of {branch.name} to add {what} {how}"
     if review.fresh and not change.rules.last_push:
-        return f"a reviewer pushes {what} to another person's pull request, which reaches {branch.name} {how}"
+        return f"{what} reaches {branch.name} {how} (the last pusher can approve)"
     return f"{what} reaches {branch.name} {how}"
 
 
 def _summarize_gates(path: Path, plan: Plan) -> str:
     parts = [
-        f"{'a bypass of' if bypass else _count(gate.required, 'approval') + ' in'} {quote(gate.name)}"
+        f"{'a bypass of' if bypass else count_noun(gate.required, 'approval') + ' in'} {quote(gate.name)}"
         for gate, bypass, _ in plan.passages
     ]
     if parts:
@@ -95,10 +96,6 @@ def _summarize_gates(path: Path, plan: Plan) -> str:
     if any(gate.unread for gate in path.route.gates):
         return "unless an approval gate that could not be read stops it"
     return "without an approval gate"
-
-
-def _count(number: int, noun: str) -> str:
-    return f"{number} {noun}{'' if number == 1 else 's'}"
 
 
 def _list_controls(path: Path, plan: Plan) -> Iterator[str]:

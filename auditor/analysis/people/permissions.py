@@ -28,10 +28,11 @@ class People(Struct, frozen=True, eq=False):
     holders: Mapping[Account, frozenset[str]] = {}
     """Account -> names of the people who can use it; empty for a machine account whose key no person holds. Any other
     account belongs to one person, who has no other account in the same system. In the open run, this person can also
-    have one such account in each other system."""
+    have one such account in each other system. To name this person as a holder, such as of a deploy key, use the
+    account as the name: `github:ana`."""
 
 
-class Group(Struct, frozen=True, kw_only=True):
+class Group(Struct, frozen=True, kw_only=True, cache_hash=True):
     """The accounts in one system that have a permission."""
 
     name: str
@@ -58,12 +59,13 @@ class Bypass(Struct, frozen=True, kw_only=True):
     """A permission to ignore rules of a branch."""
 
     group: Group
+    """Accounts that can push to the repository and have the permission. Apps and keys need not be `writers`."""
     requirements: frozenset[Requirement]
     """Requirements that do not apply to the group."""
     at: At
 
 
-class Branch(Struct, frozen=True, kw_only=True):
+class Branch(Struct, frozen=True, kw_only=True, cache_hash=True):
     """A branch with all its rules combined, or other Git references that a job runs: any branch, or tags."""
 
     name: str
@@ -91,7 +93,7 @@ class Branch(Struct, frozen=True, kw_only=True):
     """Location of the rule that requires reviews. Without such a rule, the location of the branch."""
 
 
-class Gate(Struct, frozen=True, kw_only=True):
+class Gate(Struct, frozen=True, kw_only=True, cache_hash=True):
     """An approval gate before a job."""
 
     name: str
@@ -113,7 +115,7 @@ Owners = tuple[Group | None, ...]
 can edit any one of these files."""
 
 
-class Job(Struct, frozen=True, kw_only=True):
+class Job(Struct, frozen=True, kw_only=True, cache_hash=True):
     """A job that changes production or has the credentials for it, with one of its triggers. A branch that Argo CD or
     Flux deploys is a job without a `definition`."""
 

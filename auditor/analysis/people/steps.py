@@ -2,32 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from string import ascii_uppercase
 
-from auditor.analysis.people.accounts import ANYBODY, Accounts, Actor, system_of, unnamed
+from auditor.analysis.people.accounts import ANYBODY, Accounts, Actor, unnamed
 from auditor.analysis.people.counter import Solution
-from auditor.analysis.people.permissions import DirectAccess, Job
+from auditor.analysis.people.permissions import DirectAccess, Group, Job
 from auditor.analysis.people.plans import EDIT, MERGE, OWNER, REVIEW, START
 from auditor.analysis.people.reviews import eligible_owners
 from auditor.analysis.people.routes import Change, Path
+from auditor.analysis.people.words import capitalize, join_words, quote
 from auditor.model.facts.services import PathStep, StepType
 from auditor.model.place import At
-
-
-def quote(name: str) -> str:
-    """Return a name in backticks, unless it is a description that already has some."""
-    return name if "`" in name else f"`{name}`"
-
-
-def join_words(words: Sequence[str]) -> str:
-    """Return "a", "a and b" or "a, b and c"."""
-    return words[0] if len(words) == 1 else f"{', '.join(words[:-1])} and {words[-1]}"
-
-
-def capitalize(text: str) -> str:
-    """Return the text with a capital first letter."""
-    return text[:1].upper() + text[1:]
 
 
 def list_actors(solution: Solution) -> dict[str, list[Actor]]:
@@ -62,11 +48,12 @@ class _Steps:
                 if target.type == "cluster"
                 else f"send{{s}} a pipeline to the CI server {quote(target.name)} and start{{s}} it"
             )
-            yield self.step("apply", self.actors[START], action, target.group.at, target.group.name)
+            yield self.step("apply", self.actors[START], action, target.group.at, target.group)
             yield from self.gates()
         elif change:
-            yield from self.earlier(change)
-            yield from self.change(change, target)
+            earlier = list(self.earlier(change))
+            yield from earlier
+            yield from self.change(change, is_open=bool(earlier))
             yield self.start(target)
             yield from self.gates()
 
@@ -96,42 +83,44 @@ class _Steps:
         if review.workflow == "opens":
             yield PathStep(type="earlier", text="A workflow opens a pull request.", at=self.workflow_at(change))
         else:
-            is_free = editor.account in branch.writers.accounts and editor.account not in used
+            is_writer = editor.account in branch.writers.accounts or self.run.opens(branch.writers.unread)
+            is_free = is_writer and editor.account not in used
             author = editor if is_free else take(writers)
             if author and (author != editor or any(approvers)):
                 yield self.step("earlier", [author], "open{s} a pull request with a harmless change", branch.at)
         if any(approvers):
-            action = "approve{s} this state. Later pushes do not dismiss approvals"
+            action = "approve{s} the harmless change. Later pushes do not dismiss approvals"
             yield self.step("earlier", [actor for actor in approvers if actor], action, branch.at)
 
-    def change(self, change: Change, job: Job) -> Iterator[PathStep]:
+    def change(self, change: Change, is_open: bool) -> Iterator[PathStep]:
         review, branch, merger = self.plan.review, change.branch, self.actors[MERGE]
         editor = self.actors.get(EDIT, merger)
-        what = "a change to the pipeline file" if self.path.type == "job file" else "a change"
+        what = "a pipeline change" if self.path.type == "job file" else "a change"
         bypass = change.bypasses[0] if change.bypasses else None
         group = bypass.group if bypass else branch.pushers
-        at, member = bypass.at if bypass else branch.at, group.name if group else ""
+        at = bypass.at if bypass else branch.at
         if not change.rules.pull_request and editor == merger:
-            how = ", bypassing the branch rules" if bypass else ""
-            yield self.step("edit", editor, f"push{{es}} to {branch.name}{how}: {what} without a review", at, member)
+            how = ", bypassing the branch rules" if bypass else " without a review"
+            yield self.step("edit", editor, f"push{{es}} {what} to {branch.name}{how}", at, group)
             return
-        yield self.step("edit", editor, f"push{{es}} {what} to a pull request", branch.writers.at)
+        action = f"push{{es}} {what} to the pull request" if is_open else f"open{{s}} a pull request with {what}"
+        yield self.step("edit", editor, action, branch.writers.at)
         if review.owner and review.owner_is_fresh:
             action = "approve{s} the pull request as a code owner"
-            yield self.step("review", self.actors[OWNER], action, review.owner.at, review.owner.name)
+            yield self.step("review", self.actors[OWNER], action, review.owner.at, review.owner)
         if REVIEW in self.actors:
             yield self.step("review", self.actors[REVIEW], "approve{s} the pull request", branch.at)
         if review.workflow == "approves":
             yield PathStep(type="review", text="A workflow approves the pull request.", at=self.workflow_at(change))
         how = ", bypassing branch rules" if bypass else ""
-        yield self.step("merge", merger, f"merge{{s}} the pull request into {branch.name}{how}", at, member)
+        yield self.step("merge", merger, f"merge{{s}} the pull request into {branch.name}{how}", at, group)
 
     def workflow_at(self, change: Change) -> At:
         return change.branch.workflows_approve or change.branch.at
 
     def start(self, job: Job) -> PathStep:
         if starters := self.plan.starters:
-            return self.step("start", self.actors[START], f"start{{s}} {quote(job.name)}", job.at, starters.name)
+            return self.step("start", self.actors[START], f"start{{s}} {quote(job.name)}", job.at, starters)
         if self.path.type == "job":
             return PathStep(type="start", text=f"{quote(job.name)} starts {job.trigger}.", at=job.at)
         removed = [quote(gate.name) for gate in job.gates if not gate.kept_by_server]
@@ -142,15 +131,16 @@ class _Steps:
         for gate, bypass, role in self.plan.passages:
             action = f"{'bypass{es}' if bypass else 'approve{s}'} the approval gate {quote(gate.name)}"
             at = bypass.at if bypass else gate.at
-            yield self.step("gate", self.actors[role], action, at, (bypass or gate.approvers).name)
+            yield self.step("gate", self.actors[role], action, at, bypass or gate.approvers)
 
-    def step(self, kind: StepType, actors: list[Actor], action: str, at: At, member: str = "") -> PathStep:
+    def step(self, kind: StepType, actors: list[Actor], action: str, at: At, group: Group | None = None) -> PathStep:
         """Return a step. In `action`, `{s}` and `{es}` mark the endings of verbs in the singular."""
         one = len(actors) == 1
         action = action.replace("{s}", "s" if one else "").replace("{es}", "es" if one else "")
         who = join_words([self.introduce(actor) for actor in actors])
-        if member:
-            who += f" ({member})" if one else f" (each {member})"
+        if group:
+            is_known = all(actor.account in group.accounts for actor in actors)
+            who += f" ({'' if one else 'each '}{'' if is_known else 'possibly '}{group.name})"
         people = list(dict.fromkeys(self.name(actor.person) for actor in actors))
         return PathStep(type=kind, text=capitalize(f"{who} {action}."), people=people, at=at)
 
@@ -168,4 +158,4 @@ class _Steps:
         first = self.accounts.setdefault((actor.person, system), login)
         if login.startswith("?") or (login == first and login.partition("@")[0] == name.lower().partition("@")[0]):
             return text
-        return f"{text} with the {'deploy key' if system_of(actor.account) == 'key' else 'account'} `{login}`"
+        return f"{text} with the {'deploy key' if system == 'key' else 'account'} `{login}`"

@@ -1,0 +1,81 @@
+"""Changes to permissions, each with the instruction that a person follows to make it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, NamedTuple
+
+from msgspec.structs import replace
+
+from auditor.analysis.people.permissions import Branch, Fix, Gate, Group, Job, Permissions
+
+
+class Edit(NamedTuple):
+    """A fix, and its effect. It can be applied before or after other edits."""
+
+    fix: Fix
+    apply: Callable[[Permissions], Permissions]
+
+
+def edit_jobs(fix: Fix, change: Callable[[Job], Job]) -> Edit:
+    """Return an edit of all jobs."""
+    return Edit(fix, lambda permissions: replace(permissions, jobs=tuple(map(change, permissions.jobs))))
+
+
+def edit_branches(fix: Fix, change: Callable[[Branch], Branch]) -> Edit:
+    """Return an edit of all branches."""
+    return edit_jobs(
+        fix,
+        lambda job: replace(
+            job,
+            source=change(job.source),
+            definition=job.definition and change(job.definition),
+            protected=job.protected and change(job.protected),
+        ),
+    )
+
+
+def edit_gates(fix: Fix, change: Callable[[Gate], Gate]) -> Edit:
+    """Return an edit of all gates, including those before a direct access."""
+
+    def apply(permissions: Permissions) -> Permissions:
+        jobs = tuple(replace(job, gates=tuple(map(change, job.gates))) for job in permissions.jobs)
+        direct = tuple(replace(access, gates=tuple(map(change, access.gates))) for access in permissions.direct)
+        return replace(permissions, jobs=jobs, direct=direct)
+
+    return Edit(fix, apply)
+
+
+def is_same(first: Branch | Gate, second: Branch | Gate) -> bool:
+    """Return whether two records describe the same branch or gate, possibly before and after an edit."""
+    return first.name == second.name and first.at == second.at
+
+
+def set_rules(branch: Branch, control: str, text: str, **rules: Any) -> Edit:
+    """Return an edit that sets fields of one branch."""
+    fix = Fix(control=control, text=text, at=branch.at)
+    return edit_branches(fix, lambda other: replace(other, **rules) if is_same(other, branch) else other)
+
+
+def set_gate(gate: Gate, control: str, text: str, **settings: Any) -> Edit:
+    """Return an edit that sets fields of one gate."""
+    fix = Fix(control=control, text=text, at=gate.at)
+    return edit_gates(fix, lambda other: replace(other, **settings) if is_same(other, gate) else other)
+
+
+def edit_members(
+    fix: Fix, holder: Branch | Gate, change: Callable[[frozenset[str]], frozenset[str]]
+) -> Edit:
+    """Return an edit of the approvers of a gate, or of the writers of the repository that contains a branch."""
+
+    def changed(group: Group) -> Group:
+        return replace(group, accounts=change(group.accounts))
+
+    if isinstance(holder, Gate):
+        return edit_gates(
+            fix, lambda gate: replace(gate, approvers=changed(gate.approvers)) if is_same(gate, holder) else gate
+        )
+    at = holder.writers.at
+    return edit_branches(
+        fix, lambda branch: replace(branch, writers=changed(branch.writers)) if branch.writers.at == at else branch
+    )

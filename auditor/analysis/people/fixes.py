@@ -1,0 +1,90 @@
+"""Find a short list of fixes that make a service need more people, and prove it by counting again."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from auditor.analysis.people.counter import TOO_MANY, Counter, Solution, size_of
+from auditor.analysis.people.edits import Edit
+from auditor.analysis.people.permissions import Fix, Permissions
+from auditor.analysis.people.remedies import Remedy, list_remedies
+from auditor.analysis.people.routes import Path, list_paths, paths_through
+from auditor.analysis.people.staffing import list_staffing
+
+MOST_REMEDIES = 40
+
+
+class Stage(NamedTuple):
+    """A fix, and the permissions after it and all previous ones."""
+
+    fix: Fix
+    permissions: Permissions
+
+
+def find_fixes(permissions: Permissions, most: int, counter: Counter) -> list[Stage]:
+    """Return fixes after which `most` people are no longer proven to be enough, or none if there are no such fixes.
+
+    Evidence that could not be read gets no fixes, so `least` can stay the same.
+    """
+    chosen: list[tuple[Remedy, list[Stage]]] = []
+    current = permissions
+    while cheap := _find_cheap_path(current, most, counter):
+        attempts = ((remedy, _apply(remedy, current, counter)) for remedy in list_remedies(*cheap))
+        attempt = next((attempt for attempt in attempts if attempt[1]), None)
+        if not attempt or len(chosen) == MOST_REMEDIES:
+            return []
+        chosen.append(attempt)
+        current = attempt[1][-1].permissions
+    if counter.interval(current)[0] == TOO_MANY:
+        return []
+    # A later remedy can make an earlier one unnecessary.
+    for index in reversed(range(len(chosen) - 1)):
+        shorter = chosen[:index]
+        current = shorter[-1][1][-1].permissions if shorter else permissions
+        for remedy, _ in chosen[index + 1 :]:
+            if stages := _apply(remedy, current, counter):
+                shorter.append((remedy, stages))
+                current = stages[-1].permissions
+        if not _find_cheap_path(current, most, counter):
+            chosen = shorter
+    return [stage for _, stages in chosen for stage in stages]
+
+
+def _find_cheap_path(permissions: Permissions, most: int, counter: Counter) -> tuple[Path, Solution] | None:
+    """Return a path for which `most` people are proven to be enough."""
+    for path in list_paths(permissions):
+        solution = counter.proven(path.route)
+        if solution and size_of(solution) <= most:
+            return path, solution
+    return None
+
+
+def _apply(remedy: Remedy, before: Permissions, counter: Counter) -> list[Stage]:
+    """Apply a remedy, after adding the people that it needs. Return no stages if it changes nothing, or if a job that
+    could deploy has no regular deployment afterward."""
+    stages = _apply_edits(remedy, before)
+    after = stages[-1].permissions
+    if after == before:
+        return []
+    affected = [
+        index
+        for index, job in enumerate(before.jobs)
+        if job != after.jobs[index] and any(counter.possible(path.route) for path in paths_through(job))
+    ]
+    staffing: list[Edit] = []
+    for index in affected:
+        for edit in list_staffing(after.jobs[index], counter.directory):
+            staffing.append(edit)
+            after = edit.apply(after)
+    if staffing:
+        stages = _apply_edits((*staffing, *remedy), before)
+    jobs = stages[-1].permissions.jobs
+    return stages if all(counter.possible(paths_through(jobs[index])[0].route) for index in affected) else []
+
+
+def _apply_edits(edits: tuple[Edit, ...], permissions: Permissions) -> list[Stage]:
+    stages = []
+    for edit in edits:
+        permissions = edit.apply(permissions)
+        stages.append(Stage(edit.fix, permissions))
+    return stages

@@ -1,0 +1,154 @@
+"""Propose changes that close a path or make it need more people. `fixes.py` keeps those that work."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from msgspec.structs import replace
+
+from auditor.analysis.people import controls
+from auditor.analysis.people.accounts import count_accounts
+from auditor.analysis.people.counter import Solution, size_of
+from auditor.analysis.people.edits import Edit, edit_branches, edit_jobs, edit_members, is_same, set_gate, set_rules
+from auditor.analysis.people.permissions import Account, Branch, Bypass, DirectAccess, Fix, Gate, Job, Permissions
+from auditor.analysis.people.plans import EDIT, OWNER, REVIEW
+from auditor.analysis.people.routes import Path
+from auditor.analysis.people.steps import list_actors
+from auditor.analysis.people.words import count_noun, quote
+
+Remedy = tuple[Edit, ...]
+"""Edits that belong together."""
+MOST_SECOND_ACCOUNTS = 3
+"""With more second accounts in a group, requiring more approvals is a shorter fix than removing each of them."""
+
+
+def list_remedies(path: Path, solution: Solution) -> Iterator[Remedy]:
+    """Yield remedies for a proven path: first those that close a hole, then those that require more approvals."""
+    target, change, plan = path.target, path.route.change, solution.plan
+    if isinstance(target, DirectAccess):
+        yield (_remove_access(target.fix),)
+        return
+    assert change
+    branch = change.branch
+    for bypass in change.bypasses:
+        yield (_remove_bypass(branch, bypass),)
+    if branch.fix and target.protected:
+        yield (_limit_to_protected(branch.fix),)
+    if plan.review.workflow:
+        yield (_stop_workflow_approvals(branch),)
+    if not branch.fix and (edits := tuple(_complete_review_rules(branch))):
+        yield edits
+    yield from _remove_second_accounts(branch, solution)
+    for gate, bypassers, _ in plan.passages:
+        name, control = quote(gate.name), controls.ENVIRONMENTS if controls.is_environment(gate) else ""
+        if bypassers:
+            yield (set_gate(gate, control, f"Do not allow anybody to bypass the approval gate {name}.", bypass=None),)
+        elif controls.is_environment(gate) and not gate.excludes:
+            yield (set_gate(gate, control, f'Turn on "Prevent self-review" for {name}.', excludes="starter"),)
+    if path.type == "job file":
+        for gate in sorted(target.gates, key=lambda gate: -gate.required):
+            if not gate.kept_by_server and not gate.unread:
+                text = (
+                    f"Move the approval gate {quote(gate.name)} into a compliance policy of the CI server, so that a "
+                    "change to the pipeline file cannot remove it."
+                )
+                yield (set_gate(gate, "", text, kept_by_server=True),)
+    for gate, _, _ in plan.passages:
+        if gate.required == size_of(solution) and not controls.is_environment(gate):
+            text = f"Require {gate.required + 1} approvals in {quote(gate.name)}."
+            yield (set_gate(gate, controls.GATE_APPROVALS, text, required=gate.required + 1),)
+    if not branch.fix:
+        yield (_require_approvals(branch, max(branch.approvals, 1) + 1),)
+
+
+def _remove_access(fix: Fix) -> Edit:
+    def apply(permissions: Permissions) -> Permissions:
+        # The instruction does not cover members that could not be read.
+        kept = [
+            replace(access, group=replace(access.group, accounts=frozenset())) if access.fix == fix else access
+            for access in permissions.direct
+            if access.fix != fix or access.group.unread
+        ]
+        return replace(permissions, direct=tuple(kept))
+
+    return Edit(fix, apply)
+
+
+def _remove_bypass(branch: Branch, bypass: Bypass) -> Edit:
+    def change(other: Branch) -> Branch:
+        kept = tuple(entry for entry in other.bypasses if entry != bypass)
+        return replace(other, bypasses=kept) if is_same(other, branch) else other
+
+    text = f"Do not allow {bypass.group.name} to bypass the rules of {branch.name}."
+    return edit_branches(Fix(control=controls.NO_BYPASS, text=text, at=bypass.at), change)
+
+
+def _limit_to_protected(fix: Fix) -> Edit:
+    def change(job: Job) -> Job:
+        if not job.protected:
+            return job
+        source = job.protected if job.source.fix == fix else job.source
+        definition = job.protected if job.definition and job.definition.fix == fix else job.definition
+        return replace(job, source=source, definition=definition)
+
+    return edit_jobs(fix, change)
+
+
+def _stop_workflow_approvals(branch: Branch) -> Edit:
+    at = branch.workflows_approve
+    text = 'Turn off "Allow GitHub Actions to create and approve pull requests".'
+    return edit_branches(
+        Fix(control=controls.NO_BYPASS, text=text, at=at or branch.at),
+        lambda other: replace(other, workflows_approve=None) if other.workflows_approve == at else other,
+    )
+
+
+def _complete_review_rules(branch: Branch) -> Iterator[Edit]:
+    """Yield the settings that a review needs to cover the final state. Each closes one trick of a single person."""
+    name = branch.name
+    if not branch.pull_request:
+        yield set_rules(branch, controls.PULL_REQUEST, f"Require a pull request for {name}.", pull_request=True)
+    if not branch.approvals:
+        yield _require_approvals(branch, 1)
+    if not branch.dismisses_stale:
+        text = f"Dismiss stale approvals of pull requests into {name} when new commits are pushed."
+        yield set_rules(branch, controls.STALE_APPROVALS, text, dismisses_stale=True)
+    if not branch.last_push:
+        text = f"Require approval of the most recent push to pull requests into {name}."
+        yield set_rules(branch, controls.LAST_PUSH, text, last_push=True)
+
+
+def _require_approvals(branch: Branch, number: int) -> Edit:
+    text = f"Require {count_noun(number, 'approval')} for pull requests into {branch.name}."
+    return set_rules(branch, controls.APPROVALS, text, approvals=number)
+
+
+def _remove_second_accounts(branch: Branch, solution: Solution) -> Iterator[Remedy]:
+    """Yield the removal of an account with which one person acts twice in a review or gate."""
+    actors = list_actors(solution)
+    holders: list[tuple[Branch | Gate, tuple[str, ...]]] = [(branch, (EDIT, OWNER, REVIEW))]
+    holders += [(gate, (role,)) for gate, _, role in solution.plan.passages]
+    for holder, roles in holders:
+        group = holder.writers if isinstance(holder, Branch) else holder.approvers
+        seconds = tuple(entry for entry in solution.run.members(group) if entry[0].shared or entry[0].position)
+        if count_accounts(seconds) > MOST_SECOND_ACCOUNTS:
+            continue
+        used: dict[str, set[Account]] = {}
+        for actor in (actor for role in roles for actor in actors.get(role, ())):
+            if actor.account in group.accounts:
+                used.setdefault(actor.person, set()).add(actor.account)
+        shared = {layer.shared for layer, _ in seconds}
+        for person, accounts in used.items():
+            if len(accounts) > 1:
+                # A shared account goes first, and the account with the name of the person goes last.
+                ranks = [(name in shared, name.partition(":")[2] != person.lower(), name) for name in accounts]
+                yield (_remove_account(holder, max(ranks)[-1], person),)
+
+
+def _remove_account(holder: Branch | Gate, account: Account, person: str) -> Edit:
+    if isinstance(holder, Branch):
+        what, at = "write access", holder.writers.at
+    else:
+        what, at = f"the permission to approve {quote(holder.name)}", holder.approvers.at
+    text = f"Remove {what} from `{account.partition(':')[2]}`, which `{person}` can use as a second account."
+    return edit_members(Fix(control="", text=text, at=at), holder, lambda accounts: accounts - {account})
