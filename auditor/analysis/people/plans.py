@@ -86,11 +86,11 @@ def _editors(branch: Branch, run: Run) -> Accounts:
 
 def _mergers(change: Change, run: Run) -> Accounts:
     """Return the accounts that can merge. A bypass does not lift push restrictions, which do not apply to keys."""
-    pushers = change.branch.pushers
-    groups = [bypass.group for bypass in change.bypasses] or [pushers or change.branch.writers]
-    if pushers and change.bypasses and groups[0].system == pushers.system:
-        groups.append(pushers)
-    mergers = run.members(groups[0])
-    for group in groups[1:]:
-        mergers = intersect(mergers, run.members(group))
+    branch, pushers = change.branch, change.branch.pushers
+    mergers = run.members(pushers or branch.writers)
+    for bypass in branch.bypasses:
+        if not pushers or bypass.group.system != pushers.system:
+            mergers = unite(mergers, run.members(bypass.group))
+    for bypass in change.bypasses:
+        mergers = intersect(mergers, run.members(bypass.group))
     return mergers

@@ -1,0 +1,61 @@
+"""The count for a large organization."""
+
+import time
+from random import Random
+
+import pytest
+from msgspec.structs import replace
+
+from auditor.analysis.people import count_people
+from auditor.analysis.people.permissions import People, Permissions
+from auditor.model.place import At
+from tests.people.building import any_branch, branch, bypass, direct, gate, group, job
+
+
+def create_organization(services):
+    """Return services of 2,000 people: most are declared, some have two accounts, and some share machine accounts."""
+    random = Random(1)
+    names = [f"user{number}" for number in range(2000)]
+    holders = {f"{system}:{n}": frozenset([n]) for n in names[:1800] for system in ("github", "gocdnext", "cluster")}
+    holders |= {f"github:{name}-admin": frozenset([name]) for name in names[:40]}
+    holders |= {f"github:bot{number}": frozenset(random.sample(names[:1800], 3)) for number in range(20)}
+    people = People(holders)
+    everybody, maintainers = group(names), group(names, "gocdnext")
+    for number in range(services):
+
+        def team(system, size, gap=""):
+            return group(random.sample(names, size), system, gap=gap)
+
+        at = At(source=f"service{number}")
+        writers = everybody if number % 2 else team("github", 60, "writers" if number % 10 == 0 else "")
+        administrators = bypass(group(random.sample(names, 3), gap="bypass" if number % 7 == 0 else ""))
+        main = branch(
+            replace(writers, at=at),
+            approvals=random.randint(1, 2),
+            dismisses_stale=random.random() < 0.8,
+            last_push=random.random() < 0.8,
+            code_owner_review=True,
+            bypasses=(administrators,) if number % 3 == 0 else (),
+        )
+        owners = (group([name[7:] for name in sorted(writers.accounts)[number % 50 :][:8]]),)
+        files = {"definition": main, "definition_owners": owners, "at": at}
+        release = team("gocdnext", 12)
+        jobs = [
+            job(main, gate(release, 3), gate(team("gocdnext", 5), name="sre"), starters=maintainers, **files),
+            job(main, gate(release, 2, "migrate"), name="prod/migrate", starters=release, **files),
+            job(main, gate(team("github", 6), name="production", kept_by_server=True, excludes="starter"), **files),
+        ]
+        if number % 5 == 0:
+            jobs.append(job(any_branch(main.writers), name="preview/deploy", protected=main))
+        access = (direct("cluster", team("cluster", 10)),) if number % 4 == 0 else ()
+        yield Permissions(people=people, jobs=tuple(jobs), direct=access)
+
+
+@pytest.mark.slow
+def test_a_thousand_services_take_less_than_ten_seconds_of_processor_time():
+    services = list(create_organization(1000))
+    start = time.process_time()
+    counts = [count_people(service) for service in services]
+    assert time.process_time() - start < 10
+    assert {count.most for count in counts} >= {1, 2, 3}
+    assert all(count.fixes for count in counts)
