@@ -14,7 +14,7 @@ from auditor.analysis.people.counter import TOO_MANY, Counter
 from auditor.analysis.people.fixes import find_fixes
 from auditor.analysis.people.paths import describe_paths
 from auditor.analysis.people.permissions import Permissions, Unread
-from auditor.analysis.people.routes import list_paths
+from auditor.analysis.people.routes import list_routes
 from auditor.model.facts.services import ProductionPath, ProvenFix
 
 
@@ -34,8 +34,9 @@ class Count(Struct, frozen=True, kw_only=True):
 def count_people(permissions: Permissions) -> Count:
     """Return the smallest number of people that can change the service, with all paths."""
     counter = Counter(permissions.people)
+    paths = describe_paths(permissions, counter)
     least, most = counter.interval(permissions)
-    routes = dict.fromkeys(path.route for path in list_paths(permissions))
+    routes = list_routes(permissions)
     gaps = [gap for route in routes for part in counter.decisive_unread(route, most or TOO_MANY) for gap in part]
     fixes = []
     for fix, fixed in find_fixes(permissions, most, counter) if most else ():
@@ -44,7 +45,7 @@ def count_people(permissions: Permissions) -> Count:
     return Count(
         least=least,
         most=most,
-        paths=describe_paths(permissions, counter),
+        paths=paths,
         fixes=fixes,
         unread=tuple(dict.fromkeys(gaps)),
     )

@@ -7,9 +7,9 @@ from typing import NamedTuple
 from auditor.analysis.people.accounts import directory_of
 from auditor.analysis.people.permissions import People, Permissions, Unread
 from auditor.analysis.people.plans import Plan, list_plans
-from auditor.analysis.people.routes import Route, list_paths
+from auditor.analysis.people.routes import Route, list_routes
 from auditor.analysis.people.runs import UNDECLARED, Run, list_unread
-from auditor.analysis.people.search import Cast, Role, find_cast
+from auditor.analysis.people.search import Cast, can_cast, find_cast
 from auditor.model.facts.services import MOST_PEOPLE
 
 TOO_MANY = MOST_PEOPLE + 1
@@ -35,50 +35,63 @@ class Counter:
     def __init__(self, people: People) -> None:
         self.directory = directory_of(people)
         self._unread: dict[Route, list[Unread]] = {}
-        self._solutions: dict[tuple[Route, frozenset[Unread]], Solution | None] = {}
-        self._casts: dict[tuple[tuple[Role, ...], bool], Cast | None] = {}
+        self._solutions: dict[tuple[Route, frozenset[Unread]], Solution] = {}
+        self._not_enough: dict[tuple[Route, frozenset[Unread]], int] = {}
 
-    def proven(self, route: Route) -> Solution | None:
-        """Return the solution of the closed run."""
-        return self._solve(route, frozenset())
+    def proven(self, route: Route, most: int = MOST_PEOPLE) -> Solution | None:
+        """Return the solution of the closed run, if it has at most `most` people."""
+        return self._solve(route, frozenset(), most)
 
-    def possible(self, route: Route) -> Solution | None:
-        """Return the solution of the open run."""
-        return self._solve(route, frozenset(self._list_unread(route)))
+    def possible(self, route: Route, most: int = MOST_PEOPLE) -> Solution | None:
+        """Return the solution of the open run, if it has at most `most` people."""
+        proven = self.proven(route, most)
+        opened = frozenset(self._list_unread(route))
+        return (self._solve(route, opened, min(most, size_of(proven) - 1)) if opened else None) or proven
+
+    def exists(self, route: Route) -> bool:
+        """Return whether any number of people can take a route in the open run."""
+        if (route, frozenset()) in self._solutions:
+            return True
+        # The closed run is tried first only because it is faster.
+        runs = (Run(self.directory, frozenset(self._list_unread(route) if opens else ())) for opens in (False, True))
+        return any(can_cast(plan.roles, run.opens(UNDECLARED)) for run in runs for plan in list_plans(route, run))
 
     def interval(self, permissions: Permissions) -> tuple[int, int]:
         """Return `least` and `most` of a service."""
-        routes = {path.route for path in list_paths(permissions)}
-        least = min((size_of(self.possible(route)) for route in routes), default=TOO_MANY)
-        most = min((size_of(self.proven(route)) for route in routes), default=TOO_MANY)
+        # Routes with few approvals come first: the lower the number so far, the shorter each later search.
+        routes = sorted(list_routes(permissions), key=lambda route: sum(gate.required for gate in route.gates))
+        most = TOO_MANY
+        for route in routes:
+            most = min(most, size_of(self.proven(route, most - 1)))
+        least = most
+        for route in routes:
+            least = min(least, size_of(self.possible(route, least - 1)))
         return least, 0 if most == TOO_MANY else most
 
-    def decisive_unread(self, route: Route, proven: int) -> list[Unread]:
-        """Return the unread evidence that lets a route need fewer than `proven` people, alone or in combination."""
-        least = size_of(self.possible(route))
-        if least >= proven:
+    def decisive_unread(self, route: Route, most: int) -> list[Unread]:
+        """Return the unread evidence that lets a route need fewer than `most` people, alone or in combination."""
+        least = size_of(self.possible(route, most - 1))
+        if least >= most:
             return []
         parts = self._list_unread(route)
         needed = frozenset(parts)
         for part in reversed(parts):
-            if size_of(self._solve(route, needed - {part})) == least:
+            if self._solve(route, needed - {part}, least):
                 needed -= {part}
-        return [part for part in parts if part in needed or size_of(self._solve(route, frozenset([part]))) < proven]
+        return [part for part in parts if part in needed or self._solve(route, frozenset([part]), most - 1)]
 
     def _list_unread(self, route: Route) -> list[Unread]:
         if route not in self._unread:
             self._unread[route] = list_unread(route, self.directory)
         return self._unread[route]
 
-    def _solve(self, route: Route, opened: frozenset[Unread]) -> Solution | None:
-        if (route, opened) not in self._solutions:
-            run, best = Run(self.directory, opened), None
+    def _solve(self, route: Route, opened: frozenset[Unread], most: int) -> Solution | None:
+        key = (route, opened)
+        best = self._solutions.get(key)
+        if not best and most > self._not_enough.get(key, 0):
+            run = Run(self.directory, opened)
             for plan in list_plans(route, run):
-                key = (plan.roles, run.opens(UNDECLARED))
-                if key not in self._casts:
-                    self._casts[key] = find_cast(*key)
-                cast = self._casts[key]
-                if cast and len(cast.seats) < size_of(best):
-                    best = Solution(plan, cast, run)
-            self._solutions[route, opened] = best
-        return self._solutions[route, opened]
+                if cast := find_cast(plan.roles, run.opens(UNDECLARED), min(most, size_of(best) - 1)):
+                    best = self._solutions[key] = Solution(plan, cast, run)
+            self._not_enough[key] = min(most, size_of(best) - 1)
+        return best if size_of(best) <= most else None

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from auditor.analysis.people.counter import TOO_MANY, Counter, Solution, size_of
+from auditor.analysis.people.counter import Counter, Solution
 from auditor.analysis.people.edits import Edit
 from auditor.analysis.people.permissions import Fix, Permissions
 from auditor.analysis.people.remedies import Remedy, list_remedies
-from auditor.analysis.people.routes import Path, list_paths, paths_through
+from auditor.analysis.people.routes import Path, list_paths, list_routes, paths_through
 from auditor.analysis.people.staffing import list_staffing
 
 MOST_REMEDIES = 40
@@ -35,7 +35,7 @@ def find_fixes(permissions: Permissions, most: int, counter: Counter) -> list[St
             return []
         chosen.append(attempt)
         current = attempt[1][-1].permissions
-    if counter.interval(current)[0] == TOO_MANY:
+    if not any(map(counter.exists, list_routes(current))):
         return []
     # A later remedy can make an earlier one unnecessary.
     for index in reversed(range(len(chosen) - 1)):
@@ -53,8 +53,7 @@ def find_fixes(permissions: Permissions, most: int, counter: Counter) -> list[St
 def _find_cheap_path(permissions: Permissions, most: int, counter: Counter) -> tuple[Path, Solution] | None:
     """Return a path for which `most` people are proven to be enough."""
     for path in list_paths(permissions):
-        solution = counter.proven(path.route)
-        if solution and size_of(solution) <= most:
+        if solution := counter.proven(path.route, most):
             return path, solution
     return None
 
@@ -69,7 +68,7 @@ def _apply(remedy: Remedy, before: Permissions, counter: Counter) -> list[Stage]
     affected = [
         index
         for index, job in enumerate(before.jobs)
-        if job != after.jobs[index] and any(counter.possible(path.route) for path in paths_through(job))
+        if job != after.jobs[index] and any(counter.exists(path.route) for path in paths_through(job))
     ]
     staffing: list[Edit] = []
     for index in affected:
@@ -79,7 +78,7 @@ def _apply(remedy: Remedy, before: Permissions, counter: Counter) -> list[Stage]
     if staffing:
         stages = _apply_edits((*staffing, *remedy), before)
     jobs = stages[-1].permissions.jobs
-    return stages if all(counter.possible(paths_through(jobs[index])[0].route) for index in affected) else []
+    return stages if all(counter.exists(paths_through(jobs[index])[0].route) for index in affected) else []
 
 
 def _apply_edits(edits: tuple[Edit, ...], permissions: Permissions) -> list[Stage]:

@@ -79,6 +79,11 @@ def list_paths(permissions: Permissions) -> Iterator[Path]:
         yield Path(access.type, Route(starters=(access.group,), gates=access.gates), access)
 
 
+def list_routes(permissions: Permissions) -> list[Route]:
+    """Return the different routes of all paths."""
+    return list(dict.fromkeys(path.route for path in list_paths(permissions)))
+
+
 @lru_cache(maxsize=256)
 def paths_through(job: Job) -> tuple[Path, ...]:
     """Return the paths through a job. The first one is the regular deployment."""

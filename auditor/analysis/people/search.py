@@ -9,7 +9,6 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from auditor.analysis.people.accounts import ANYBODY, Accounts, Layer, bits_of, count_accounts
-from auditor.model.facts.services import MOST_PEOPLE
 
 
 class Role(NamedTuple):
@@ -36,24 +35,55 @@ class Cast(NamedTuple):
     """Name of a role -> the number of the seat and the layer of each account that fills it."""
 
 
-def find_cast(roles: tuple[Role, ...], links_accounts: bool) -> Cast | None:
-    """Return the smallest cast, or None if `MOST_PEOPLE` are not enough. With `links_accounts`, one person can have an
+def find_cast(roles: tuple[Role, ...], links_accounts: bool, most: int) -> Cast | None:
+    """Return the smallest cast, or None if `most` people are not enough. With `links_accounts`, one person can have an
     undeclared account in each system."""
-    if any(role.number > count_accounts(role.accounts) for role in roles):
-        return None
-    search = _Search(roles, links_accounts)
-    for limit in range(1, MOST_PEOPLE + 1):
-        if search.fill(0, limit):
+    ordered = _order_roles(roles)
+    limits = range(_estimate_seats(ordered, links_accounts), most + 1) if ordered else None
+    if limits:
+        search = _Search(ordered, links_accounts)
+        if any(search.fill(0, limit) for limit in limits):
             chosen = iter(_choose_people(search.masks()) or ())
             return Cast([{home: next(chosen) for home in seat} for seat in search.seats], search.parts)
     return None
 
 
+def can_cast(roles: tuple[Role, ...], links_accounts: bool) -> bool:
+    """Return whether any number of people can fill the roles."""
+    ordered = _order_roles(roles)
+    return bool(ordered) and _Search(ordered, links_accounts).fill(0, sum(role.number for role in roles))
+
+
+def _order_roles(roles: tuple[Role, ...]) -> list[Role]:
+    """Return the roles with the fewest accounts first, because they end a search soonest. Return none if a role has
+    too few accounts."""
+    sizes = {role.name: count_accounts(role.accounts) for role in roles}
+    if any(role.number > sizes[role.name] for role in roles):
+        return []
+    return sorted(roles, key=lambda role: sizes[role.name])
+
+
+def _estimate_seats(roles: list[Role], links_accounts: bool) -> int:
+    """Return a lower bound: the sum of the people that roles without a common person need."""
+    total, counted, has_linked = 0, 0, False
+    for role in roles:
+        people, homes, has_second_accounts = 0, set(), False
+        for layer, mask in role.accounts:
+            has_second_accounts |= bool(people & mask)
+            people |= mask
+            if links_accounts and layer.home:
+                homes.add(layer.home)
+        if not people & counted and not (homes and has_linked):
+            counted |= people
+            has_linked |= bool(homes)
+            total += 1 if has_second_accounts or len(homes) > 1 else role.number
+    return total
+
+
 class _Search:
-    def __init__(self, roles: tuple[Role, ...], links_accounts: bool) -> None:
+    def __init__(self, roles: list[Role], links_accounts: bool) -> None:
         self.links_accounts = links_accounts
-        # Large roles come first, because they show soonest that there are too few seats.
-        self.slots = [role for role in sorted(roles, key=lambda role: -role.number) for _ in range(role.number)]
+        self.slots = [role for role in roles for _ in range(role.number)]
         self.seats: list[Seat] = []
         self.parts: dict[str, list[tuple[int, Layer]]] = {role.name: [] for role in roles}
         self.conflicts = {role.name: [role.name, *role.excludes] for role in roles}
@@ -102,11 +132,14 @@ def _choose_people(masks: list[int]) -> list[int] | None:
     users: dict[int, int] = {}
 
     def place(index: int, tried: set[int]) -> bool:
-        free = masks[index] & ~sum(users)
-        for bit in bits_of(free or masks[index]):
+        for bit in bits_of(masks[index]):
+            if bit not in users:
+                users[bit], chosen[index] = index, bit
+                return True
+        for bit in bits_of(masks[index]):
             if bit not in tried:
                 tried.add(bit)
-                if free or place(users[bit], tried):
+                if place(users[bit], tried):
                     users[bit], chosen[index] = index, bit
                     return True
         return False
