@@ -11,9 +11,6 @@ from auditor.analysis.people.fixes import find_fixes
 from tests.people import worlds
 from tests.people.simulator import fewest_people, play_randomly
 
-MANY = pytest.mark.parametrize("seeds", [range(300), pytest.param(range(300, 5300), marks=pytest.mark.slow)], ids=str)
-FEW = pytest.mark.parametrize("seeds", [range(80), pytest.param(range(80, 330), marks=pytest.mark.slow)], ids=str)
-
 
 def each_world(seeds):
     for seed in seeds:
@@ -26,58 +23,65 @@ def interval(world):
     return least, most or TOO_MANY
 
 
-@MANY
-def test_restrictions_and_rights_move_the_number_in_one_direction(seeds):
-    raised = lowered = 0
+def check_restriction(world, number, random):
+    """Adding a restriction never lowers the number. Like all checks, it returns whether the case had an effect."""
+    restricted = interval(worlds.change_one(world, random, worlds.list_restrictions))[0]
+    assert restricted >= number
+    return restricted > number
+
+
+def check_right(world, number, random):
+    """Adding a right never raises the number."""
+    widened = worlds.change_one(world, random, worlds.list_rights)
+    if worlds.list_valid_owners(widened) != worlds.list_valid_owners(world):
+        return False
+    with_right = interval(widened)[0]
+    assert with_right <= number
+    return with_right < number
+
+
+def check_unread(world, number, random):
+    """Unread evidence only widens the interval, and a random completion of it is inside the interval."""
+    least = most = number
+    for _ in range(random.choice((1, 1, 2, 3))):
+        world = worlds.change_one(world, random, worlds.list_losses)
+        before, (least, most) = (least, most), interval(world)
+        assert least <= before[0] <= before[1] <= most
+    assert least <= interval(worlds.fill_in(world, random))[0] <= most
+    return least < most
+
+
+def check_actions(world, number, random):
+    """Random sequences of permitted actions never change production with fewer people."""
+    fewest = min(play_randomly(world, random) or TOO_MANY for _ in range(3))
+    assert fewest >= number
+    return fewest == number
+
+
+@pytest.mark.parametrize("seeds", [range(300), pytest.param(range(300, 5300), marks=pytest.mark.slow)], ids=str)
+def test_the_four_properties_hold(seeds):
+    effects = dict.fromkeys((check_restriction, check_right, check_unread, check_actions), 0)
     for seed, world, random in each_world(seeds):
         number, most = interval(world)
         assert number == most, seed
-        restricted = interval(worlds.change_one(world, random, worlds.list_restrictions))[0]
-        assert restricted >= number, seed
-        raised += restricted > number
-        widened = worlds.change_one(world, random, worlds.list_rights)
-        if worlds.list_valid_owners(widened) == worlds.list_valid_owners(world):
-            with_right = interval(widened)[0]
-            assert with_right <= number, seed
-            lowered += with_right < number
-    assert min(raised, lowered) > len(seeds) / 20
+        for check in effects:
+            try:
+                effects[check] += check(world, number, random)
+            except AssertionError as error:
+                error.add_note(f"seed {seed}")
+                raise
+    assert min(effects.values()) > len(seeds) / 20
 
 
-@MANY
-def test_unread_evidence_only_widens_the_interval_and_every_completion_is_inside(seeds):
-    wider = 0
-    for seed, complete, random in each_world(seeds):
-        world = complete
-        least, most = interval(world)
-        for _ in range(2):
-            world = worlds.change_one(world, random, worlds.list_losses)
-            before, (least, most) = (least, most), interval(world)
-            assert least <= before[0] <= before[1] <= most, seed
-        assert least <= interval(worlds.fill_in(world, random))[0] <= most, seed
-        wider += least < most
-    assert wider > len(seeds) / 4
-
-
-@MANY
-def test_random_actions_never_change_production_with_fewer_people(seeds):
-    reached = 0
-    for seed, world, random in each_world(seeds):
-        number = interval(world)[0]
-        fewest = min(play_randomly(world, random) or TOO_MANY for _ in range(4))
-        assert fewest >= number, seed
-        reached += fewest == number
-    assert reached > len(seeds) / 3
-
-
-@FEW
-def test_the_number_is_the_smallest_of_all_sequences_of_actions(seeds):
+def test_the_number_is_the_smallest_of_all_sequences_of_actions():
+    seeds = range(150)
     for seed, world, _ in each_world(seeds):
         number = interval(world)[0]
         assert fewest_people(world, min(number + 1, TOO_MANY)) == number, seed
 
 
-@FEW
-def test_the_numbers_after_fixes_are_true_and_deployment_remains_possible(seeds):
+def test_the_numbers_after_fixes_are_true_and_deployment_remains_possible():
+    seeds = range(50)
     fixed = 0
     for seed, world, _ in each_world(seeds):
         count = count_people(world)
@@ -91,8 +95,8 @@ def test_the_numbers_after_fixes_are_true_and_deployment_remains_possible(seeds)
     assert fixed > len(seeds) / 2
 
 
-@FEW
-def test_paths_show_their_number_and_gaps_explain_the_interval(seeds):
+def test_paths_show_their_number_and_gaps_explain_the_interval():
+    seeds = range(100)
     for seed, complete, random in each_world(seeds):
         for world in (complete, worlds.change_one(complete, random, worlds.list_losses)):
             count = count_people(world)

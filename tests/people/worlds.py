@@ -1,15 +1,35 @@
 """Random small organizations, and random changes to them."""
 
+from functools import lru_cache
 from itertools import count
 
-from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Bypass, DirectAccess, Gate, Group, Job, People, Permissions
-from tests.people.building import AT, REQUIREMENTS, any_branch, branch, bypass, direct, gate, group, job, service, unread
+from tests.people.building import (
+    AT,
+    REQUIREMENTS,
+    any_branch,
+    branch,
+    bypass,
+    direct,
+    gate,
+    group,
+    job,
+    service,
+    unread,
+)
 
 NAMES = ["ana", "ben", "cho", "dan"]
-PARTS = (Permissions, Job, DirectAccess, Branch, Bypass, Gate, Group)
+NESTED = {
+    Permissions: ("jobs", "direct"),
+    Job: ("source", "owners", "protected", "starters", "gates", "definition", "definition_owners"),
+    DirectAccess: ("group", "gates"),
+    Branch: ("writers", "pushers", "bypasses"),
+    Bypass: ("group",),
+    Gate: ("approvers", "bypass"),
+    Group: (),
+}
 
 
 def create_world(random):
@@ -79,24 +99,22 @@ def create_world(random):
     return service(*parts, holders=holders)
 
 
-def rewrite(part, change):
+def rewrite(world, change):
     """Apply a function to each part of the permissions. Equal parts get the same result."""
     results = {}
 
     def visit(value):
-        if isinstance(value, tuple):
+        if type(value) is tuple:
             return tuple(map(visit, value))
-        if not isinstance(value, PARTS):
-            return value
-        if value not in results:
-            fields = {name: getattr(value, name) for name in value.__struct_fields__}
-            nested = {name: visit(field) for name, field in fields.items() if isinstance(field, (tuple, Struct))}
-            results[value] = change(replace(value, **nested))
-        return results[value]
+        if value is not None and value not in results:
+            nested = {name: visit(getattr(value, name)) for name in NESTED[type(value)]}
+            results[value] = change(replace(value, **nested) if nested else value)
+        return results.get(value)
 
-    return visit(part)
+    return visit(world)
 
 
+@lru_cache(maxsize=4)
 def list_parts(world):
     parts = []
     rewrite(world, lambda part: parts.append(part) or part)
@@ -104,9 +122,12 @@ def list_parts(world):
 
 
 def change_one(world, random, list_changes):
-    """Apply one of the changes that `list_changes` yields for the parts, as values of fields."""
-    options = [(part, fields) for part in list_parts(world) for fields in list_changes(part, world, random)]
-    chosen, fields = random.choice(options)
+    """Apply one of the changes that `list_changes` yields for a random part, as values of fields."""
+    options = []
+    while not options:
+        chosen = random.choice(list_parts(world))
+        options = list(list_changes(chosen, world, random))
+    fields = random.choice(options)
     return rewrite(world, lambda part: replace(part, **fields) if part == chosen else part)
 
 

@@ -79,8 +79,9 @@ class Directory:
         self._names: list[str] = []
         self._bits: dict[str, int] = {}
         self._places: dict[Account, list[tuple[Layer, int]]] = {}
-        self._accounts: dict[tuple[Layer, int], Account] = {}
+        self._accounts: dict[tuple[str, int, int], Account] = {}
         self._known: dict[frozenset[Account], Accounts] = {}
+        self._certain: dict[frozenset[Account], Accounts] = {}
         self._everybody: dict[str, Accounts] = {}
         self._held = frozenset(people.holders)
         positions: Counter[tuple[str, str]] = Counter()
@@ -101,7 +102,8 @@ class Directory:
             self._bits[person] = len(self._names)
             self._names.append(person)
         self._places.setdefault(account, []).append((layer, 1 << self._bits[person]))
-        self._accounts[layer, self._bits[person]] = account
+        if not layer.shared:
+            self._accounts[layer.system, layer.position, self._bits[person]] = account
 
     def known(self, accounts: frozenset[Account]) -> Accounts:
         """Return the masks of these accounts."""
@@ -115,6 +117,15 @@ class Directory:
             self._known[accounts] = tuple(sorted(masks.items()))
         return self._known[accounts]
 
+    def certain(self, accounts: frozenset[Account]) -> Accounts:
+        """Return the masks for the closed run. It treats all people as declared, so that fewer layers are searched."""
+        if accounts not in self._certain:
+            masks: Accounts = ()
+            for layer, mask in self.known(accounts):
+                masks = unite(masks, ((Layer(layer.shared, layer.position, layer.system, ""), mask),))
+            self._certain[accounts] = masks
+        return self._certain[accounts]
+
     def possible(self, group: Group) -> Accounts:
         """Return the known accounts of a group and all other accounts of its system."""
         system = group.system
@@ -126,7 +137,7 @@ class Directory:
     def actor(self, layer: Layer, bit: int) -> Actor:
         """Return the person with this bit, and the person's account in a layer."""
         index = bit.bit_length() - 1
-        return Actor(self._names[index], self._accounts[layer, index])
+        return Actor(self._names[index], layer.shared or self._accounts[layer.system, layer.position, index])
 
     def actors(self, accounts: Accounts) -> Iterator[Actor]:
         """Yield the holders of the accounts. The sequence is endless if the set includes unnamed people."""

@@ -1,19 +1,26 @@
-"""The IDs of the controls that close paths."""
+"""The controls that close paths, and what they apply to."""
 
 from __future__ import annotations
 
-from auditor.analysis.people.permissions import Gate
+from auditor.analysis.people.permissions import Branch, Gate
 
 PULL_REQUEST = "branches.pull_request_required"
 APPROVALS = "branches.approvals_required"
 STALE_APPROVALS = "branches.stale_approvals_dismissed"
 LAST_PUSH = "branches.last_push_approved"
 NO_BYPASS = "branches.no_bypass"
+TAGS = "branches.tags_restricted"
+SCOPED = "credentials.scoped"
 CODE_OWNERS = "duties.code_owners_cover_risk"
 GATED = "duties.production_gated"
 GATE_APPROVALS = "duties.gate_quorum"
 APPROVERS = "duties.approvers_staffed"
 ENVIRONMENTS = "duties.environments_guarded"
+
+
+def is_single_branch(branch: Branch) -> bool:
+    """Return whether review rules can protect a reference, unlike "any branch" or tags."""
+    return not branch.fix and branch.name.startswith("`")
 
 
 def is_environment(gate: Gate) -> bool:

@@ -63,9 +63,7 @@ def set_gate(gate: Gate, control: str, text: str, **settings: Any) -> Edit:
     return edit_gates(fix, lambda other: replace(other, **settings) if is_same(other, gate) else other)
 
 
-def edit_members(
-    fix: Fix, holder: Branch | Gate, change: Callable[[frozenset[str]], frozenset[str]]
-) -> Edit:
+def edit_members(fix: Fix, holder: Branch | Gate, change: Callable[[frozenset[str]], frozenset[str]]) -> Edit:
     """Return an edit of the approvers of a gate, or of the writers of the repository that contains a branch."""
 
     def changed(group: Group) -> Group:

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from auditor.analysis.people.counter import Counter, Solution
 from auditor.analysis.people.edits import Edit
-from auditor.analysis.people.permissions import Fix, Permissions
+from auditor.analysis.people.permissions import Fix, Job, Permissions
 from auditor.analysis.people.remedies import Remedy, list_remedies
 from auditor.analysis.people.routes import Path, list_paths, list_routes, paths_through
 from auditor.analysis.people.staffing import list_staffing
@@ -29,7 +29,7 @@ def find_fixes(permissions: Permissions, most: int, counter: Counter) -> list[St
     chosen: list[tuple[Remedy, list[Stage]]] = []
     current = permissions
     while cheap := _find_cheap_path(current, most, counter):
-        attempts = ((remedy, _apply(remedy, current, counter)) for remedy in list_remedies(*cheap))
+        attempts = ((remedy, _apply(remedy, current, counter)) for remedy in list_remedies(*cheap, current))
         attempt = next((attempt for attempt in attempts if attempt[1]), None)
         if not attempt or len(chosen) == MOST_REMEDIES:
             return []
@@ -65,20 +65,24 @@ def _apply(remedy: Remedy, before: Permissions, counter: Counter) -> list[Stage]
     after = stages[-1].permissions
     if after == before:
         return []
-    affected = [
-        index
-        for index, job in enumerate(before.jobs)
-        if job != after.jobs[index] and any(counter.exists(path.route) for path in paths_through(job))
-    ]
+    changed = [index for index, job in enumerate(before.jobs) if job != after.jobs[index]]
     staffing: list[Edit] = []
-    for index in affected:
+    for index in changed:
         for edit in list_staffing(after.jobs[index], counter.directory):
-            staffing.append(edit)
-            after = edit.apply(after)
+            if _can_deploy(before.jobs[index], counter):
+                staffing.append(edit)
+                after = edit.apply(after)
     if staffing:
         stages = _apply_edits((*staffing, *remedy), before)
-    jobs = stages[-1].permissions.jobs
-    return stages if all(counter.exists(paths_through(jobs[index])[0].route) for index in affected) else []
+    for index in changed:
+        regular = paths_through(stages[-1].permissions.jobs[index])[0]
+        if not counter.exists(regular.route) and _can_deploy(before.jobs[index], counter):
+            return []
+    return stages
+
+
+def _can_deploy(job: Job, counter: Counter) -> bool:
+    return any(counter.exists(path.route) for path in paths_through(job))
 
 
 def _apply_edits(edits: tuple[Edit, ...], permissions: Permissions) -> list[Stage]:

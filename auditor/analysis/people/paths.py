@@ -110,6 +110,8 @@ def _list_controls(path: Path, plan: Plan) -> Iterator[str]:
         yield controls.NO_BYPASS
     if branch.fix:
         yield branch.fix.control
+    elif not controls.is_single_branch(branch):
+        yield controls.TAGS if branch.name.startswith("a tag") else controls.SCOPED
     elif not change.bypasses:
         if not branch.pull_request:
             yield controls.PULL_REQUEST

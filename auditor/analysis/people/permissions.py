@@ -69,7 +69,8 @@ class Branch(Struct, frozen=True, kw_only=True, cache_hash=True):
     """A branch with all its rules combined, or other Git references that a job runs: any branch, or tags."""
 
     name: str
-    """Description, such as "`main`", "any branch" or "a tag `v*`"."""
+    """Description, such as "`main`", "any branch" or "a tag `v*`". Only that of a single branch starts with a
+    backtick."""
     writers: Group
     """Accounts that can push to the repository and approve pull requests."""
     pushers: Group | None = None
@@ -152,7 +153,7 @@ class DirectAccess(Struct, frozen=True, kw_only=True):
     gates: tuple[Gate, ...] = ()
     """Approval gates that the CI server adds to every pipeline."""
     fix: Fix
-    """How to remove the permission."""
+    """How to remove the permission. After this fix, the count assumes that no known member has it."""
 
 
 class Permissions(Struct, frozen=True, kw_only=True):

@@ -89,7 +89,7 @@ def _mergers(change: Change, run: Run) -> Accounts:
     branch, pushers = change.branch, change.branch.pushers
     mergers = run.members(pushers or branch.writers)
     for bypass in branch.bypasses:
-        if not pushers or bypass.group.system != pushers.system:
+        if not pushers or bypass.group.system != branch.writers.system:
             mergers = unite(mergers, run.members(bypass.group))
     for bypass in change.bypasses:
         mergers = intersect(mergers, run.members(bypass.group))

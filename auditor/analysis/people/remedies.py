@@ -22,10 +22,15 @@ MOST_SECOND_ACCOUNTS = 3
 """With more second accounts in a group, requiring more approvals is a shorter fix than removing each of them."""
 
 
-def list_remedies(path: Path, solution: Solution) -> Iterator[Remedy]:
+def list_remedies(path: Path, solution: Solution, permissions: Permissions) -> Iterator[Remedy]:
     """Yield remedies for a proven path: first those that close a hole, then those that require more approvals."""
     target, change, plan = path.target, path.route.change, solution.plan
     if isinstance(target, DirectAccess):
+        for gate in _list_removable_gates(*permissions.jobs):
+            if _shares_permission(gate, target):
+                yield (_keep_on_server(gate, target.fix.control),)
+        if any(_shares_permission(gate, target) for gate in target.gates):
+            yield from _require_gate_approvals(solution)
         yield (_remove_access(target.fix),)
         return
     assert change
@@ -36,7 +41,7 @@ def list_remedies(path: Path, solution: Solution) -> Iterator[Remedy]:
         yield (_limit_to_protected(branch.fix),)
     if plan.review.workflow:
         yield (_stop_workflow_approvals(branch),)
-    if not branch.fix and (edits := tuple(_complete_review_rules(branch))):
+    if controls.is_single_branch(branch) and (edits := tuple(_complete_review_rules(branch))):
         yield edits
     yield from _remove_second_accounts(branch, solution)
     for gate, bypassers, _ in plan.passages:
@@ -46,19 +51,44 @@ def list_remedies(path: Path, solution: Solution) -> Iterator[Remedy]:
         elif controls.is_environment(gate) and not gate.excludes:
             yield (set_gate(gate, control, f'Turn on "Prevent self-review" for {name}.', excludes="starter"),)
     if path.type == "job file":
-        for gate in sorted(target.gates, key=lambda gate: -gate.required):
-            if not gate.kept_by_server and not gate.unread:
-                text = (
-                    f"Move the approval gate {quote(gate.name)} into a compliance policy of the CI server, so that a "
-                    "change to the pipeline file cannot remove it."
-                )
-                yield (set_gate(gate, "", text, kept_by_server=True),)
-    for gate, _, _ in plan.passages:
+        yield from ((_keep_on_server(gate, ""),) for gate in _list_removable_gates(target))
+    yield from _require_gate_approvals(solution)
+    if controls.is_single_branch(branch):
+        yield (_require_approvals(branch, max(branch.approvals, 1) + 1),)
+
+
+def _list_removable_gates(*jobs: Job) -> list[Gate]:
+    """Return the gates that a pipeline file defines, the strictest first."""
+    gates = [gate for job in jobs for gate in job.gates if not gate.kept_by_server and not gate.unread]
+    return sorted(gates, key=lambda gate: -gate.required)
+
+
+def _shares_permission(gate: Gate, access: DirectAccess) -> bool:
+    """Return whether the approvers of a gate can send pipelines. In gocdnext, they cannot approve without that role."""
+    return access.type == "CI server" and not gate.approvers.accounts.isdisjoint(access.group.accounts)
+
+
+def _keep_on_server(gate: Gate, control: str) -> Edit:
+    text = (
+        f"Move the approval gate {quote(gate.name)} into a compliance policy of the CI server, so that no change to "
+        "the pipeline can remove it."
+    )
+    kept = set_gate(gate, control, text, kept_by_server=True)
+
+    def add_gate(access: DirectAccess) -> DirectAccess:
+        if not _shares_permission(gate, access) or any(is_same(gate, other) for other in access.gates):
+            return access
+        return replace(access, gates=(*access.gates, gate))
+
+    return Edit(kept.fix, lambda before: kept.apply(replace(before, direct=tuple(map(add_gate, before.direct)))))
+
+
+def _require_gate_approvals(solution: Solution) -> Iterator[Remedy]:
+    """Yield one more approval for each gate that all people of the path approve."""
+    for gate, _, _ in solution.plan.passages:
         if gate.required == size_of(solution) and not controls.is_environment(gate):
             text = f"Require {gate.required + 1} approvals in {quote(gate.name)}."
             yield (set_gate(gate, controls.GATE_APPROVALS, text, required=gate.required + 1),)
-    if not branch.fix:
-        yield (_require_approvals(branch, max(branch.approvals, 1) + 1),)
 
 
 def _remove_access(fix: Fix) -> Edit:

@@ -116,11 +116,11 @@ def _list_changes(branch: Branch, owners: Owners) -> tuple[Change, ...]:
 
     changes = [build(())]
     for bypass in branch.bypasses:
-        for change in changes[:]:
+        for change in [change for change in changes if change.rules.requires_review]:
             combined = build((*change.bypasses, bypass))
-            if change.rules.requires_review and combined.rules != change.rules:
-                if not change.bypasses or combined.rules != build((bypass,)).rules:
-                    changes.append(combined)
+            alone = build((bypass,)).rules if change.bypasses else None
+            if combined.rules not in (change.rules, alone):
+                changes.append(combined)
     return tuple(changes)
 
 

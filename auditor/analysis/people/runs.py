@@ -38,6 +38,8 @@ class Run:
 
     def members(self, group: Group) -> Accounts:
         """Return the accounts of a group."""
+        if not self.opened:
+            return self.directory.certain(group.accounts)
         return self.directory.possible(group) if self.opens(group.unread) else self.directory.known(group.accounts)
 
 

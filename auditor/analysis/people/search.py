@@ -127,21 +127,24 @@ class _Search:
 
 
 def _choose_people(masks: list[int]) -> list[int] | None:
-    """Return a different bit of each mask, or None if there are too few (bipartite matching)."""
+    """Return a different bit of each mask, or None if there are too few."""
     chosen = list(masks)
-    users: dict[int, int] = {}
+    for index, mask in enumerate(masks):
+        if mask != ANYBODY and not _match(index, masks, chosen, chosen[:index], set()):
+            return None
+    return chosen
 
-    def place(index: int, tried: set[int]) -> bool:
-        for bit in bits_of(masks[index]):
-            if bit not in users:
-                users[bit], chosen[index] = index, bit
+
+def _match(index: int, masks: list[int], chosen: list[int], taken: list[int], tried: set[int]) -> bool:
+    """Give a mask a bit that is not `taken`, if necessary by moving other masks (an augmenting path)."""
+    for bit in bits_of(masks[index]):
+        if bit not in taken:
+            chosen[index] = bit
+            return True
+    for bit in bits_of(masks[index]):
+        if bit not in tried:
+            tried.add(bit)
+            if _match(taken.index(bit), masks, chosen, taken, tried):
+                chosen[index] = bit
                 return True
-        for bit in bits_of(masks[index]):
-            if bit not in tried:
-                tried.add(bit)
-                if place(users[bit], tried):
-                    users[bit], chosen[index] = index, bit
-                    return True
-        return False
-
-    return chosen if all(mask == ANYBODY or place(index, set()) for index, mask in enumerate(masks)) else None
+    return False

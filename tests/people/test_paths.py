@@ -1,0 +1,71 @@
+"""The texts of paths, and which paths are merged."""
+
+from auditor.analysis.people import count_people
+from auditor.model.place import At
+from tests.people.building import STRICT, branch, bypass, gate, group, job, service
+
+MAIN = branch(**STRICT)
+
+
+def steps(*parts, **options):
+    return [(step.type, step.text) for step in count_people(service(*parts, **options)).paths[0].steps]
+
+
+def test_an_earlier_approval_is_shown_before_the_last_edit():
+    assert steps(job(branch(approvals=1))) == [
+        ("earlier", "`ana` opens a pull request with a harmless change."),
+        ("earlier", "`ben` approves the harmless change. Later pushes do not dismiss approvals."),
+        ("edit", "`ana` pushes a change to the pull request."),
+        ("merge", "`ana` merges the pull request into `main`."),
+        ("start", "`main/deploy` starts on a push."),
+    ]
+
+
+def test_a_reviewer_pushes_to_the_pull_request_of_another_person():
+    assert steps(job(branch(approvals=1, dismisses_stale=True)))[:3] == [
+        ("earlier", "`ben` opens a pull request with a harmless change."),
+        ("edit", "`ana` pushes a change to the pull request."),
+        ("review", "`ana` approves the pull request."),
+    ]
+
+
+def test_a_second_account_is_named():
+    texts = steps(job(MAIN), holders={"github:ana": "ana", "github:ben": "ana"})
+    assert texts[1] == ("review", "`ana` with the account `ben` approves the pull request.")
+
+
+def test_people_without_a_name_get_letters():
+    assert steps(job(branch("?1 ?2", **STRICT)))[:2] == [
+        ("edit", "Person A opens a pull request with a change."),
+        ("review", "Person B approves the pull request."),
+    ]
+
+
+def test_an_unread_membership_is_not_stated_as_a_fact():
+    count = count_people(service(job(branch(**STRICT, bypasses=(bypass(group("", gap="list")),)))))
+    assert "(possibly a member of the team)" in count.paths[1].steps[0].text
+
+
+def test_jobs_behind_the_same_gate_share_their_paths():
+    main = branch(**STRICT, bypasses=(bypass("ana"),))
+    jobs = [job(main, gate("vic"), name=f"prod/job{number}", definition=main) for number in range(10)]
+    paths = count_people(service(*jobs)).paths
+    assert [(path.type, path.entry, path.most) for path in paths] == [
+        ("job file", "bypass", 1),
+        ("job", "bypass", 2),
+        ("job file", "review", 2),
+        ("job", "review", 3),
+    ]
+    assert paths[3].summary == (
+        "A change reaches `main` with 1 approval, and `prod/job0` (or 9 other jobs) runs after 1 approval in `approve`."
+    )
+    assert paths[2].closed_by == ["branches.approvals_required", "duties.code_owners_cover_risk"]
+
+
+def test_jobs_in_other_files_or_behind_other_gates_keep_their_paths():
+    jobs = [job(MAIN), job(MAIN, name="b/deploy", at=At(source="b")), job(MAIN, gate("ana"), name="main/migrate")]
+    assert [path.name for path in count_people(service(*jobs)).paths] == ["main/deploy", "b/deploy", "main/migrate"]
+
+
+def test_editing_the_pipeline_is_no_path_of_its_own_if_it_gains_nothing():
+    assert [path.type for path in count_people(service(job(MAIN, definition=MAIN))).paths] == ["job"]
