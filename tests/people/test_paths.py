@@ -46,6 +46,13 @@ def test_an_unread_membership_is_not_stated_as_a_fact():
     assert "(possibly a member of the team)" in count.paths[1].steps[0].text
 
 
+def test_a_path_with_two_bypasses_names_both():
+    first = bypass(group("ana", name="a maintainer"), "approvals")
+    main = branch(**STRICT, bypasses=(first, bypass("ana", "last push approved")))
+    summary = count_people(service(job(main))).paths[0].summary
+    assert summary.startswith("A maintainer who is also an administrator bypasses the rules of `main`")
+
+
 def test_jobs_behind_the_same_gate_share_their_paths():
     main = branch(**STRICT, bypasses=(bypass("ana"),))
     jobs = [job(main, gate("vic"), name=f"prod/job{number}", definition=main) for number in range(10)]

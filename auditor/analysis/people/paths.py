@@ -80,7 +80,9 @@ def _summarize_change(change: Change, plan: Plan, what: str) -> str:
         approvals.append("the approval of a workflow")
     how = f"with {join_words(approvals)}" if approvals else "without a review"
     if change.bypasses:
-        return f"{change.bypasses[0].group.name} bypasses the rules of {branch.name} to add {what} {how}"
+        first, *others = dict.fromkeys(bypass.group.name for bypass in change.bypasses)
+        who = f"{first} who is also {join_words(others)}" if others else first
+        return f"{who} bypasses the rules of {branch.name} to add {what} {how}"
     if review.fresh and not change.rules.last_push:
         return f"{what} reaches {branch.name} {how} (the last pusher can approve)"
     return f"{what} reaches {branch.name} {how}"

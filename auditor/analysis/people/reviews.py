@@ -6,6 +6,8 @@
   pushed cannot approve that state.
 - The approval of a code owner is also one of the required approvals, and is needed even if there are 0 of them.
 - A workflow can give one approval, but not as a code owner. It can open the pull request instead.
+
+Not modeled: pull requests from forks, auto-merge, and workflows that push to a pull request.
 """
 
 from __future__ import annotations
