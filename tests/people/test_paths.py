@@ -49,7 +49,7 @@ def test_an_unread_membership_is_not_stated_as_a_fact():
 def test_a_path_with_two_bypasses_names_both():
     first = bypass(group("ana", name="a maintainer"), "approvals")
     main = branch(**STRICT, bypasses=(first, bypass("ana", "last push approved")))
-    summary = count_people(service(job(main))).paths[0].summary
+    [summary] = [path.summary for path in count_people(service(job(main))).paths if "without a review" in path.summary]
     assert summary.startswith("A maintainer who is also an administrator bypasses the rules of `main`")
 
 
