@@ -35,6 +35,13 @@ class Gap(Record, frozen=True, kw_only=True):
     only for this reason do not affect the exit code."""
 
 
+_SEPARATE_FIELDS = frozenset({"branch_rule.pushers"})
+"""Fields that their fact type does not include. They need more permissions than the others, and few controls use them."""
+
+
 def contains_kind(kinds: list[str] | tuple[str, ...], kind: str) -> bool:
-    """Return whether a list of fact types and fields contains this one. A fact type includes all its fields."""
+    """Return whether a list of fact types and fields contains this one. A fact type includes all its fields,
+    except those in _SEPARATE_FIELDS."""
+    if kind in _SEPARATE_FIELDS:
+        return kind in kinds
     return any(kind == k or kind.startswith(k + ".") or k.startswith(kind + ".") for k in kinds)
