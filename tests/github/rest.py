@@ -209,7 +209,9 @@ def _collaborators(call: Call) -> Any:
     if call.token is None or (call.token.user and not call.world.may(made, call.token.user, WRITE)):
         raise Refused(403, "Must have push access to view repository collaborators.")
     out = []
-    for login in call.page([one for one in sorted(call.world.users) if call.world.role(made, one) != "none"]):
+    least = list(views.PERMISSIONS).index(call.query.get("permission", "pull"))
+    logins = [one for one in sorted(call.world.users) if call.world.rank(made, call.world.role(made, one)) > least]
+    for login in call.page(logins):
         role = call.world.role(made, login)
         rank = call.world.rank(made, role)
         permissions = {name: rank > place for place, name in enumerate(views.PERMISSIONS)}

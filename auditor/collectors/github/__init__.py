@@ -30,6 +30,8 @@ if TYPE_CHECKING:
 
 KINDS = (
     "hosted_repository",
+    "repository_access",
+    "team",
     "hosted_code_owners",
     "branch",
     "branch_rule",

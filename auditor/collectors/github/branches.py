@@ -5,10 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from msgspec.structs import replace
+
 from auditor.collectors.github import classic, moment, rulesets
 from auditor.collectors.github.deployments.records import RETENTION_DAYS
 from auditor.collectors.github.granting import is_missing_in_plan
-from auditor.collectors.github.people import bypass_fact, bypass_facts
+from auditor.collectors.github.people import bypass_fact, bypass_facts, name_actor
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap, build_gaps
 from auditor.collectors.github.rule_types import AppliedRule, BypassActor
 from auditor.model import Gap
@@ -68,6 +70,16 @@ def _branch_facts(repository: GithubRepository, name: str) -> Iterator[Item]:
         for applied_rule in applied_rules
         if isinstance(applied_rule.rule, BranchRule)
     }
+    for applied_rule in applied_rules:
+        if (actors := applied_rule.find_pushers()) is None:
+            continue
+        pushers = None
+        if doubt := applied_rule.doubt:
+            unread = RequestError(doubt.reason, doubt.hint or repository.api.permission_hint(doubt.needs))
+            yield build_gap("branch_rule.pushers", applied_rule.identity, unread)
+        else:
+            pushers = sorted({name_actor(repository, actor) for actor in actors})
+        rules[applied_rule.identity] = replace(rules[applied_rule.identity], restricts_pushes=True, pushers=pushers)
     reports: list[str] | None = None
     try:
         reports = _find_reporting_checks(

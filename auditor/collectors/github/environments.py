@@ -19,6 +19,7 @@ from auditor.collectors.github.people import People, is_machine_account
 from auditor.collectors.github.refs import matches
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
 from auditor.model.facts.hosting import DeploymentReview, Environment
+from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text import redact
@@ -26,6 +27,7 @@ from auditor.readers.text.json_locations import ResponseDocument
 
 NEEDS = "Actions: read"
 _PAGE = "/settings/environments"
+_POLICY = "deployment_branch_policy"
 _UNTRUSTED_REFS = {
     "qzx": "any branch or tag",
     "qzx/qzx": "any branch or tag",
@@ -42,15 +44,20 @@ def read(repository: GithubRepository) -> Iterator[Item]:
         if not environment.production:
             yield identity, environment
             continue
-        unrestricted = None
+        unrestricted, refs = None, None
         try:
-            unrestricted = list(_find_unrestricted(repository, environment.name, page, number))
+            policy = page.value["environments"][number][_POLICY]
+            patterns = list(_read_patterns(repository, environment.name)) if _has_patterns(policy) else []
+            refs = _list_refs(policy, patterns)
+            unrestricted = list(_find_unrestricted(repository, environment.name, page, number, patterns))
         except RequestError as error:
             yield build_gap("environment.unrestricted", identity, error)
+            if refs is None:
+                yield build_gap("environment.refs", identity, error)
         if environment.administrators_bypass is None:
             reason = "GitHub does not return whether administrators can bypass the protection rules."
             yield build_gap("environment.administrators_bypass", identity, RequestError(reason, source=page.source))
-        yield identity, msgspec.structs.replace(environment, unrestricted=unrestricted)
+        yield identity, msgspec.structs.replace(environment, unrestricted=unrestricted, refs=refs)
 
 
 def list_facts(repository: GithubRepository) -> list[tuple[str, Environment]]:
@@ -121,30 +128,46 @@ def _is_machine(repository: GithubRepository, reviewer: dict[str, Any]) -> bool:
     return is_machine_account(str(reviewer["login"]), repository.api.context.scope.machine_accounts)
 
 
+def _has_patterns(policy: dict[str, Any] | None) -> bool:
+    return policy is not None and policy["custom_branch_policies"] is True
+
+
+def _read_patterns(repository: GithubRepository, name: str) -> Iterator[tuple[At, dict[str, Any]]]:
+    """Yield the patterns of the branches and tags that can deploy. Raises RequestError."""
+    path = f"/environments/{encode_path(name)}/deployment-branch-policies"
+    for page in repository.pages(path, needs=NEEDS, page=_PAGE):
+        yield from page.each("branch_policies", show="name")
+
+
+def _list_refs(policy: dict[str, Any] | None, patterns: list[tuple[At, dict[str, Any]]]) -> list[str]:
+    """Return the value of `Environment.refs`. Servers without patterns for tags omit the type."""
+    if policy is not None and not _has_patterns(policy):
+        return ["protected branches"]
+    return [redact.remove_secrets(f"{entry.get('type') or 'branch'} {entry['name']}") for _, entry in patterns]
+
+
 def _find_unrestricted(
-    repository: GithubRepository, name: str, page: ResponseDocument, number: int
+    repository: GithubRepository,
+    name: str,
+    page: ResponseDocument,
+    number: int,
+    patterns: list[tuple[At, dict[str, Any]]],
 ) -> Iterator[Remark]:
     """Yield the settings that allow any branch or tag to deploy. Raises RequestError."""
-    key = "deployment_branch_policy"
-    policy = page.value["environments"][number][key]
+    policy = page.value["environments"][number][_POLICY]
     if policy is None:
         yield Remark(
             message=redact.remove_secrets(f"Any branch or tag can deploy to {name}."),
-            at=page.at("environments", number, key),
+            at=page.at("environments", number, _POLICY),
         )
-    elif policy["custom_branch_policies"] is True:
-        for policies in repository.pages(
-            f"/environments/{encode_path(name)}/deployment-branch-policies", needs=NEEDS, page=_PAGE
-        ):
-            for at, entry in policies.each("branch_policies", show="name"):
-                pattern = str(entry["name"])
-                if allowed := next(
-                    (description for ref, description in _UNTRUSTED_REFS.items() if matches(pattern, ref)), ""
-                ):
-                    yield Remark(
-                        message=redact.remove_secrets(f"The pattern `{pattern}` allows {allowed} to deploy to {name}."),
-                        at=at,
-                    )
+    elif _has_patterns(policy):
+        for at, entry in patterns:
+            pattern = str(entry["name"])
+            if allowed := next((text for ref, text in _UNTRUSTED_REFS.items() if matches(pattern, ref)), ""):
+                yield Remark(
+                    message=redact.remove_secrets(f"The pattern `{pattern}` allows {allowed} to deploy to {name}."),
+                    at=at,
+                )
     elif policy["protected_branches"] is not True:
         raise ValueError("a restriction that restricts nothing")
     elif not repository.protected:

@@ -7,15 +7,18 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from typing import Any
 
+from auditor.collectors.github.api import encode_path
 from auditor.collectors.github.bypasses import DEPLOY_KEYS, ROLES, find_bypasses
+from auditor.collectors.github.collaborators import ADMIN, MAINTAIN, WRITE
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
 from auditor.collectors.github.rule_types import AppliedRule, BypassActor
 from auditor.model import Gap
 from auditor.model.facts.hosting import Bypass, Requirement, TagBypass
 from auditor.readers.http.errors import RequestError
+from auditor.readers.text.json_locations import ResponseDocument
 
 _ORDER = {name: place for place, name in enumerate(Requirement.__args__)}  # type: ignore[attr-defined]
-_MEMBERS = "Members: read (of the organization)"
+MEMBERS = "Members: read (of the organization)"
 _FACT_TYPES: dict[type[Bypass], str] = {Bypass: "bypass", TagBypass: "tag_bypass"}
 _TYPES_WITH_NAMES = ("team", "user", "app")
 """Types of actors that have a name and an ID."""
@@ -30,12 +33,14 @@ def bypass_facts(
 ) -> Iterator[Item]:
     """Yield the bypasses of `target`, with IDs that start with `prefix`, and a gap for each reason why there may be
     more."""
+    for actor in (actor for applied_rule in applied_rules for actor in applied_rule.listed_actors):
+        repository.listed_actors[actor.actor] = actor.name or repository.listed_actors.get(actor.actor, "")
     for item in find_bypasses(applied_rules, People(repository).resolve_actor):
         if isinstance(item, BypassActor):
             yield from bypass_fact(repository, item, target, prefix, record)
         elif not item.possible_actors or not all(
-            _is_declared(repository, record, *_describe_actor(repository, actor, record))
-            for actor in item.possible_actors
+            _is_declared(repository, record, *_describe_actor(repository, possible, record))
+            for possible in item.possible_actors
         ):
             yield Gap(
                 kind=_FACT_TYPES[record],
@@ -67,15 +72,30 @@ def bypass_fact(
 def _describe_actor(repository: GithubRepository, bypass: BypassActor, record: type[Bypass]) -> tuple[str, str]:
     """Return an actor with its type, and its name alone, as reports show them. Actors that are configured by ID keep
     the ID. Raises RequestError."""
-    people = People(repository)
     actor_type, _, number = bypass.actor.partition(" ")
     if actor_type not in _TYPES_WITH_NAMES or _is_declared(
         repository, record, bypass.actor, *([number] if actor_type == "app" else [])
     ):
         return bypass.actor, number if actor_type in {"role", *_TYPES_WITH_NAMES} else bypass.actor
-    name = bypass.name or people.name(actor_type, int(number))
-    name = f"{people.owner}/{name}" if actor_type == "team" else name
+    name = _find_name(repository, bypass)
     return f"{actor_type} {name}", name
+
+
+def _find_name(repository: GithubRepository, bypass: BypassActor) -> str:
+    """Return the name of a team, user or App. Raises RequestError."""
+    people = People(repository)
+    actor_type, _, number = bypass.actor.partition(" ")
+    name = bypass.name or people.name(actor_type, int(number))
+    return f"{people.owner}/{name}" if actor_type == "team" else name
+
+
+def name_actor(repository: GithubRepository, bypass: BypassActor) -> str:
+    """Return an actor with its type and name, or with its ID if the name cannot be read."""
+    actor_type = bypass.actor.partition(" ")[0]
+    try:
+        return f"{actor_type} {_find_name(repository, bypass)}" if actor_type in _TYPES_WITH_NAMES else bypass.actor
+    except RequestError:
+        return bypass.actor
 
 
 def _is_declared(repository: GithubRepository, record: type[Bypass], *names: str) -> bool:
@@ -108,7 +128,7 @@ class People:
         if actor_type == "user":
             return str(self.repository.api.get(f"/user/{number}").value["login"])
         key = "app_id" if actor_type == "app" else "id"
-        for entry in self._teams() if actor_type == "team" else self._installations():
+        for entry in self.teams() if actor_type == "team" else self._installations():
             if entry.get(key) == number:
                 return str(entry["slug" if actor_type == "team" else "app_slug"])
         raise RequestError(
@@ -116,10 +136,11 @@ class People:
             f"You can also use `{actor_type} {number}` in auditor.yaml.",
         )
 
-    def _teams(self) -> list[dict[str, Any]]:
+    def teams(self) -> list[dict[str, Any]]:
+        """Return the teams of the organization. Raises RequestError."""
         return [
             team
-            for page in self.repository.api.shared_pages(f"/orgs/{self.owner}/teams", needs=_MEMBERS)
+            for page in self.repository.api.shared_pages(f"/orgs/{self.owner}/teams", needs=MEMBERS)
             for team in page.value
         ]
 
@@ -131,8 +152,15 @@ class People:
 
     def members(self, team: str) -> list[str]:
         """Return the logins of a team's members. Raises RequestError."""
-        pages = self.repository.api.shared_pages(f"/orgs/{self.owner}/teams/{team}/members", needs=_MEMBERS)
-        return [str(user["login"]) for page in pages for user in page.value]
+        return [str(user["login"]) for page in self.member_pages(team) for user in page.value]
+
+    def member_pages(self, team: str) -> list[ResponseDocument]:
+        """Return the list of a team's members, including those of its child teams. Raises RequestError."""
+        return self.repository.api.shared_pages(f"/orgs/{self.owner}/teams/{encode_path(team)}/members", needs=MEMBERS)
+
+    def owner_pages(self) -> list[ResponseDocument]:
+        """Return the list of the organization's owners. Raises RequestError."""
+        return self.repository.api.shared_pages(f"/orgs/{self.owner}/members", needs=MEMBERS, role="admin")
 
     def are_machine_accounts(self, team: str) -> bool:
         """Return whether the configuration contains all members of a team as machine accounts. False if the members
@@ -156,26 +184,17 @@ class People:
             if actor_type == "user":
                 return frozenset({identifier})
             if actor_type == "team":
-                pages = self.repository.api.shared_pages(
-                    f"/orgs/{self.owner}/teams/{self.name(actor_type, int(identifier))}/members", needs=_MEMBERS
-                )
+                pages = self.member_pages(self.name(actor_type, int(identifier)))
                 return frozenset(str(user["id"]) for page in pages for user in page.value)
             if actor == ROLES[-1]:
-                pages = self.repository.api.shared_pages(f"/orgs/{self.owner}/members", needs=_MEMBERS, role="admin")
-                return frozenset(str(user["id"]) for page in pages for user in page.value)
+                return frozenset(str(user["id"]) for page in self.owner_pages() for user in page.value)
             return self._with_role(identifier) if actor in ROLES else None
         except RequestError:
             return None
 
-    def _with_role(self, role: str) -> frozenset[str]:
-        """Return the users who have at least this role. For custom roles, GitHub returns their permissions."""
-        key = {"read": "pull", "write": "push"}.get(role, role)
-        collaborators = self.repository.api.shared_pages(
-            f"{self.repository.path}/collaborators", needs="Metadata: read"
-        )
-        return frozenset(
-            str(user["id"])
-            for page in collaborators
-            for user in page.value
-            if (user.get("permissions") or {}).get(key) is True
-        )
+    def _with_role(self, role: str) -> frozenset[str] | None:
+        """Return the users with write access who have at least this role, or None if some may be missing."""
+        collaborators = self.repository.collaborators
+        if collaborators.administrators_error if role == ADMIN else collaborators.error:
+            return None
+        return frozenset(collaborators.with_permission(role if role in {MAINTAIN, ADMIN} else WRITE))

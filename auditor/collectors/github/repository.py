@@ -10,7 +10,9 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from auditor.analysis.production.declared import matches_any
+from auditor.collectors.github import collaborators
 from auditor.collectors.github.api import Api, encode_path
+from auditor.collectors.github.collaborators import Collaborators
 from auditor.model import Fact, Gap
 from auditor.model.place import At
 from auditor.readers.http.errors import RequestError
@@ -92,6 +94,12 @@ class GithubRepository:
         return {}
 
     @functools.cached_property
+    def listed_actors(self) -> dict[str, str]:
+        """Return the actors in bypass lists and push restrictions, each with its name if the response contains it. They
+        are added while the rules are read."""
+        return {}
+
+    @functools.cached_property
     def pushes_by_account(self) -> dict[tuple[str, bool], list[tuple[str, str]] | RequestError]:
         """Return the pushes that were looked up to prove write access. They are added while the reviews are read."""
         return {}
@@ -110,11 +118,32 @@ class GithubRepository:
         except RequestError as error:
             return error
 
+    @property
+    def collaborators(self) -> Collaborators:
+        """Return the collaborators. They are requested only once. Raises RequestError."""
+        if isinstance(self._collaborators, RequestError):
+            raise self._collaborators
+        return self._collaborators
+
     @functools.cached_property
+    def _collaborators(self) -> Collaborators | RequestError:
+        try:
+            return collaborators.read(self.api, self.path, self.page("/settings/access"))
+        except RequestError as error:
+            if "push access" not in error.message:
+                return error
+            hint = "Use a token of an account with write access, or a GitHub App with the permission Metadata: read."
+            return RequestError(error.reason, hint, status=error.status, source=error.source)
+
+    @functools.cached_property
+    def key_pages(self) -> list[ResponseDocument]:
+        """Return the list of deploy keys. Raises RequestError."""
+        return list(self.pages("/keys", needs="Administration: read", page="/settings/keys"))
+
+    @property
     def writing_keys(self) -> list[dict[str, Any]]:
         """Return the deploy keys with write access. Raises RequestError."""
-        pages = self.pages("/keys", needs="Administration: read", page="/settings/keys")
-        return [key for page in pages for key in page.value if key.get("read_only") is not True]
+        return [key for page in self.key_pages for key in page.value if key.get("read_only") is not True]
 
     @functools.cached_property
     def head(self) -> str:

@@ -63,6 +63,16 @@ class AppliedRule:
     team_approvals: int = 0
     """How many approvals of a certain team may be required for every change."""
 
+    @property
+    def listed_actors(self) -> tuple[BypassActor, ...]:
+        """Return the actors that can or may bypass the rule."""
+        return (*self.bypass_actors, *(self.doubt.possible_actors if self.doubt else ()))
+
+    def find_pushers(self) -> list[BypassActor] | None:
+        """Return the known actors that can push or merge, or None if the rule does not restrict this."""
+        restrictions = {name for name, _ in self.requirements} & {LOCK, PUSHERS}
+        return [actor for actor in self.bypass_actors if restrictions <= actor.requirements] if restrictions else None
+
 
 def reporting_app(app_id: int | None) -> str:
     """Return the ID of the only App that can report a check, or "" for any. GitHub also uses -1 for any."""

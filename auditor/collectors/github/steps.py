@@ -16,16 +16,19 @@ from auditor.collectors.github import (
     deployments,
     environments,
     owners,
+    permissions,
     settings,
     suites,
     tags,
+    teams,
 )
 from auditor.collectors.github.api import Api
 from auditor.collectors.github.auth import TOKENS
 from auditor.collectors.github.repositories import ConfiguredRepository, excluded_note, find_error
-from auditor.collectors.github.repository import GithubRepository, Item, build_gaps
+from auditor.collectors.github.repository import GithubRepository, Item, build_gap
 from auditor.evidence.collected import HostedRepository, Output, ReleaseTags
 from auditor.model.evidence import Assumed
+from auditor.model.facts.hosting import Team
 from auditor.model.gap import Gap, contains_kind
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.files import Unreadable
@@ -43,6 +46,8 @@ STEPS: tuple[tuple[Callable[[GithubRepository], Iterator[Item]], tuple[str, ...]
     (tags.read, tags.KINDS),
     (environments.read, ("environment",)),
     (owners.read, ("hosted_code_owners",)),
+    (permissions.read, ("repository_access",)),
+    (teams.read, ("team",)),
     (changes.read, ("change", "branch.created")),
     (suites.read, ("bypass_use",)),
     (deployments.read, ("deployment",)),
@@ -54,7 +59,7 @@ _TAGS = ("hosted_repository.release_tags",)
 def read_repositories(
     api: Api, named: list[ConfiguredRepository], seen: set[str], *, files: bool = False
 ) -> Iterator[Item | Output]:
-    """Yield what GitHub returns about these repositories, in their order, except those in `seen`.
+    """Yield what GitHub returns about these repositories, in their order, except the repositories and teams in `seen`.
 
     `files`: also yield their archives. A renamed or transferred repository gets its current name.
     """
@@ -75,7 +80,7 @@ def read_repositories(
             elif name not in seen:  # configured with its previous and its current name
                 seen.add(name)
                 yield HostedRepository(name)
-                yield from items
+                yield from _without_repeated_teams(items, seen)
             else:
                 yield from (item for item in items if isinstance(item, ReleaseTags))
         if empty:
@@ -94,7 +99,26 @@ def unread_repository(
     yield ReleaseTags(f"{api.host}/{repository.name}".lower(), Unreadable(error.reason, error.hint))
     if files:
         yield archives.unreadable_archive(repository, error)
-    yield from build_gaps(KINDS, repository.name, error)
+    yield from _build_gaps(KINDS, repository.name, error)
+
+
+def _build_gaps(kinds: tuple[str, ...], repository: str, error: RequestError) -> Iterator[Gap]:
+    """Yield a gap of each kind for a repository. Teams belong to its owner."""
+    for kind in kinds:
+        yield build_gap(kind, teams.folder(repository) if kind == "team" else repository, error)
+
+
+def _without_repeated_teams(items: list[Item | Output], seen: set[str]) -> Iterator[Item | Output]:
+    """Yield the items, except teams and their gaps whose ID is in `seen`. Add the IDs of the others."""
+    known = set()
+    for item in items:
+        match item:
+            case (str(identity), Team()) | Gap(kind="team" | "team.complete", path=identity):
+                if identity in seen:
+                    continue
+                known.add(identity)
+        yield item
+    seen |= known
 
 
 def _read_repository(
@@ -112,7 +136,7 @@ def _read_repository(
         try:
             items += _check_format(lambda step=step: list(step(repository)))  # type: ignore[misc]
         except RequestError as error:
-            items += build_gaps(kinds, repository.name, error)
+            items += _build_gaps(kinds, repository.name, error)
     commits = _read_tags(repository, items)
     output: list[Item | Output] = [
         ReleaseTags(f"{api.host}/{name}".lower(), commits) for name in sorted({configured.name, repository.name})

@@ -74,6 +74,8 @@ class RepositoryAccess(Fact, frozen=True, kw_only=True):
     """Logins with the role `admin`."""
     complete: bool | None = True
     """`true` if no other account has one of these roles, `null` if this is unknown."""
+    administrators_complete: bool | None = True
+    """`true` if there are no other administrators, `null` if this is unknown. It is `true` if `complete` is."""
     deploy_keys: list[DeployKey] | None = []
     """Deploy keys with write access. Read only if deploy keys can bypass a rule."""
 
@@ -88,6 +90,8 @@ class Team(Fact, frozen=True, kw_only=True):
     """Logins of the members, including those of child teams."""
     complete: bool | None = True
     """`true` if there are no other members, `null` if this is unknown."""
+    number: int = 0
+    """GitHub's ID of the team, as in the actor `team 301`. 0 if it is unknown, and for the owners."""
 
 
 class HostedCodeOwners(Fact, frozen=True, kw_only=True):
@@ -182,7 +186,8 @@ class BranchRule(Fact, frozen=True, kw_only=True):
     restricts_pushes: bool = False
     """Whether only `pushers` can push to the branch or merge into it."""
     pushers: list[str] | None = []
-    """Actors that can push or merge if `restricts_pushes` is `true`, written as in `bypass.actor`."""
+    """Actors that can push or merge if `restricts_pushes` is `true`, written as in `bypass.actor`. A control that
+    uses this field must name it: `branch_rule` does not include its gaps."""
 
 
 class TagRule(Fact, frozen=True, kw_only=True):

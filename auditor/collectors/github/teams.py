@@ -1,0 +1,118 @@
+"""Read the members of the teams that can own files, review deployments or bypass rules, and the owners of the
+organization (GitHub Docs, REST, "List repository teams", "List team members", "List organization members").
+
+Teams are read after the rules. The members of each team are requested once for all repositories.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator
+
+from auditor.collectors.github import environments
+from auditor.collectors.github.people import MEMBERS, People
+from auditor.collectors.github.repository import GithubRepository, Item, build_gap
+from auditor.model.facts.hosting import Team
+from auditor.model.record import ORGANIZATION
+from auditor.readers.http.errors import RequestError
+from auditor.readers.text.json_locations import ResponseDocument
+
+MAX_TEAMS = 100
+"""If the teams of a repository cannot be listed, all teams of an organization up to this size are read."""
+_READ_ONLY = {"pull", "read", "triage"}
+
+
+def folder(repository: str) -> str:
+    """Return the ID that contains the teams of a repository's owner."""
+    return f"{ORGANIZATION}/teams/{repository.partition('/')[0].lower()}"
+
+
+def read(repository: GithubRepository) -> Iterator[Item]:
+    """Yield the teams that matter for a repository, and the owners of its organization."""
+    if (repository.settings.value.get("owner") or {}).get("type") == "User":
+        return
+    people, prefix = People(repository), folder(repository.name)
+    slugs = set(_list_reviewers(repository))
+    for actor, name in repository.listed_actors.items():
+        actor_type, _, number = actor.partition(" ")
+        if actor_type == "team":
+            try:
+                slugs.add(name or people.name("team", int(number)))
+            except RequestError as error:
+                yield build_gap("team", f"{prefix}/{number}", error)
+    try:
+        slugs |= _find_possible_owners(people) if _may_have_code_owners(repository) else set()
+    except RequestError as error:
+        yield build_gap("team", prefix, error)
+    for slug in sorted({slug.lower() for slug in slugs}):
+        try:
+            yield f"{prefix}/{slug}", _build_team(people.member_pages(slug), _find_number(people, slug))
+        except RequestError as error:
+            yield build_gap("team", f"{prefix}/{slug}", error)
+    yield from _read_owners(people)
+
+
+def _build_team(pages: list[ResponseDocument], number: int = 0, *, complete: bool | None = True) -> Team:
+    members = sorted({str(user["login"]) for page in pages for user in page.value})
+    return Team(at=pages[0].at(), origin="live", members=members, complete=complete, number=number)
+
+
+def _find_number(people: People, slug: str) -> int:
+    """Return GitHub's ID of a team, or 0."""
+    try:
+        return next((int(team["id"]) for team in people.teams() if team["slug"].lower() == slug), 0)
+    except RequestError:
+        return 0
+
+
+def _read_owners(people: People) -> Iterator[Item]:
+    """Yield the owners of the organization. GitHub shows outsiders only the public members, without an error."""
+    identity = f"{ORGANIZATION}/owners/{people.owner.lower()}"
+    try:
+        pages = people.owner_pages()
+    except RequestError as error:
+        yield build_gap("team", identity, error)
+        return
+    is_complete = bool(pages[0].value)
+    try:
+        people.teams()
+    except RequestError as error:
+        is_complete = is_complete and error.status not in {401, 403, 404}
+    if not is_complete:
+        hint = people.repository.api.permission_hint(MEMBERS)
+        reason = "GitHub shows this token only the public members of the organization."
+        yield build_gap("team.complete", identity, RequestError(reason, hint, source=pages[0].source))
+    yield identity, _build_team(pages, complete=is_complete or None)
+
+
+def _list_reviewers(repository: GithubRepository) -> Iterator[str]:
+    """Yield the teams that review deployments. Environments other than production count, because a production job can
+    depend on a job that uses one."""
+    with contextlib.suppress(RequestError):  # the environments have their own gap
+        for _, environment in environments.list_facts(repository):
+            for review in environment.reviews:
+                yield from (name.removeprefix("team ") for name in review.reviewers if name.startswith("team "))
+
+
+def _may_have_code_owners(repository: GithubRepository) -> bool:
+    try:
+        return repository.overview.value["data"]["repository"].get("codeowners", {}) is not None
+    except RequestError:
+        return True
+
+
+def _find_possible_owners(people: People) -> set[str]:
+    """Return the teams that CODEOWNERS can name: those with write access, and their child teams. Raises RequestError."""
+    try:
+        pages = list(people.repository.pages("/teams", needs="Administration: read", page="/settings/access"))
+    except RequestError as error:
+        with contextlib.suppress(RequestError):
+            if len(people.teams()) <= MAX_TEAMS:
+                return {str(team["slug"]) for team in people.teams()}
+        raise error from None
+    slugs = {str(team["slug"]) for page in pages for team in page.value if team.get("permission") not in _READ_ONLY}
+    with contextlib.suppress(RequestError):  # then the members cannot be read either
+        parents = {team["slug"]: team["parent"]["slug"] for team in people.teams() if team.get("parent")}
+        while children := {child for child, parent in parents.items() if parent in slugs} - slugs:
+            slugs |= children
+    return slugs
