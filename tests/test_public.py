@@ -24,7 +24,7 @@ PUBLIC_FIELDS = {
     *("change.branch", "change.commit", "change.entered", "change.entered_with", "change.page", "change.when"),
     *("deployment.bypass", "deployment.commit", "deployment.commits", "deployment.environment", "deployment.outcome"),
     *("deployment.other_reviews.environment", "deployment.page", "deployment.run", "deployment.when"),
-    "environment.name",
+    *("environment.name", "environment.refs"),
     *("hosted_repository.default_branch", "hosted_repository.merge_methods.name"),
     *("hosted_repository.merge_methods.title", "hosted_repository.release_tags"),
     *("image.digest", "image.platforms.digest", "image.platforms.platform", "image.repository", "image.tag"),

@@ -30,6 +30,7 @@ from auditor.policy import waivers
 NAME_FIELDS = frozenset(
     {
         "branch_rule.force_pushers",
+        "branch_rule.pushers",
         "bypass.actor",
         "bypass.name",
         "bypass_use.actor",
@@ -47,6 +48,11 @@ NAME_FIELDS = frozenset(
         "gate.approving_authors.message",
         "image_attestation.identity",
         "image_signature.identity",
+        "repository_access.administrators",
+        "repository_access.deploy_keys.added_by",
+        "repository_access.deploy_keys.title",
+        "repository_access.maintainers",
+        "repository_access.writers",
         "risk_path.ownerships.owners",
         "rule_file.judged",
         "rule_file.ownerships.owners",
@@ -55,6 +61,7 @@ NAME_FIELDS = frozenset(
         "server_gate.people",
         "tag_bypass.actor",
         "tag_bypass.name",
+        "team.members",
     }
 )
 """Fields with the names of people. The names of teams, apps and roles in them are kept."""
@@ -67,7 +74,7 @@ MESSAGE_FIELDS = frozenset(
 OMITTED = "omitted from the public document"
 
 _OTHER_ACTORS = re.compile(
-    r"(team|app|role|mannequin|bot|integration|organization) .*|deploy keys|organization owners|workflows"
+    r"(team|app|role|mannequin|bot|integration|organization) .*|deploy keys|(organization|enterprise) owners|workflows"
     r"|an anonymous request|.*\[bot\]|.+/.+|[0-9a-f]{64}|\?"
 )
 """Actors that are no people, or that are unknown."""
@@ -87,6 +94,8 @@ _CAUSE_TEXTS = {
     "unknown": "The cause is unknown",
 }
 """Type of cause whose text can quote names or texts by people -> the text that replaces it."""
+_DEPLOY_KEY = "deploy-key:"
+"""Prefix of a deploy key in `scope.people`. Titles of keys often contain a name."""
 _TITLE = re.compile(r'[A-Za-z]+(\([^()]+\))?!?: *[^ ]|Revert "')
 _SOURCE = re.compile(rb'"source":"(s[0-9a-f]{12})"')
 
@@ -209,6 +218,8 @@ class _Anonymizer:
     def replace_actor(self, text: str) -> str:
         """Replace the name of a person, such as `dana`, `user dana`, `@dana` or `dana@example.com`. Names that `scope`
         contains are kept."""
+        if text.startswith(_DEPLOY_KEY):
+            return _DEPLOY_KEY + self.pseudonym(text)
         if text.lower() in self._people and not any(fnmatchcase(text, glob) for glob in self.declared):
             return self.pseudonym(text)
         prefix, _, name = text.rpartition("user ")
@@ -254,6 +265,8 @@ class _Anonymizer:
             return value
         if path in TEXT_FIELDS:
             return f"change: {OMITTED}" if _TITLE.match(value) else OMITTED
+        if path == "repository_access.deploy_keys.title":
+            return self.pseudonym(_DEPLOY_KEY + value)
         if path in NAME_FIELDS:
             return self.replace_actor(value) if not actor or actor.startswith("user ") else value
         return (
