@@ -51,8 +51,10 @@ WITHOUT_GIT = (
 SERVER_KINDS = tuple(kind for kind in KINDS if not can_be_in_files(kind))
 """Fact types that only servers provide."""
 _PROJECT_KINDS = ("server_project", "server_secret", "server_pipeline", "server_gate")
-LATER_KINDS = frozenset({"deployment"})
+LATER_KINDS = frozenset({"deployment", "repository_access", "team"})
 """Fact types that earlier versions did not read."""
+_ACCESS_FIELDS = frozenset({"branch_rule.restricts_pushes", "branch_rule.pushers", "environment.refs"})
+"""Fields that versions without the fact type `repository_access` did not read."""
 LATER_FIELDS = frozenset({("image_signature", "run"), ("image_attestation", "run")})
 """Fields that are empty in the evidence of earlier versions. No built-in control reads them."""
 WORDED_FIELDS = frozenset(
@@ -197,7 +199,7 @@ class _Comparison:
         new_gaps = {
             (gap.kind, gap.path): gap
             for gap in replayed.gaps
-            if _comes_from_server(gap) and not _is_newer_than_run(gap, evidence)
+            if _comes_from_server(gap) and not _is_newer_than_run(gap.kind, evidence)
         }
         additional_gaps = [gap for key, gap in new_gaps.items() if key not in recorded_gaps]
         self._resolved_gaps = [gap for key, gap in recorded_gaps.items() if key not in new_gaps]
@@ -228,6 +230,8 @@ class _Comparison:
 
     def _add_change(self, change: FactChange) -> None:
         if _explains(self._missing_responses, change):
+            return
+        if _is_newer_than_run(f"{change.kind}.{change.field}", self._evidence):
             return
         if (change.kind, change.field) in LATER_FIELDS and not getattr(
             getattr(self._evidence, change.kind)[change.id], change.field
@@ -288,9 +292,10 @@ def _is_caused_by_file(gap: Gap, evidence: Evidence) -> bool:
     return gap.kind == "deployment" and gap.source in evidence.sources and evidence.sources[gap.source].kind == "file"
 
 
-def _is_newer_than_run(gap: Gap, evidence: Evidence) -> bool:
-    """Return whether the gap is for a fact type that the version of the run did not read yet."""
-    return gap.kind in LATER_KINDS and gap.kind not in evidence.readable
+def _is_newer_than_run(name: str, evidence: Evidence) -> bool:
+    """Return whether the version of the run did not read this fact type or field yet."""
+    kind = "repository_access" if name in _ACCESS_FIELDS else name.partition(".")[0]
+    return kind in LATER_KINDS and kind not in evidence.readable and not getattr(evidence, kind)
 
 
 def _explains(gaps: list[Gap], change: FactChange) -> bool:
