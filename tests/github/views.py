@@ -37,7 +37,13 @@ def user(world: World, login: str | None) -> dict[str, Any] | None:
     if login == "web-flow":
         return {"login": login, "id": 19864447, "type": "User", "site_admin": False}
     if login in world.organizations:
-        return {"login": login, "id": world.organizations[login].id, "type": "Organization", "site_admin": False}
+        owner = world.organizations[login]
+        return {
+            "login": login,
+            "id": owner.id,
+            "type": "User" if owner.personal else "Organization",
+            "site_admin": False,
+        }
     held = world.users.get(login)
     return {"login": login, "id": held.id, "type": held.kind, "site_admin": False} if held else None
 
@@ -101,7 +107,7 @@ def app(world: World, slug: str) -> dict[str, Any]:
         "slug": slug,
         "name": slug,
         "owner": user(world, one.organization),
-        "description": None,
+        "description": "",
         "permissions": one.permissions,
         "events": [],
         "created_at": "2026-01-05T09:00:00Z",

@@ -16,7 +16,7 @@ from auditor.collect.runner import create_tasks
 from auditor.config import Configuration
 from auditor.evidence.compressed import PackedRecords, encode
 from auditor.evidence.consistency import locations
-from auditor.model.evidence import KINDS, Evidence, Facts, can_be_in_files, is_from_github
+from auditor.model.evidence import KINDS, ORGANIZATION_KINDS, Evidence, Facts, can_be_in_files, is_from_github
 from auditor.model.facts import accounts, attestations, kubernetes, rollouts
 from auditor.model.gap import Gap
 from auditor.model.place import Source, source_id
@@ -191,7 +191,8 @@ def with_gaps(evidence: Evidence, reason: str, hint: str = HINT) -> Evidence:
         for kind in evidence.readable:
             if is_from_github(kind):
                 if container in hosted_containers:
-                    gaps.add(Gap(kind=kind, path=container, reason=reason, hint=hint, origin="any"))
+                    path = ORGANIZATION if kind in ORGANIZATION_KINDS else container
+                    gaps.add(Gap(kind=kind, path=path, reason=reason, hint=hint, origin="any"))
             elif (
                 can_be_in_files(kind) and container in (written if kind in live else filed) and _can_contain(sort, kind)
             ):

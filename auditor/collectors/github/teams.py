@@ -39,7 +39,7 @@ def read(repository: GithubRepository) -> Iterator[Item]:
             try:
                 slugs.add(name or people.name("team", int(number)))
             except RequestError as error:
-                yield build_gap("team", f"{prefix}/{number}", error)
+                yield build_gap("team", f"{prefix}/{number}", _explain_missing(people, error))
     try:
         slugs |= _find_possible_owners(people) if _may_have_code_owners(repository) else set()
     except RequestError as error:
@@ -48,8 +48,20 @@ def read(repository: GithubRepository) -> Iterator[Item]:
         try:
             yield f"{prefix}/{slug}", _build_team(people.member_pages(slug), _find_number(people, slug))
         except RequestError as error:
-            yield build_gap("team", f"{prefix}/{slug}", error)
+            yield build_gap(
+                "team", f"{prefix}/{slug}", _explain_missing(people, error) if error.status == 404 else error
+            )
     yield from _read_owners(people)
+
+
+def _explain_missing(people: People, error: RequestError) -> RequestError:
+    """Return the error for a team that GitHub does not show. If it shows other teams, no permission is missing."""
+    try:
+        people.teams()
+    except RequestError:
+        return error
+    hint = "If the team was deleted, remove it from the settings. To read a secret team, use a GitHub App."
+    return RequestError(error.reason, hint, source=error.source)
 
 
 def _build_team(pages: list[ResponseDocument], number: int = 0, *, complete: bool | None = True) -> Team:
@@ -65,6 +77,15 @@ def _find_number(people: People, slug: str) -> int:
         return 0
 
 
+def _find_refusal(people: People) -> RequestError | None:
+    """Return the error if the token has no permission to read the members of the organization."""
+    try:
+        people.teams()
+    except RequestError as error:
+        return error if error.status in {401, 403, 404} else None
+    return None
+
+
 def _read_owners(people: People) -> Iterator[Item]:
     """Yield the owners of the organization. GitHub shows outsiders only the public members, without an error."""
     identity = f"{ORGANIZATION}/owners/{people.owner.lower()}"
@@ -73,11 +94,7 @@ def _read_owners(people: People) -> Iterator[Item]:
     except RequestError as error:
         yield build_gap("team", identity, error)
         return
-    is_complete = bool(pages[0].value)
-    try:
-        people.teams()
-    except RequestError as error:
-        is_complete = is_complete and error.status not in {401, 403, 404}
+    is_complete = bool(pages[0].value) and not _find_refusal(people)
     if not is_complete:
         hint = people.repository.api.permission_hint(MEMBERS)
         reason = "GitHub shows this token only the public members of the organization."
@@ -103,6 +120,8 @@ def _may_have_code_owners(repository: GithubRepository) -> bool:
 
 def _find_possible_owners(people: People) -> set[str]:
     """Return the teams that CODEOWNERS can name: those with write access, and their child teams. Raises RequestError."""
+    if refusal := _find_refusal(people):
+        raise refusal
     try:
         pages = list(people.repository.pages("/teams", needs="Administration: read", page="/settings/access"))
     except RequestError as error:
@@ -111,7 +130,7 @@ def _find_possible_owners(people: People) -> set[str]:
                 return {str(team["slug"]) for team in people.teams()}
         raise error from None
     slugs = {str(team["slug"]) for page in pages for team in page.value if team.get("permission") not in _READ_ONLY}
-    with contextlib.suppress(RequestError):  # then the members cannot be read either
+    with contextlib.suppress(RequestError):  # a child team without a fact is unknown
         parents = {team["slug"]: team["parent"]["slug"] for team in people.teams() if team.get("parent")}
         while children := {child for child, parent in parents.items() if parent in slugs} - slugs:
             slugs |= children

@@ -117,7 +117,8 @@ def test_a_token_without_the_permission(github, read):
 def test_patterns_that_cannot_be_read(github, read):
     """Other data of the environment remains known."""
     github.order("/repos/my-org/pay/environments/prod/*", status=404)
-    ((gap, (_, fact)), _) = read(Environment("prod", 1, ["bo"], refs=["main"]))
+    ((gap, refs_gap, (_, fact)), _) = read(Environment("prod", 1, ["bo"], refs=["main"]))
+    assert (refs_gap.kind, fact.refs) == ("environment.refs", None)
     assert (gap.kind, gap.hint, fact.unrestricted) == (
         "environment.unrestricted",
         "Grant the token the permission Actions: read.",
