@@ -22,6 +22,8 @@ from auditor.readers.http.errors import RequestError
 
 MAX_REPOSITORIES = 30
 """Maximum number of repositories per owner that are considered."""
+_COUNTED = ("repository_access", "team", "branch_rule.pushers")
+"""Facts that no control reads directly. The number of people that a service needs depends on them."""
 _PERMISSION = re.compile(r"[A-Z][a-z]+(?: [a-z]+)*: (?:read|write)(?: \(of the organization\))?")
 
 
@@ -39,7 +41,9 @@ def check_access(config: Config, context: CollectContext) -> Iterator[Access | N
         missing: dict[str, set[str]] = {}
         for gap in gaps:
             for permission in _find_permissions([gap.hint]):
-                missing.setdefault(permission, set()).add(gap.kind)
+                missing.setdefault(permission, set()).add(
+                    "service.exact" if gap.kind.startswith(_COUNTED) else gap.kind
+                )
             if not _find_permissions([gap.hint]):
                 troubles[f"{gap.path}: {gap.reason}"] = gap.hint
         permissions = [

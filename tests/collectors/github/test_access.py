@@ -10,7 +10,7 @@ from auditor import collect as pipeline
 from auditor import config
 from auditor import evidence as documents
 from auditor.collect.baseline_evidence.document import LocalScope, select_facts, with_gaps
-from auditor.collectors.github import collaborators
+from auditor.collectors.github import Config, collaborators, preflight
 from auditor.evidence.consistency import inconsistencies
 from auditor.model.gap import contains_kind
 from auditor.readers.http.response_store import ResponseStore
@@ -132,6 +132,13 @@ def test_missing_permissions_affect_only_controls_that_name_the_facts(read, worl
     controls = auditing.library().controls
     affected = {name for name in controls for kind in NEW if contains_kind(controls[name].kinds(), kind)}
     assert affected <= {"duties.two_people_at_least"}
+
+
+def test_doctor_relates_a_missing_permission_to_the_number_of_people(github, api, monkeypatch):
+    github.world.tokens[compliant.AUDITOR].permissions.pop("members")
+    monkeypatch.setenv("GITHUB_TOKEN", compliant.AUDITOR)
+    access = next(preflight.check_access(Config(repositories=[PAY], api_url=github.url, since="1d"), api().context))
+    assert access.missing["Members: read (of the organization)"] == {"service.exact"}
 
 
 def test_a_reader_cannot_list_collaborators(read):
