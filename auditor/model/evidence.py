@@ -142,6 +142,7 @@ class Facts(Record, frozen=True, kw_only=True):
     probe: Mapping[str, kubernetes.Probe] = {}
     workload_refusal: Mapping[str, rollouts.WorkloadRefusal] = {}
     deployer: Mapping[str, accounts.Deployer] = {}
+    cluster_access: Mapping[str, accounts.ClusterAccess] = {}
     cluster_user: Mapping[str, accounts.ClusterUser] = {}
     secret: Mapping[str, accounts.ClusterSecret] = {}
     rollout: Mapping[str, rollouts.Rollout] = {}

@@ -153,6 +153,8 @@ class Manifests:
     """Source of a response -> time of the response (RFC 3339)."""
     rights: list[ResponseDocument] = field(default_factory=list)
     """Lists of roles, bindings and ServiceAccounts."""
+    uncertain_rights: list[tuple[Object, Trouble]] = field(default_factory=list)
+    """Roles and bindings in manifests that a kustomization may omit or change, each with the reason."""
     kubernetes_release: tuple[int, int] | None = None
     """Version of the running cluster, None if unknown. It is read only if the effect of a role depends on it."""
 

@@ -34,7 +34,9 @@ from auditor.readers.text.times import format_time, parse_time
 from auditor.readers.text.yaml import Node
 
 FILE_KINDS = ("pipeline_file", "pipeline", "job", "gate", "quorum_override")
-SERVER_KINDS = ("ci_server", "server_project", "server_secret", "server_pipeline", "server_gate", "deployment")
+SERVER_KINDS = (
+    "ci_server", "server_group", "server_project", "server_secret", "server_pipeline", "server_gate", "deployment",
+)  # fmt: skip
 KINDS = (*FILE_KINDS, *SERVER_KINDS)
 DIVISIBLE = True
 PIPELINES = ".gocdnext"

@@ -21,6 +21,8 @@ rejected.
 
 matching/: compares manifests with the cluster.
 
+people/: finds the people who can change production workloads directly.
+
 patterns/: compares sets of image references and names exactly.
 """
 
@@ -52,7 +54,7 @@ WORKLOAD_KINDS = ("cluster", "namespace", "workload", "fetched", *rollouts.KINDS
 """Kinds of fact that are read if the manifests do not contain the cluster's policies."""
 LIVE_KINDS = ("applied", "deployer", "secret", "probe")
 """Kinds of fact that only a running cluster provides."""
-KINDS = ("cluster", *POLICY_KINDS, "signer", *LIVE_KINDS)
+KINDS = ("cluster", *POLICY_KINDS, "signer", "cluster_access", "cluster_user", *LIVE_KINDS)
 JOINT = ("*.yaml", "*.yml", "*.json", "Kustomization", "*.tf", "*.tofu", "*.gotmpl")
 OBSERVED = tuple(kind for kind in KINDS if kind != "fetched")
 """Kinds of fact that a running cluster provides. Only manifests show where objects come from."""

@@ -24,6 +24,7 @@ from auditor.collectors.kubernetes.live import webhooks
 from auditor.collectors.kubernetes.manifests.installing import expand_charts
 from auditor.collectors.kubernetes.manifests.reading import read_manifests
 from auditor.collectors.kubernetes.object_ids import object_ids
+from auditor.collectors.kubernetes.people.facts import people_in_manifests
 from auditor.collectors.kubernetes.production_policies import ProductionPolicies
 from auditor.collectors.kubernetes.unpinned_sources import fetched_facts
 from auditor.collectors.kubernetes.workload_refusals import refusal_facts
@@ -48,6 +49,8 @@ def collect(config: Config, context: CollectContext) -> Iterator[Yielded]:
     without_charts = replace(manifests, objects=list(manifests.objects))
     expand_charts(manifests, context)
     yield from policy_facts(config, context, manifests, without_charts)
+    if is_production(config.cluster, context.scope.production):
+        yield from people_in_manifests(config.cluster, context.scope, manifests)
 
 
 def policy_facts(

@@ -1,5 +1,5 @@
-"""Accounts that can deploy to production, and Secrets in production namespaces. These facts are available only if
-`auditor` reads a running cluster."""
+"""Accounts that can deploy to production, and Secrets in production namespaces. Manifests provide only
+`cluster_access` and `cluster_user`; the other facts require a running cluster."""
 
 from __future__ import annotations
 
@@ -21,14 +21,28 @@ class Deployer(Fact, frozen=True, kw_only=True):
     all roles and bindings could be read."""
 
 
+class ClusterAccess(Fact, frozen=True, kw_only=True):
+    """A production cluster whose bindings were searched for people. The people with access are `cluster_user` facts.
+
+    Nobody else has access only if `running` is `true` and the cluster has no gap of the type `cluster_user`. Manifests
+    prove access, but not its absence. If no binding in them names a person, they have no such fact.
+
+    ID: `CLUSTER`.
+    """
+
+    running: bool
+    """Whether the bindings come from the running cluster. `false` for manifests."""
+
+
 class ClusterUser(Fact, frozen=True, kw_only=True):
-    """A user or group of people that can change production workloads directly, without a pipeline.
+    """A user or group of people that can change production workloads directly, without a pipeline. The fact
+    `cluster_access` shows whether the permissions of a cluster were read.
 
     ID: `CLUSTER/people/User/NAME` or `CLUSTER/people/Group/NAME`.
     """
 
     account: str
-    """Name of the user, or `group:NAME`."""
+    """Name of the user, or `group:NAME`. `group:system:authenticated` stands for everyone who can log in."""
     namespaces: list[str]
     """Production namespaces in which the account can change workloads."""
     grants: list[Remark]

@@ -28,7 +28,9 @@ class ServerGroup(Fact, frozen=True, kw_only=True):
     name: str
     """Name of the group or role."""
     members: list[str]
-    """E-mail addresses of the members whose account is enabled and has the role `maintainer` or `admin`."""
+    """E-mail addresses of the members whose account is enabled and has the role `maintainer` or `admin`, in lower case.
+    A role also contains the service accounts that `scope.people` lists, as `NAME@service-account`. They can apply
+    definitions and start runs, but cannot approve."""
     complete: bool | None = True
     """`true` if there are no other such members, `null` if this is unknown."""
 
@@ -102,7 +104,8 @@ class ServerGate(Fact, frozen=True, kw_only=True):
     groups: list[str]
     """Groups that can approve."""
     enforced: bool | None = False
-    """Whether a compliance policy of the server adds the gate, so that no pipeline file can remove it."""
+    """Whether a compliance policy of the server adds the gate before all stages of every pipeline of the project, so
+    that no pipeline file can remove it or add an earlier job."""
     approvers: list[str] = []
     """Users who can approve without a group."""
     people: list[str] | None

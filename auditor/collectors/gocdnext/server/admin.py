@@ -1,9 +1,9 @@
-"""The data that only an administrator can read: users, groups and the audit log."""
+"""The data that only an administrator can read: users, groups, compliance policies and the audit log."""
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from datetime import UTC, datetime, timedelta
 from functools import partial
 
@@ -11,7 +11,8 @@ from msgspec import Struct
 
 from auditor.collectors.gocdnext.server.api import Responses, path_of
 from auditor.collectors.gocdnext.server.missing import Missing, Once
-from auditor.collectors.gocdnext.server.records import Event, Group, Member, User
+from auditor.collectors.gocdnext.server.records import Event, Group, Member, Policy, ServiceAccount, User
+from auditor.model.place import At
 from auditor.readers.http.client import RETRY_HINT
 
 LOOKBACK = timedelta(days=30)
@@ -62,6 +63,9 @@ class Admin:
         """Returns the users by ID."""
         self.groups = Once(self._read_groups)
         """Returns the groups by name."""
+        self.service_accounts = Once(self._read_service_accounts)
+        self.policies = Once(self._read_policies)
+        """Returns the enabled compliance policies."""
         self._log = Once(self._read_log)
         self.additions = Once(self._read_additions)
         """Returns all events that added a member to a group, however old they are."""
@@ -74,6 +78,27 @@ class Admin:
     def _read_groups(self) -> dict[str, Group]:
         groups = self.source().responses.entries("/admin/groups", "groups", Group, page="/admin/groups")
         return {group.name: group for group in groups}
+
+    def _read_service_accounts(self) -> list[ServiceAccount]:
+        path = "/admin/service-accounts"
+        return self.source().responses.entries(path, "service_accounts", ServiceAccount, page=path)
+
+    def _read_policies(self) -> list[Policy]:
+        responses, path = self.source().responses, ("admin", "compliance", "policies")
+        listed = responses.get(path_of(*path), list[Policy])[0]
+        return [responses.get(path_of(*path, policy.id), Policy)[0] for policy in listed if policy.enabled]
+
+    def locate(self, path: str) -> At:
+        """Return the location of a whole response."""
+        return At(source=self.source().responses.fetch(path, path).source, line=1)
+
+    def users_in(self, group: Group) -> Iterator[tuple[User, At]]:
+        """Yield the users in a group, each with the location of the membership."""
+        for member in self.members(group):
+            if member.user_id not in self.users():
+                reason = f"A member of group `{group.name}` is missing in the list of users."
+                raise Missing(reason, "", member.location.source)
+            yield self.users()[member.user_id], member.location
 
     def members(self, group: Group) -> list[Member]:
         """Return the members of a group."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from datetime import UTC
 from pathlib import Path
 from typing import Any, Literal
@@ -49,12 +50,15 @@ class _Recorder(Responses):
 
 
 def write(source: AdminSource, url: str) -> bytes:
-    """Return the file with all users, all groups and the audit log of a server. Raises Missing."""
+    """Return the file with the users, groups, compliance policies and audit log of a server. Raises Missing."""
     recorder = _Recorder(source.responses)
     admin = Admin(lambda: AdminSource(recorder, source.start, source.end))
     admin.users()
     for group in admin.groups().values():
         admin.members(group)
+    for read in (admin.service_accounts, admin.policies):
+        with suppress(Missing):  # a proxy may not forward these paths, and most controls do not need them
+            read()
     admin.additions()
     admin.log(source.start, source.end)
     return _indent(AdminFile(1, url, source.start, source.end, recorder.responses)) + b"\n"

@@ -11,7 +11,9 @@ from msgspec.structs import replace
 from auditor.collectors import Yielded
 from auditor.collectors.gocdnext.pipeline import Approval
 from auditor.collectors.gocdnext.server.admin import Admin
+from auditor.collectors.gocdnext.server.compliance import is_enforced
 from auditor.collectors.gocdnext.server.definitions import Definition
+from auditor.collectors.gocdnext.server.groups import APPROVING_ROLES
 from auditor.collectors.gocdnext.server.missing import Fields, Missing, Once
 from auditor.collectors.gocdnext.server.people import Account, Writer
 from auditor.collectors.gocdnext.server.projects import Project
@@ -21,8 +23,6 @@ from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.git.history import AuthoredCommit
 from auditor.readers.text.files import Unreadable
-
-APPROVING_ROLES = frozenset({"maintainer", "admin"})
 
 
 class _Pool(Struct):
@@ -49,13 +49,20 @@ def gate_facts(project: Project, deployed: Sequence[AuthoredCommit]) -> Iterator
             fields = Fields("server_gate", f"{identity}/{gate}")
             at = definition.locate(approval.at if gate in current else definition.pipeline.at)
             required = max(approval.required or 1, reviewed.get(gate, approval).required or 1)
-            yield fields.identity, _build_gate(gate, replace(approval, required=required), at, project, writers, fields)
+            fact = _build_gate(gate, replace(approval, required=required), at, project, writers, fields)
+            enforced = fields.read("enforced", partial(is_enforced, gate, definition, project.server.admin))
+            project.server.gate_groups.update(fact.groups, _group_names(reviewed.get(gate, approval)))
+            yield fields.identity, replace(fact, enforced=enforced)
             yield from fields.gaps
 
 
 def _production_gates(definition: Definition) -> dict[str, Approval]:
     gates = (gate for job in definition.production_jobs for gate in definition.gates_before(job))
     return {gate.name: gate.approval for gate in gates if gate.approval is not None}
+
+
+def _group_names(approval: Approval) -> list[str]:
+    return [group.text.strip() for group in approval.groups]
 
 
 def _gates_in_git(project: Project, pipeline: str) -> dict[str, Approval]:
@@ -79,7 +86,7 @@ def _build_gate(
 
     people = fields.read("people", list_people)
     authors = fields.read("authors", lambda: _find_authors(pool(), writers(), project))
-    groups = [group.text.strip() for group in approval.groups]
+    groups = _group_names(approval)
     return ServerGate(
         at=at,
         origin="live",
@@ -141,18 +148,13 @@ def _find_pool(approval: Approval, at: At, project: Project) -> _Pool:
 def _list_accounts(approval: Approval, at: At, admin: Admin, problems: list[Remark]) -> Iterator[tuple[User, At]]:
     """Yield the accounts that a gate names, and add the groups without members to `problems`."""
     users = admin.users()
-    for name in dict.fromkeys(group.text.strip() for group in approval.groups):
+    for name in dict.fromkeys(_group_names(approval)):
         group = admin.groups().get(name)
-        members = [] if group is None else admin.members(group)
+        members = [] if group is None else list(admin.users_in(group))
         if not members:
             problem = f"Group `{name}` {'does not exist' if group is None else 'has no members'}."
             problems.append(Remark(message=problem, at=at if group is None else group.location))
-        for member in members:
-            if member.user_id not in users:
-                raise Missing(
-                    f"A member of group `{name}` is missing in the list of users.", "", member.location.source
-                )
-            yield users[member.user_id], member.location
+        yield from members
     for user in users.values():
         if is_listed(user, approval) and (approval.approvers or user.role in APPROVING_ROLES):
             yield user, user.location

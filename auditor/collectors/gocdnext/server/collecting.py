@@ -7,7 +7,7 @@ from pathlib import Path
 
 from auditor.collectors import Yielded
 from auditor.collectors.gocdnext import SERVER_KINDS, Config
-from auditor.collectors.gocdnext.server import admin_file, approvers, pipelines, settings
+from auditor.collectors.gocdnext.server import admin_file, approvers, groups, pipelines, settings
 from auditor.collectors.gocdnext.server.api import TOKEN
 from auditor.collectors.gocdnext.server.deployments import Deployments
 from auditor.collectors.gocdnext.server.missing import Missing
@@ -17,7 +17,7 @@ from auditor.errors import UsageError
 from auditor.evidence.context import CollectContext
 from auditor.readers.text import globs
 
-_PROJECT_KINDS = tuple(kind for kind in SERVER_KINDS if kind != "ci_server")
+_PROJECT_KINDS = tuple(kind for kind in SERVER_KINDS if kind not in {"ci_server", "server_group"})
 
 
 def collect(config: Config, context: CollectContext) -> Iterator[Yielded]:
@@ -37,6 +37,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[Yielded]:
             yield from (error.gap(kind, repository.name) for kind in _PROJECT_KINDS)
         else:
             yield from _project_facts(project)
+    yield from groups.group_facts(server, server.gate_groups)
 
 
 def find_checkouts(config: Config, context: CollectContext) -> list[Path]:

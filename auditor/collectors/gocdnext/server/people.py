@@ -20,6 +20,8 @@ from auditor.model.configuration import Scope
 _PRIVATE_ADDRESS = re.compile(r"(?:\d+\+)?([^@]+)@users\.noreply\.[^@]+")
 """The address that GitHub uses in commits to hide the real one. It contains the login."""
 _TAG = re.compile(r"\+[^@]*(?=@)")
+SERVICE_ACCOUNT = "@service-account"
+"""The end of the address of a service account."""
 ANONYMOUS = "an anonymous request"
 
 
@@ -62,7 +64,7 @@ class Declarations:
         names = (account.id, _login(account))
         return (
             account.id == ANONYMOUS
-            or account.id.endswith("@service-account")
+            or account.id.endswith(SERVICE_ACCOUNT)
             or account.id.startswith(("noreply@", "no-reply@"))
             or _login(account).endswith("[bot]")
             or any(fnmatchcase(name, pattern) for name in names for pattern in self._machines)

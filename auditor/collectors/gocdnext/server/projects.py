@@ -44,6 +44,8 @@ class Server:
         self.admin = Admin(self._open_admin)
         self.people = Once(lambda: People(context.scope, self.admin.users().values()))
         self.projects = Once(lambda: self.api.entries("/projects", "projects", records.Project, "slug"))
+        self.gate_groups: set[str] = set()
+        """Names of the groups in the approval gates that were read."""
         self._details: dict[str, Once[_Detail]] = {}
 
     def admin_server(self) -> AdminSource:

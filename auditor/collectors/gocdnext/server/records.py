@@ -168,6 +168,24 @@ class Member(Entry, kw_only=True):
     added_at: Time
 
 
+class ServiceAccount(Entry, kw_only=True):
+    name: str
+    role: str
+    disabled_at: Time | None = None
+
+
+class Policy(Struct, kw_only=True):
+    """A compliance policy. In the list of policies, `config_yaml` is empty."""
+
+    id: str
+    name: str
+    enabled: bool
+    mode: str
+    position_before: str
+    position_after: str
+    config_yaml: str = ""
+
+
 class Event(Entry, kw_only=True):
     """An entry of the audit log."""
 

@@ -17,6 +17,7 @@ from auditor.collectors.kubernetes.live.reading import AlreadyRead, read_cluster
 from auditor.collectors.kubernetes.live.secrets import secrets
 from auditor.collectors.kubernetes.manifests.reading import read_manifests
 from auditor.collectors.kubernetes.matching.objects import compare
+from auditor.collectors.kubernetes.people.facts import people_in_cluster
 from auditor.evidence.context import CollectContext
 from auditor.model.gap import Gap
 from auditor.readers.http.errors import RequestError
@@ -66,8 +67,9 @@ def _collect_facts(config: Config, context: CollectContext) -> Generator[Yielded
         return ""
     yield from _missing_manifests(config)
     accounts = deployers(config.cluster, context, manifests) if deployed_to else ()
+    people = people_in_cluster(config.cluster, context.scope, manifests) if deployed_to else ()
     differences = _manifest_differences(config, context, manifests) if deployed_to else ()
-    for item in chain(policy_facts(config, context, manifests, None), accounts, differences, secret_facts):
+    for item in chain(policy_facts(config, context, manifests, None), accounts, people, differences, secret_facts):
         if not isinstance(item, Gap):
             yield item[0], structs.replace(item[1], origin="live")
         elif item.kind.partition(".")[0] in OBSERVED and not item.unapplied:  # the cluster contains only valid policies

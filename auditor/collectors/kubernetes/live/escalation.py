@@ -12,7 +12,7 @@ _CERTIFICATES = "certificates.k8s.io"
 _CLIENT_SIGNERS = frozenset({"kubernetes.io/kube-apiserver-client", "kubernetes.io/kube-apiserver-client-kubelet"})
 """Signers whose certificates the API server accepts from clients."""
 _ALL_SIGNERS = "kubernetes.io/*"
-_MASTERS = "group:system:masters"
+MASTERS = "group:system:masters"
 """Members of this group have all permissions, without a role."""
 
 
@@ -115,7 +115,7 @@ class PowerfulIdentities:
 
     def _power(self, principal: str) -> str:
         """Return how a user or group gets all permissions, as a clause, "" if it does not."""
-        if principal == _MASTERS:
+        if principal == MASTERS:
             return "can do everything in the cluster"
         return next(
             (

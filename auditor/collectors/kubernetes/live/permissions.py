@@ -75,7 +75,7 @@ class PermissionCheck:
 
     def deploys(self, grant: Grant) -> bool:
         """Return whether a grant allows changes to production workloads."""
-        return (not grant.namespace or self.is_production(grant.namespace)) and _can_change_workloads(grant)
+        return (not grant.namespace or self.is_production(grant.namespace)) and can_change_workloads(grant)
 
     def too_wide(self, grants: list[Grant]) -> list[Remark] | None:
         """Return a message for each binding that allows more than deployments to production."""
@@ -117,7 +117,7 @@ class PermissionCheck:
                 return
             if self._can_change_labels(grant):
                 yield f"change the labels of namespace `{where}`"
-        acts = _can_change_workloads(grant) or _can_impersonate(grant, all_of=True) or self._can_run_commands(grant)
+        acts = can_change_workloads(grant) or _can_impersonate(grant, all_of=True) or self._can_run_commands(grant)
         if where in self.engines and (acts or _can_impersonate(grant) or _can_change_settings(grant)):
             yield f"change the admission controller in namespace `{where}`"
         elif acts and not mighty and (account := self._identities.in_namespace(where)):
@@ -143,7 +143,7 @@ class PermissionCheck:
 
     def _excess_in_every_namespace(self, grant: Grant, *, everywhere: bool) -> Iterator[str]:
         """Return the unnecessary permissions for resources that belong to a namespace, and for the Pods of nodes."""
-        if not everywhere and _can_change_workloads(grant, all_of=True):
+        if not everywhere and can_change_workloads(grant, all_of=True):
             yield "change workloads in every namespace"
         elif not everywhere and self._can_run_commands(grant, all_of=True):
             yield "run commands in every Pod"
@@ -186,7 +186,8 @@ class PermissionCheck:
         )
 
 
-def _can_change_workloads(grant: Grant, *, all_of: bool = False) -> bool:
+def can_change_workloads(grant: Grant, *, all_of: bool = False) -> bool:
+    """Return whether a grant allows creating or changing a workload."""
     verbs = {"create", "update", "patch"}
     return any(grant.allows(verbs, group, f"{kind.lower()}s", all_of=all_of) for group, kind in TEMPLATES)
 

@@ -67,7 +67,7 @@ RESOURCES = (
     Resource("flagger.app", "metrictemplates", "MetricTemplate", ("v1beta1",), _ROLLOUTS),
     Resource("", "serviceaccounts", "ServiceAccount", ("v1",), _RIGHTS),
     *(
-        Resource("rbac.authorization.k8s.io", f"{kind.lower()}s", kind, ("v1",), _RIGHTS)
+        Resource("rbac.authorization.k8s.io", f"{kind.lower()}s", kind, ("v1",), _RIGHTS | {"cluster_user"})
         for kind in ("Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding")
     ),
     Resource("kustomize.toolkit.fluxcd.io", "kustomizations", "Kustomization", ("v1", "v1beta2", "v1beta1"), _RIGHTS),

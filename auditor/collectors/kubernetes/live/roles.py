@@ -24,7 +24,7 @@ RUNNING_COMMANDS = frozenset({"pods/exec", "nodes/proxy"})
 _SENSITIVE = frozenset({"secrets", "*", "*/exec", "*/proxy"}) | RUNNING_COMMANDS
 """Resources for which permission to read is relevant."""
 _ACCOUNT = "system:serviceaccount:"
-_TOLD = ("verbs", "apiGroups", "resources", "resourceNames")
+RULE_KEYS = ("verbs", "apiGroups", "resources", "resourceNames")
 
 
 def select_role_fields(item: Any, kind: str) -> dict[str, Any]:
@@ -35,7 +35,7 @@ def select_role_fields(item: Any, kind: str) -> dict[str, Any]:
         return {"metadata": metadata, "serviceAccountName": item["spec"].get("serviceAccountName") or "default"}
     if kind.endswith("Role"):
         rules = filter(_is_relevant, item.get("rules") or ())
-        relevant = [{key: [str(value) for value in rule[key]] for key in _TOLD if rule.get(key)} for rule in rules]
+        relevant = [{key: [str(value) for value in rule[key]] for key in RULE_KEYS if rule.get(key)} for rule in rules]
         return {"metadata": metadata, "rules": relevant}
     if kind.endswith("Binding"):
         subjects = [
@@ -136,7 +136,7 @@ class Roles:
                 namespace, role = item["metadata"].get("namespace", ""), item["roleRef"]
                 binding = (f"{kind} {item['metadata']['name']}", namespace, role["kind"], role["name"], at)
                 for subject in item["subjects"]:
-                    self._bindings[_principal(subject, namespace)].append(binding)
+                    self.add_binding(principal_of(subject, namespace), binding)
             return
         for item in page.value["items"]:
             name, namespace = item["metadata"]["name"], item["metadata"].get("namespace", "")
@@ -145,7 +145,24 @@ class Roles:
             elif kind in BORROWING:
                 self.borrowed.add(f"{namespace}/{item['serviceAccountName']}")
             elif item["rules"]:
-                self._rules[kind, namespace, name] = tuple(map(_rule, item["rules"]))
+                self.add_role(kind, namespace, name, tuple(map(_rule, item["rules"])))
+
+    def add_role(self, kind: str, namespace: str, name: str, rules: tuple[Rule, ...]) -> None:
+        """Add a Role or ClusterRole."""
+        self._rules[kind, namespace, name] = rules
+
+    def add_binding(self, principal: str, binding: tuple[str, str, str, str, At]) -> None:
+        """Add one subject of a binding: KIND NAME and namespace of the binding, kind and name of the role, location."""
+        self._bindings[principal].append(binding)
+
+    @property
+    def subjects(self) -> Collection[str]:
+        """Return the accounts and groups that bindings name, in the form that `principals` returns."""
+        return self._bindings.keys()
+
+    def location(self, principal: str) -> At:
+        """Return the location of the first binding of one of the `subjects`."""
+        return self._bindings[principal][0][-1]
 
     def grants(self, principals: Iterable[str]) -> Iterator[Grant]:
         """Return the permissions of accounts and groups, in the form that `principals` returns."""
@@ -184,11 +201,12 @@ def principals(account: str) -> list[str]:
     return [*names, "group:system:serviceaccounts", "group:system:authenticated"]
 
 
-def _principal(subject: Any, namespace: str) -> str:
+def principal_of(subject: Any, namespace: str) -> str:
+    """Return the subject of a binding in the form that `principals` returns."""
     if subject["kind"] == "ServiceAccount":
         return f"user:{_ACCOUNT}{subject.get('namespace') or namespace}:{subject['name']}"
     return f"{subject['kind'].lower()}:{subject['name']}"
 
 
 def _rule(rule: Any) -> Rule:
-    return Rule(*(frozenset(rule.get(key, ())) for key in _TOLD))
+    return Rule(*(frozenset(rule.get(key, ())) for key in RULE_KEYS))

@@ -26,6 +26,7 @@ from auditor.analysis.kubernetes.objects import (
 from auditor.analysis.rollouts import KINDS as ROLLOUT_KINDS
 from auditor.analysis.rollouts import OBJECTS, is_supported
 from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
+from auditor.collectors.kubernetes.live.roles import GROUP as RBAC
 from auditor.collectors.kubernetes.manifests.building import Build, Step, built_objects, parse_file
 from auditor.collectors.kubernetes.manifests.chart_objects import (
     creates_objects,
@@ -118,6 +119,7 @@ def _separate_environments(manifests: Manifests) -> None:
         for objects in (manifests.objects, manifests.with_unknown_images, manifests.unlisted):
             manifests.other_environments += [obj for obj in objects if obj.other_environment]
             objects[:] = [obj for obj in objects if not obj.other_environment]
+        manifests.uncertain_rights = [entry for entry in manifests.uncertain_rights if not entry[0].other_environment]
         manifests.unread = [trouble for trouble in manifests.unread if not trouble.other_environment]
 
 
@@ -237,6 +239,8 @@ def _add_unlisted(obj: Object, left_out: Trouble, manifests: Manifests, *, is_ce
         manifests.unlisted.append(replace(obj, unlisted=left_out.reason))
     elif obj.kind in CHARTS:
         manifests.objects.append(replace(obj, altered=True))
+    elif obj.group == RBAC:
+        manifests.uncertain_rights.append((replace(obj, unlisted=left_out.reason), left_out))
     elif _is_relevant(obj) and obj.kind not in WORKLOADS:
         manifests.unread.append(replace(left_out, other_environment=obj.other_environment))
 
@@ -264,6 +268,8 @@ def _add_object(obj: Object, changes: list[Step], unsure: Trouble | None, manife
         trouble = Trouble(obj.unlisted, obj.document.source, obj.node.line, obj.hint, affected_facts(obj))
     if trouble is None or obj.kind in CHARTS:
         manifests.objects.append(replace(obj, altered=trouble is not None))
+    elif obj.group == RBAC:
+        manifests.uncertain_rights.append((obj, trouble))
     elif _is_relevant(obj):
         if is_supported(obj.group, obj.kind) and unsure is None and all(change.only_images for _, change in changes):
             manifests.with_unknown_images.append(obj)

@@ -1,0 +1,107 @@
+"""Builds the facts `cluster_access` and `cluster_user`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from auditor.analysis.kubernetes.objects import Manifests, Trouble
+from auditor.analysis.production.declared import matches_any
+from auditor.collectors import Yielded
+from auditor.collectors.kubernetes.admission.namespaces import production_views
+from auditor.collectors.kubernetes.live.deployers import EXEC_REQUIRES_CREATE, namespaces
+from auditor.collectors.kubernetes.live.escalation import code
+from auditor.collectors.kubernetes.live.roles import GROUP, Grant, Roles
+from auditor.collectors.kubernetes.people.accounts import PeopleFilter, account_name
+from auditor.collectors.kubernetes.people.manifest_roles import ANYONE, ManifestRoles, UncertainGrant
+from auditor.collectors.kubernetes.people.paths import AccessPaths, Path
+from auditor.model.configuration import Scope
+from auditor.model.facts.accounts import ClusterAccess, ClusterUser
+from auditor.model.gap import Gap
+from auditor.model.place import At
+from auditor.model.record import Remark
+
+_KIND = "cluster_user"
+_UNKNOWN_RELEASE = (
+    "allows `get` on `pods/exec`, which runs commands in Pods before Kubernetes 1.35. The version of the cluster is "
+    "unknown"
+)
+_LIST_RESOURCES = "List the resources of the role without `pods/exec` and `*`."
+
+
+def people_in_cluster(cluster: str, scope: Scope, live: Manifests) -> Iterator[Yielded]:
+    """Yield the facts of a running cluster. Lists that could not be read are already reported as gaps."""
+    roles = Roles(live.rights)
+    if roles.empty:
+        if not any(_KIND in (trouble.hides or ()) for trouble in live.unread):
+            reason = "The cluster has no RBAC roles, so another authorizer controls permissions."
+            yield Gap(kind=_KIND, path=cluster, reason=reason)
+        return
+    patterns = scope.production.namespaces
+    production = frozenset(name for name in namespaces(live) if matches_any(patterns, name))
+    if not production and any(trouble.unlisted_resource == ("", "Namespace") for trouble in live.unread):
+        production = frozenset(patterns)
+    if production:
+        lists = [page for page in live.rights if page.value["kind"] == "ClusterRoleBindingList"] or live.rights
+        yield cluster, ClusterAccess(at=At(source=lists[0].source, line=1), running=True)
+        yield from _user_facts(cluster, scope, roles, production, live.kubernetes_release, [])
+
+
+def people_in_manifests(cluster: str, scope: Scope, manifests: Manifests) -> Iterator[Yielded]:
+    """Yield the facts of manifests. If no binding names a person, they do not show who has access, and there are none."""
+    if not manifests.uncertain_rights and all(obj.group != GROUP for obj in manifests.objects):
+        return
+    read, people = ManifestRoles(manifests), PeopleFilter(scope)
+    uncertain = [entry for entry in read.uncertain if people.is_person(entry.principal)]
+    bound = (read.roles.location(name) for name in read.roles.subjects if people.is_person(name))
+    at = next(bound, next((entry.grant.at for entry in uncertain if entry.principal != ANYONE), None))
+    if at is None:
+        return
+    production = frozenset(view.name for view in production_views(scope.production.namespaces, manifests))
+    yield cluster, ClusterAccess(at=at, running=False)
+    yield from (trouble.gap(_KIND, cluster) for trouble in manifests.unread if trouble.hides is None)
+    yield from _user_facts(cluster, scope, read.roles, production, None, uncertain)
+
+
+def _user_facts(
+    cluster: str,
+    scope: Scope,
+    roles: Roles,
+    production: frozenset[str],
+    release: tuple[int, int] | None,
+    uncertain: list[UncertainGrant],
+) -> Iterator[Yielded]:
+    """Yield the people with access, and a gap for each binding that may give access to others."""
+    accounts = sorted(filter(PeopleFilter(scope).is_person, roles.subjects))
+    if not accounts and not uncertain:
+        return
+    find_paths = partial(AccessPaths, roles, production, scope.production.namespaces)
+    certain = find_paths(get_runs_commands=release is not None and release < EXEC_REQUIRES_CREATE)
+    possible = find_paths(get_runs_commands=True) if release is None else certain
+    with_access, troubles = set(), []
+    for principal in accounts:
+        if paths := certain.of_account(principal):
+            with_access.add(principal)
+            yield _build_fact(cluster, principal, paths)
+        elif paths := possible.of_account(principal):
+            grant = paths[0][0]
+            reason = f"{code(grant.binding)} {_UNKNOWN_RELEASE}"
+            troubles.append(Trouble(reason, grant.at.source, grant.at.line, _LIST_RESOURCES))
+    for principal, grant, trouble in uncertain:
+        if principal not in with_access and possible.of_grant(grant, [grant, *roles.grants([principal])]):
+            troubles.append(trouble)
+    yield from (trouble.gap(_KIND, cluster) for trouble in dict.fromkeys(troubles))
+
+
+def _build_fact(cluster: str, principal: str, paths: list[tuple[Grant, Path]]) -> tuple[str, ClusterUser]:
+    kind, _, name = principal.partition(":")
+    grants = [
+        Remark(message=f"{code(grant.binding)} ({code(grant.role)}) allows the {kind} to {path.action}.", at=grant.at)
+        for grant, path in paths
+    ]
+    return f"{cluster}/people/{kind.capitalize()}/{name}", ClusterUser(
+        at=grants[0].at,
+        account=account_name(principal),
+        namespaces=sorted({namespace for _, path in paths for namespace in path.namespaces}),
+        grants=list(dict.fromkeys(grants)),
+    )
