@@ -79,7 +79,7 @@ def _document(
         unread_environments=sorted(gathered.unread.environments),
         assumed=list(assumed),
         assessable=group_collectors_by_aspect(tasks),
-        readable=readable_kinds(tasks),
+        readable=sorted({*readable_kinds(tasks), *(["service"] if facts["service"] else [])}),
         containers=dict(sorted(containers.items())),
         sources=sources,
         gaps=sorted(

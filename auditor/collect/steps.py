@@ -130,6 +130,19 @@ def resolve_references(context: CollectContext, gathered: EvidenceBuilder, *, de
     gathered.replace_facts(resolve.resolve_unprotected_branches(facts, list(gathered.gaps), context.scope, containers))
     if not declared or any(assumption.what == "scope.production.namespaces" for assumption in gathered.assumed):
         gathered.replace_facts(resolve.mark_uncertain_scope(facts, list(gathered.gaps), context.scope))
+    resolve_services(context, gathered, hosting)
+
+
+def resolve_services(context: CollectContext, gathered: EvidenceBuilder, hosting: resolve.Hosting) -> None:
+    """Count the people that a change to production needs. This replaces the services of an earlier audit."""
+    for identity in list(gathered.facts["service"]):
+        gathered.facts["service"].discard(identity)
+    gathered.gaps = [gap for gap in gathered.gaps if gap.kind.partition(".")[0] != "service"]
+    names = {*context.by_name, *gathered.hosted_repositories}
+    names.update(identity.partition("#")[0] for identity in gathered.facts["job"])
+    repositories = resolve.AuditedRepositories(context, hosting, gathered.sources)
+    audit = resolve.Audit(gathered.facts, gathered.live, gathered.gaps, repositories, names)
+    gathered.replace_facts(resolve.resolve_services(audit))
 
 
 def _has_workflows(gathered: EvidenceBuilder) -> bool:

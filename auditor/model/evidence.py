@@ -131,6 +131,7 @@ class Facts(Record, frozen=True, kw_only=True):
     namespace: Mapping[str, kubernetes.Namespace] = {}
     workload: Mapping[str, kubernetes.Workload] = {}
     fetched: Mapping[str, kubernetes.Fetched] = {}
+    deployed_branch: Mapping[str, kubernetes.DeployedBranch] = {}
     applied: Mapping[str, kubernetes.Applied] = {}
     admission_policy: Mapping[str, kubernetes.AdmissionPolicy] = {}
     verify_rule: Mapping[str, kubernetes.VerifyRule] = {}

@@ -4,6 +4,7 @@ policies and others."""
 from __future__ import annotations
 
 from auditor.collect.resolve.analyses import resolve_analyses
+from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.called_workflows import find_called_pipelines
 from auditor.collect.resolve.charts import connect_charts, deployments_of
 from auditor.collect.resolve.handovers import resolve_handovers
@@ -13,12 +14,15 @@ from auditor.collect.resolve.production_images import production_images
 from auditor.collect.resolve.pull_request_trusts import resolve_pull_request_trusts
 from auditor.collect.resolve.role_exposures import resolve_role_exposures
 from auditor.collect.resolve.server_gates import resolve_server_gates
+from auditor.collect.resolve.services import Audit, resolve_services
 from auditor.collect.resolve.trusted_branches import resolve_unprotected_branches
 from auditor.collect.resolve.uncertain_scope import mark_uncertain_scope, may_hide_targets
 from auditor.collect.resolve.unread_attestations import find_unread_attestations
 
 __all__ = [
     "LOOKED_UP",
+    "Audit",
+    "AuditedRepositories",
     "Hosting",
     "connect_charts",
     "connect_images",
@@ -33,6 +37,7 @@ __all__ = [
     "resolve_pull_request_trusts",
     "resolve_role_exposures",
     "resolve_server_gates",
+    "resolve_services",
     "resolve_unprotected_branches",
     "sets_images",
 ]

@@ -56,6 +56,11 @@ class AuditedRepositories:
             return ""
         return self.file_at(source.uri)
 
+    def uri(self, source: str) -> str:
+        """Return the path or the request of a source, "" if there is no such source."""
+        found = self._context.sources.get(source) or self._sources.get(source)
+        return "" if found is None else found.uri
+
     def file_at(self, uri: str) -> str:
         """Return `REPOSITORY/PATH` for the path of a file as reports show it."""
         if (archived := _ARCHIVED.fullmatch(uri)) is not None:

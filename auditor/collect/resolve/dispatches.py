@@ -87,7 +87,7 @@ class _Workflows:
     def follow(self, sender: str, job: Job, dispatch: Dispatch) -> tuple[Dispatch, str, str] | None:
         """Link a dispatch with its receivers. Return it with the reason and the next step if its effect is unknown."""
         target = self._repositories.find(dispatch.repository, sender)
-        matches = {name: _receives(pipeline, dispatch) for name, pipeline in self._pipelines.get(target, {}).items()}
+        matches = {name: receives(pipeline, dispatch) for name, pipeline in self._pipelines.get(target, {}).items()}
         for name in [name for name, match in matches.items() if match]:
             self.links.setdefault(name, []).append(_Link(sender, job, dispatch))
         if names_other_environment(dispatch.environment or job.environment):
@@ -190,7 +190,7 @@ class _Workflows:
         return None
 
 
-def _receives(pipeline: Pipeline, dispatch: Dispatch) -> bool | None:
+def receives(pipeline: Pipeline, dispatch: Dispatch) -> bool | None:
     """Return whether a dispatch starts a pipeline, None if this is unknown."""
     starts = [start for start in pipeline.starts or () if start.event == dispatch.event]
     if not starts:

@@ -35,10 +35,10 @@ class Hosting(Struct, frozen=True):
             )
             return reason, gap.hint, gap.unconfigured
         reason = f"The settings of environment `{name}` on GitHub were not read, so it is unknown whether it requires an approval."
-        return reason, self._how_to_read(repository), True
+        return reason, self.how_to_read(repository), True
 
-    def _how_to_read(self, repository: str) -> str:
-        """Return the command or setting that reads the environments of a repository."""
+    def how_to_read(self, repository: str) -> str:
+        """Return the command or setting that reads the settings of a repository."""
         host, _, path = self.remotes.get(repository, f"github.com/{repository}").partition("/")
         if not path:
             return f"Run `{COMMAND}` in a clone of the repository from GitHub."

@@ -97,7 +97,7 @@ def find_uses(
                 role: token
                 for role in candidates
                 if role.first.cloud == login.cloud
-                and (token := _find_token(role, repository, job, login, pipeline)) is not None
+                and (token := find_token(role, repository, job, login, pipeline)) is not None
             }
             for role, match in _select_roles(list(tokens), login, production=production):
                 yield (
@@ -131,7 +131,7 @@ def _is_for_production(login: CloudLogin, job: Job, scope: Scope) -> bool:
     return False
 
 
-def _find_token(role: Role, repository: str, job: Job, login: CloudLogin, pipeline: Pipeline | None) -> Token | None:
+def find_token(role: Role, repository: str, job: Job, login: CloudLogin, pipeline: Pipeline | None) -> Token | None:
     """Return a token of the job that the role accepts, or None."""
     refs = ["refs/heads/main", *map(example, role.tokens.named_values("ref")), "refs/tags/v1", PULL_REQUEST]
     starts = {start.event or start.cause for start in pipeline.starts or ()} if pipeline is not None else set()

@@ -345,6 +345,7 @@ def _build_job(
             notification=False,
             plugin="",
             environment=job.environment or "",
+            unknown_environment=job.environment is None or bool(node.problem),
             target_input="" if node.job.environment is not None else find_target_input(job.lookup),
             cluster="",
             docker=False,

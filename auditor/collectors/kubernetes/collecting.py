@@ -17,6 +17,7 @@ from auditor.collectors.kubernetes.admission.namespaces import is_production_ass
 from auditor.collectors.kubernetes.admission.requests import DEPLOYMENT
 from auditor.collectors.kubernetes.admission.signers import signers
 from auditor.collectors.kubernetes.cluster_scope import covers_whole_cluster
+from auditor.collectors.kubernetes.deployed_branches import deployed_branch_facts
 from auditor.collectors.kubernetes.gaps import cluster_gaps
 from auditor.collectors.kubernetes.installed_engines import Engines
 from auditor.collectors.kubernetes.kyverno.kinds import GROUPS as KYVERNO_GROUPS
@@ -82,6 +83,7 @@ def policy_facts(
     if is_production(config.cluster, context.scope.production):
         if without_charts is not None:
             yield from fetched_facts(config.cluster, without_charts, facts, context)
+            yield from deployed_branch_facts(config.cluster, manifests, facts, context)
         yield from signers(context)
         if admission:
             cluster = ProductionPolicies(config.cluster, context, manifests, engines, identities)

@@ -64,4 +64,4 @@ def _missing_kinds(trouble: Trouble) -> list[str]:
     themselves."""
     if trouble.hides is not None:
         return sorted(trouble.hides - {NOT_IN_FORCE})
-    return [kind for kind in POLICY_KINDS if kind != "fetched" or not trouble.only_remote]
+    return [kind for kind in POLICY_KINDS if kind not in {"fetched", "deployed_branch"} or not trouble.only_remote]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import posixpath
+import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
@@ -33,6 +34,11 @@ from auditor.readers.text.files import Unreadable
 from auditor.readers.text.sentence import sentence
 
 _HINT_READABLE = "Make it readable for the user who runs the audit."
+_NOT_DEPLOYED = re.compile(
+    r"^(?:docs?|\.github)/|^auditor\.yaml$|(?:^|/)(?:CODEOWNERS|LICENSE|NOTICE|\.gitignore)$|\.(?:md|rst)$"
+)
+_NEW_FILE = "new.yaml"
+"""Stands for a file that a change adds."""
 _HINT_REVIEW = "Review these pipelines manually. To accept the unknown results, use `allow_unknown` in auditor.yaml."
 
 
@@ -83,7 +89,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
         tree = _list_files(repository, nested_roots[repository.root])
         owned = read_owners(repository, context)
         yield from _repository_facts(repository, context)
-        yield from owned.facts
+        yield from _code_owners_facts(tree, owned)
         yield from _risk_path_facts(tree, owned, context)
         own_declarations = [
             declaration for entry, roots in declarations if repository.root in roots for declaration in entry
@@ -275,6 +281,35 @@ def _unsupported_pipeline_gaps(repository: RepositoryRoot, context: CollectConte
                 reason=sentence(f"{folder or 'the repository'} could not be read: {reason}"),
                 hint=_HINT_READABLE,
             )
+
+
+def _code_owners_facts(tree: _RepositoryFiles, owned: RepositoryOwners) -> Iterator[tuple[str, Fact] | Gap]:
+    """Yield the files named CODEOWNERS, with the owners of the content and of the pipelines for the one that applies."""
+    for item in owned.facts:
+        if isinstance(item, Gap) or item[1].at != owned.location or owned.lookup is None:
+            yield item
+            continue
+        folders = [folder for folder in pipeline_folders() if tree.files_below(folder)]
+        try:
+            if reason := next(iter(tree.unreadable), None):
+                raise Unreadable(tree.find_error(reason))
+            content = [path for path in tree.files if not _NOT_DEPLOYED.search(path)]
+            content = [path for path in content if not path.startswith(tuple(f"{folder}/" for folder in folders))]
+            fields: dict[str, list[Ownership] | None] = {
+                "content": owned.ownerships(tree.prefix + path for path in content or [_NEW_FILE]),
+                "pipelines": [
+                    ownership
+                    for folder in folders
+                    for files in [[*tree.files_below(folder), f"{folder}/{_NEW_FILE}"]]
+                    for ownership in owned.ownerships(tree.prefix + path for path in files)
+                ],
+            }
+        except Unreadable as error:
+            fields = {"content": None, "pipelines": None}
+            for name in fields:
+                reason = sentence(error.reason)
+                yield Gap(kind=f"code_owners.{name}", path=item[0], reason=reason, source=owned.location.source)
+        yield item[0], structs.replace(item[1], **fields)
 
 
 def _find_hits_once(globs: list[str], paths: list[str]) -> list[Hit]:

@@ -142,6 +142,26 @@ class Fetched(Fact, frozen=True, kw_only=True):
     some versions are set by a variable."""
 
 
+class DeployedBranch(Fact, frozen=True, kw_only=True):
+    """A branch of a Git repository, or a range of its tags, that Argo CD or Flux deploys to production.
+
+    ID: `CLUSTER/deployed/REPOSITORY@REF`. `REF` is `HEAD` for the default branch.
+    """
+
+    repository: str
+    """ID of the repository, or `OWNER/NAME` if it is not audited."""
+    ref: str
+    """`branch NAME`, or `tag *` for a range of versions. Empty for the default branch."""
+    tool: Literal["Argo CD", "Flux"]
+    """Tool that deploys it."""
+    name: str
+    """Name of the first object that deploys it."""
+    namespaces: list[str]
+    """Production namespaces that it is deployed to, as far as they are known."""
+    automatic: bool
+    """Whether a change is deployed without a manual sync."""
+
+
 class AdmissionPolicy(Fact, frozen=True, kw_only=True):
     """A policy of an admission controller.
 

@@ -162,6 +162,8 @@ class Job(Fact, frozen=True, kw_only=True):
     """Name of the plugin, such as `buildx`. Empty if there is none."""
     environment: str
     """Deployment environment. Empty if there is none."""
+    unknown_environment: bool = False
+    """Whether the job may have an environment that the files do not show. Always `false` for gocdnext."""
     target_input: str = ""
     """Input of the called workflow that contains the deployment target, such as `environment`. Empty if the job has an
     environment, or if there is no such input."""

@@ -28,6 +28,19 @@ class Repository(Fact, frozen=True, kw_only=True):
     """Empty if there are no pipelines of other CI systems. `null` if there are, because they are not read."""
 
 
+class Ownership(Record, frozen=True, kw_only=True):
+    """The owners of some of the files in a path, according to the last matching line in CODEOWNERS."""
+
+    owners: list[str]
+    """Owners. Empty if the files have none."""
+    teams: list[str]
+    """Owners that are teams."""
+    example: str
+    """One of the files."""
+    at: At
+    """Location of the line. If no line matches, the location of CODEOWNERS or of the repository."""
+
+
 class CodeOwners(Fact, frozen=True, kw_only=True):
     """A file that is named CODEOWNERS. GitHub uses the first one in `.github/`, the root folder and `docs/`, if it is
     smaller than 3 MB.
@@ -50,19 +63,12 @@ class CodeOwners(Fact, frozen=True, kw_only=True):
     """Lines whose meaning is not covered by GitHub's documentation."""
     idle: list[Remark] | None = []
     """Lines whose path looks like a mistake and matches no file."""
-
-
-class Ownership(Record, frozen=True, kw_only=True):
-    """The owners of some of the files in a path, according to the last matching line in CODEOWNERS."""
-
-    owners: list[str]
-    """Owners. Empty if the files have none."""
-    teams: list[str]
-    """Owners that are teams."""
-    example: str
-    """One of the files."""
-    at: At
-    """Location of the line. If no line matches, the location of CODEOWNERS or of the repository."""
+    content: list[Ownership] | None = []
+    """Owners of the files other than documentation and pipelines, one entry for each different set of owners. Empty if
+    GitHub does not use this file."""
+    pipelines: list[Ownership] | None = []
+    """Owners of the existing files and of a new file, for each folder with pipelines. Empty if GitHub does not use this
+    file."""
 
 
 class RiskPath(Fact, frozen=True, kw_only=True):

@@ -9,6 +9,8 @@ from auditor.model.record import Fact, Record
 
 MOST_PEOPLE = 6
 """Largest number of people that is searched for. `least` is one more if that many are not enough."""
+SERVICE_SOURCES = frozenset({"job", "deployed_branch"})
+"""Fact types that show whether a repository changes production."""
 PathType = Literal["job", "job file", "CI server", "cluster"]
 Entry = Literal["review", "bypass", "push", ""]
 StepType = Literal["earlier", "edit", "review", "merge", "start", "gate", "apply"]

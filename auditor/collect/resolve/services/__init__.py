@@ -1,0 +1,65 @@
+"""Derive the fact `service`: how many people it takes to change production with each repository.
+
+1. `audit` indexes the facts and gaps of all sources.
+2. `accounts`, `branches`, `code_owners`, `environments` and `ci_server` turn them into groups, branches and gates.
+3. `production_jobs` selects the jobs of a repository. `workflows` and `gocdnext` determine how each one can run;
+   `workflow_credentials` determines which runs get the credentials of a workflow job.
+4. `handovers` adds the paths through other repositories, and `clusters` the permissions in clusters.
+5. `paths` combines them, and `auditor/analysis/people` counts the people.
+
+Evidence that is configured but unread becomes `unread` in the permissions. A source that is not configured becomes a
+line in `not_evaluated`, except for GitHub, because every path through Git depends on its rules.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from msgspec.structs import replace
+
+from auditor.analysis.people import count_people
+from auditor.analysis.people.permissions import Permissions, Unread
+from auditor.collect.resolve.services.audit import Audit
+from auditor.collect.resolve.services.paths import PathFinder
+from auditor.model.facts.services import Service
+from auditor.model.gap import Gap
+
+__all__ = ["Audit", "resolve_services"]
+
+MAX_GAPS = 10
+"""Reasons that are kept for one service."""
+
+
+def resolve_services(audit: Audit) -> Iterator[tuple[str, Service] | Gap]:
+    """Yield a fact for each repository that changes production, and a gap for each one that may do so."""
+    finder = PathFinder(audit)
+    services = [finder.find(repository) for repository in audit.repositories_in_scope()]
+    people = finder.accounts.people()  # it is complete only after all groups were created
+    for paths in services:
+        if paths.at is None:
+            yield from _copy_gaps(paths.unread, "service", paths.repository)
+            continue
+        count = count_people(Permissions(people=people, jobs=tuple(paths.jobs), direct=tuple(paths.direct)))
+        yield from _copy_gaps(count.unread, "service.exact", paths.repository)
+        yield (
+            paths.repository,
+            Service(
+                at=paths.at,
+                least=count.least,
+                most=count.most,
+                exact=None if count.unread else True,
+                paths=count.paths,
+                fixes=count.fixes,
+                not_evaluated=sorted(paths.not_evaluated),
+                administrators=paths.administrators,
+            ),
+        )
+    for gap in audit.gaps_outside_repositories("job"):
+        yield from _copy_gaps((gap,), "service", gap.path)
+
+
+def _copy_gaps(gaps: Unread, kind: str, path: str) -> list[Gap]:
+    """Return the gaps for a service, one for each reason. Those that affect the exit code come first."""
+    by_reason = {gap.reason: gap for gap in sorted(gaps, key=lambda gap: not gap.unconfigured)}
+    selected = sorted(by_reason.values(), key=lambda gap: (gap.unconfigured, gap.reason))[:MAX_GAPS]
+    return [replace(gap, kind=kind, path=path, origin="file", unapplied=False) for gap in selected]

@@ -1,0 +1,185 @@
+"""Determine who holds an account, and which accounts have a role or belong to a team on GitHub."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from functools import cache
+
+from msgspec.structs import replace
+
+from auditor.analysis.people.permissions import Account, Group, People
+from auditor.analysis.production.declared import matches_any
+from auditor.collect.resolve.services.audit import Audit, doubt
+from auditor.model.facts.hosting import RepositoryAccess
+from auditor.model.place import At
+from auditor.model.record import ORGANIZATION
+
+GITHUB, GOCDNEXT, CLUSTER = "github", "gocdnext", "cluster"
+_KEY = "deploy-key:"
+_ROLES = {
+    "read": "a person with write access",
+    "triage": "a person with write access",
+    "write": "a person with write access",
+    "maintain": "a maintainer",
+    "admin": "an administrator",
+}
+_MEMBERS_HINT = "Give the token the permission `Members: read` for the organization."
+
+
+class Accounts:
+    """The accounts of all systems. Equal sets of accounts are the same object."""
+
+    def __init__(self, audit: Audit) -> None:
+        self._audit = audit
+        self._declared: dict[str, frozenset[str]] = {}
+        for person, names in audit.scope.people.items():
+            for name in map(str.lower, names):
+                self._declared[name] = self._declared.get(name, frozenset()) | {person}
+        self._holders = {
+            f"{system}:{name}": people
+            for name, people in self._declared.items()
+            if not name.startswith(_KEY)
+            for system in (GITHUB, GOCDNEXT, CLUSTER)
+        }
+        self._machines = [pattern.lower() for pattern in audit.scope.machine_accounts]
+        self._sets: dict[frozenset[Account], frozenset[Account]] = {}
+        self._converted: dict[tuple[str, ...], frozenset[Account]] = {}
+        self._account = cache(self._find_account)
+        self._team = cache(self._read_team)
+        self._roles = cache(self._read_roles)
+        self._slugs = cache(self._read_team_numbers)
+
+    def people(self) -> People:
+        """Return who holds the accounts of all groups that were created."""
+        return People(self._holders)
+
+    def group(self, name: str, system: str, members: Iterable[str], at: At) -> Group:
+        """Return a group with these logins or addresses."""
+        key = (system, *members)
+        if key not in self._converted:
+            self._converted[key] = self.share(frozenset(self._account(system, member) for member in key[1:]))
+        return Group(name=name, system=system, accounts=self._converted[key], at=at)
+
+    def share(self, accounts: frozenset[Account]) -> frozenset[Account]:
+        """Return the shared instance of a set."""
+        return self._sets.setdefault(accounts, accounts)
+
+    def union(self, groups: Sequence[Group]) -> Group:
+        """Return the members of any of the groups. There must be at least one group."""
+        if len(groups) == 1:
+            return groups[0]
+        return replace(
+            groups[0],
+            name=" or ".join(dict.fromkeys(group.name for group in groups)),
+            accounts=self.share(frozenset[Account]().union(*(group.accounts for group in groups))),
+            unread=tuple(gap for group in groups for gap in group.unread),
+        )
+
+    def intersection(self, first: Group, second: Group) -> Group:
+        """Return the members of both groups, with the name of the first one."""
+        accounts = first.accounts if first.accounts <= second.accounts else self.share(first.accounts & second.accounts)
+        is_complete = not first.unread and accounts is first.accounts
+        return replace(first, accounts=accounts, unread=() if is_complete else (*first.unread, *second.unread))
+
+    def list_people(self, group: Group) -> list[str]:
+        """Return the names of the known people in a group."""
+        names = (self._holders.get(account, (account.partition(":")[2],)) for account in group.accounts)
+        return sorted({name for people in names for name in people if not name.startswith("?")})
+
+    def role(self, repository: str, role: str, at: At) -> Group:
+        """Return the accounts with at least this role. `at`: the location if the roles were not read."""
+        roles = self._roles(repository)
+        if roles is not None:
+            return roles[role]
+        audit = self._audit
+        unread = audit.explain_unhosted(repository) or audit.gaps(f"{repository}#access", "repository_access")
+        unread = unread or doubt(f"The collaborators of {repository} were not read.", "Collect the evidence again.")
+        return replace(self.group(_ROLES[role], GITHUB, ["?1"], at), unread=unread)
+
+    def team(self, name: str, at: At) -> Group:
+        """Return the members of the team `OWNER/SLUG`."""
+        return self._members(f"{ORGANIZATION}/teams/{name.lower()}", f"a member of `{name}`", at)
+
+    def actor(self, repository: str, actor: str, at: At) -> Group:
+        """Return the accounts behind an actor of a rule, such as `team my-org/ops`."""
+        actor_type, _, name = actor.partition(" ")
+        owner = repository.partition("/")[0]
+        if actor_type == "role" and name in _ROLES:
+            return self.role(repository, name, at)
+        if actor_type == "team":
+            slug = self._slugs().get(name, name) if name.isdigit() else name
+            return self.team(slug if "/" in slug else f"{owner}/{slug}", at)
+        if actor == "organization owners":
+            return self._members(f"{ORGANIZATION}/owners/{owner.lower()}", f"an owner of `{owner}`", at)
+        if actor_type == "user" and not name.isdigit():
+            return self.group(f"`{name}`", GITHUB, [name], at)
+        if actor_type == "app" and not (name.isdigit() and any(name.endswith("[bot]") for name in self._declared)):
+            return self.group(f"a person with the key of the App `{name}`", GITHUB, [f"{name}[bot]"], at)
+        if actor == "deploy keys":
+            return self._deploy_keys(repository, at)
+        hint = "Use a team or a built-in role in the rule, and its name instead of its ID in auditor.yaml."
+        unread = doubt(f"It is unknown which accounts `{actor}` in {repository} stands for.", hint, at)
+        return replace(self.group(f"`{actor}`", GITHUB, [], at), unread=unread)
+
+    def _find_account(self, system: str, name: str) -> Account:
+        name = name.lower()
+        account = f"{system}:{name}"
+        if name not in self._declared and (name.endswith("[bot]") or matches_any(self._machines, name)):
+            self._holders[account] = frozenset()
+        return account
+
+    def _read_roles(self, repository: str) -> dict[str, Group] | None:
+        identity = f"{repository}#access"
+        access: RepositoryAccess | None = self._audit.facts["repository_access"].get(identity)
+        if access is None:
+            return None
+        unread = self._audit.gaps(identity, "repository_access.complete")
+        unread_administrators = self._audit.gaps(identity, "repository_access.administrators_complete")
+        unnamed = ["?1"] if unread_administrators and not access.administrators else []
+        members = {"maintain": access.maintainers, "admin": access.administrators}
+        return {
+            role: replace(
+                self.group(name, GITHUB, [*members.get(role, access.writers), *unnamed], access.at),
+                unread=unread_administrators if role == "admin" else unread,
+            )
+            for role, name in _ROLES.items()
+        }
+
+    def _members(self, identity: str, name: str, at: At) -> Group:
+        if (team := self._team(identity)) is not None:
+            return replace(team, name=name)
+        reason = f"It is unknown who is {name}."
+        unread = self._audit.gaps_around(identity, "team") or doubt(reason, _MEMBERS_HINT, at)
+        return replace(self.group(name, GITHUB, [], at), unread=unread)
+
+    def _read_team(self, identity: str) -> Group | None:
+        team = self._audit.facts["team"].get(identity)
+        if team is None:
+            return None
+        unread = self._audit.gaps_around(identity, "team.complete")
+        return replace(self.group("", GITHUB, team.members, team.at), unread=unread)
+
+    def _read_team_numbers(self) -> dict[str, str]:
+        teams = self._audit.select("team", f"{ORGANIZATION}/teams/")
+        return {str(team.number): identity.split("/", 2)[2] for identity, team in teams}
+
+    def _deploy_keys(self, repository: str, at: At) -> Group:
+        """Return the holders of the keys. A key that `scope.people` does not list belongs to the person who added it."""
+        identity = f"{repository}#access"
+        access: RepositoryAccess | None = self._audit.facts["repository_access"].get(identity)
+        unread = self._audit.gaps(identity, "repository_access", "repository_access.deploy_keys")
+        if access is None:
+            unread = unread or self.role(repository, "write", at).unread
+        accounts = set[Account]()
+        for key in access.deploy_keys or () if access is not None else ():
+            if holders := self._declared.get(_KEY + key.title.lower()):
+                account = f"key:{repository}/{key.title}".lower()
+                self._holders[account] = holders
+                accounts.add(account)
+            elif key.added_by:
+                accounts.add(self._account(GITHUB, key.added_by))
+            else:
+                hint = f"Add `{_KEY}{key.title}` to its holder in `scope.people`."
+                unread += doubt(f"It is unknown who holds the deploy key `{key.title}` of {repository}.", hint, key.at)
+        name = "a person with a deploy key"
+        return Group(name=name, system=GITHUB, accounts=self.share(frozenset(accounts)), unread=unread, at=at)

@@ -1,0 +1,109 @@
+"""Look up the facts and gaps of a repository without reading those of all others."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from fnmatch import fnmatchcase
+from typing import Any
+
+from auditor.analysis.people.permissions import Unread
+from auditor.analysis.production.declared import matches_any
+from auditor.collect.resolve.audited import AuditedRepositories
+from auditor.model.gap import Gap
+from auditor.model.place import At
+from auditor.model.record import ORGANIZATION, container_of, is_within, prefixes
+
+
+class Audit:
+    """The facts and gaps of all sources. `names`: the IDs of all repositories."""
+
+    def __init__(
+        self,
+        facts: Mapping[str, Mapping[str, Any]],
+        live: Mapping[str, Mapping[str, Any]],
+        gaps: Iterable[Gap],
+        repositories: AuditedRepositories,
+        names: Collection[str],
+    ) -> None:
+        self.facts, self.live, self.repositories, self.names = facts, live, repositories, names
+        self.scope, self.hosting = repositories.scope, repositories.hosting
+        self._hosted = {name.lower(): name for name in self.hosting.hosted}
+        self._patterns = [name for name in self.hosting.hosted if "*" in name]
+        self._ids: dict[str, list[str]] = {}
+        self._gaps: dict[str, dict[str, list[Gap]]] = {}
+        for gap in gaps:
+            self._gaps.setdefault(gap.kind, {}).setdefault(gap.path, []).append(gap)
+        self._gap_paths = {kind: sorted(paths) for kind, paths in self._gaps.items()}
+
+    def repositories_in_scope(self) -> list[str]:
+        """Return the repositories that controls evaluate."""
+        return sorted(filter(self.is_in_scope, self.names))
+
+    def is_in_scope(self, repository: str) -> bool:
+        """Return whether controls evaluate a repository, like `production_repository` in policies/lib/scope.rego."""
+        selected = self.scope.production.repositories
+        return not selected or matches_any(selected, repository)
+
+    def hosted_name(self, repository: str) -> str:
+        """Return the ID under which the settings of a repository on GitHub are recorded. A folder of a repository has
+        the settings of that repository."""
+        return next((self._hosted[name] for name in prefixes(repository.lower()) if name in self._hosted), repository)
+
+    def select(self, kind: str, prefix: str) -> Iterator[tuple[str, Any]]:
+        """Yield the facts whose ID starts with `prefix`."""
+        if kind not in self._ids:
+            self._ids[kind] = sorted(self.facts[kind])
+        return ((identity, self.facts[kind][identity]) for identity in _starting_with(self._ids[kind], prefix))
+
+    def gaps(self, identity: str, *kinds: str) -> Unread:
+        """Return the gaps of these kinds for a resource, for what contains it, and for what it contains."""
+        inside = (
+            gap
+            for kind in kinds
+            for path in _starting_with(self._gap_paths.get(kind, []), identity)
+            if path != identity and is_within(path, identity) and not self._is_nested(path, identity)
+            for gap in self._gaps[kind][path]
+        )
+        return (*self.gaps_around(identity, *kinds), *inside)
+
+    def gaps_around(self, identity: str, *kinds: str) -> Unread:
+        """Return the gaps of these kinds for a resource and for what contains it."""
+        by_kind = [self._gaps[kind] for kind in kinds if kind in self._gaps]
+        paths = dict.fromkeys((*prefixes(identity), ORGANIZATION)) if by_kind else ()
+        return tuple(gap for by_path in by_kind for path in paths for gap in by_path.get(path, ()))
+
+    def all_gaps(self, *kinds: str) -> Unread:
+        """Return all gaps of these kinds."""
+        return tuple(gap for kind in kinds for gaps in self._gaps.get(kind, {}).values() for gap in gaps)
+
+    def gaps_outside_repositories(self, kind: str) -> Unread:
+        """Return the gaps of this kind that belong to no known repository."""
+        return tuple(gap for gap in self.all_gaps(kind) if not container_of(gap.path, self.names))
+
+    def explain_unhosted(self, repository: str) -> Unread:
+        """Return why the settings of a repository were not read from GitHub, nothing if they were."""
+        name = self.hosted_name(repository)
+        if name in self.facts["hosted_repository"]:
+            return ()
+        for path in (name, *(pattern for pattern in self._patterns if fnmatchcase(name, pattern))):
+            if gaps := self.gaps_around(path, "hosted_repository"):
+                return gaps
+        reason = f"The rules and permissions of {repository} on GitHub were not read."
+        return doubt(reason, self.hosting.how_to_read(repository), unconfigured=True)
+
+    def _is_nested(self, path: str, identity: str) -> bool:
+        """Return whether a path belongs to another repository in a folder of the repository `identity`."""
+        return identity in self.names and container_of(path, self.names) != identity
+
+
+def doubt(reason: str, hint: str = "", at: At | None = None, *, unconfigured: bool = False) -> Unread:
+    """Return a reason why a permission is unknown. The service provides the kind and the path of the gap."""
+    source, line = (at.source, at.line) if at is not None else ("", 0)
+    return (
+        Gap(kind="service", path="", reason=reason, hint=hint, source=source, line=line, unconfigured=unconfigured),
+    )
+
+
+def _starting_with(names: list[str], prefix: str) -> list[str]:
+    return names[bisect_left(names, prefix) : bisect_left(names, f"{prefix}\U0010ffff")]

@@ -1,0 +1,159 @@
+"""Combine the rules of a branch or of tags, and determine who can bypass them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from fnmatch import fnmatchcase
+from functools import cache, reduce
+from typing import get_args
+
+from msgspec.structs import replace
+
+from auditor.analysis.people.permissions import Branch, Bypass, Group, Requirement, Unread
+from auditor.collect.resolve.services.accounts import GITHUB, Accounts
+from auditor.collect.resolve.services.audit import Audit, doubt
+from auditor.collect.resolve.services.refs import ANY_REF, ANY_TAG, is_pattern
+from auditor.model.facts import hosting
+from auditor.model.place import At
+
+_REQUIREMENTS: frozenset[Requirement] = frozenset(get_args(Requirement))
+_WORKFLOW_PERMISSIONS = "/actions/permissions/workflow"
+_RULE_GAPS = ("branch_rule", "branch.team_approvals", "branch.last_push_approvals")
+
+
+class Branches:
+    """The references of one repository. `at`: the location of those that have none on GitHub. `label`: text after their
+    names, for a repository other than that of the service."""
+
+    def __init__(self, audit: Audit, accounts: Accounts, repository: str, at: At, label: str = "") -> None:
+        self._audit, self._accounts, self._at, self._label = audit, accounts, at, label
+        self.repository = audit.hosted_name(repository)
+        self.hosted: hosting.HostedRepository | None = audit.facts["hosted_repository"].get(self.repository)
+        self.unhosted = audit.explain_unhosted(repository)
+        known = self.hosted or audit.facts["repository"].get(repository)
+        self.default_ref = f"branch {(known and known.default_branch) or 'main'}"
+        self._production = {
+            branch.name: branch for _, branch in audit.select("branch", f"{self.repository}@") if branch.production
+        }
+        self.writers = accounts.role(self.repository, "write", at)
+        self.named = cache(self._read_branch)
+
+    @property
+    def default(self) -> Branch:
+        """Return the default branch."""
+        return self.named(self.default_ref.removeprefix("branch "))
+
+    @property
+    def production_refs(self) -> list[str]:
+        """Return the production branches, the default branch first."""
+        return list(dict.fromkeys([self.default_ref, *(f"branch {name}" for name in self._production)]))
+
+    def resolve(self, ref: str) -> list[Branch]:
+        """Return the branches or tags that a reference stands for."""
+        ref_type, _, name = ref.partition(" ")
+        if ref in {ANY_REF, "branch *", "branch **"}:
+            return [Branch(name=f"any branch{self._label}", writers=self.writers, at=self._at)]
+        if ref_type == "tag":
+            return [self._tags(name)]
+        matching = [other for other in self._production if is_pattern(name) and fnmatchcase(other, name)]
+        return [self.named(other) for other in dict.fromkeys([*matching, name])]
+
+    def _read_branch(self, name: str) -> Branch:
+        audit, identity = self._audit, f"{self.repository}@{name}"
+        description = f"a branch `{name}`" if is_pattern(name) else f"`{name}`"
+        fact = self._production.get(name)
+        if fact is None:
+            return Branch(name=description + self._label, writers=self.writers, unread=self._unread(name), at=self._at)
+        rules: list[hosting.BranchRule] = [rule for _, rule in audit.select("branch_rule", f"{identity}#")]
+        reviews = [review for rule in rules for review in rule.reviews]
+        strictest = max(reviews, key=lambda review: review.approvals, default=None)
+        approvals = strictest.approvals if strictest is not None else 0
+        has_owners = self.hosted is None or self.hosted.code_owners_enforced is not False
+        branch = Branch(
+            name=description + self._label,
+            writers=self._enough_writers(approvals + 1),
+            pushers=self._find_pushers(identity, rules),
+            pull_request=bool(reviews),
+            approvals=approvals,
+            dismisses_stale=any(review.dismisses_stale for review in reviews),
+            last_push=any(review.last_push for review in reviews),
+            code_owner_review=has_owners and any(review.code_owners for review in reviews),
+            unread=audit.gaps(identity, *_RULE_GAPS),
+            at=strictest.at if strictest is not None else fact.at,
+        )
+        return self._with_bypasses(branch, identity, reviews) if reviews else branch
+
+    def _unread(self, name: str) -> Unread:
+        """Return why the rules of a branch are unknown."""
+        reason = f"The rules for `{name}` in {self.repository} were not read, because it is not a production branch."
+        hint = "Add the branch to `scope.production.branches`, or do not let it deploy to production."
+        if is_pattern(name):
+            reason = f"It is unknown who can create a branch `{name}` in {self.repository}, which can deploy."
+            hint = "List the branches that can deploy by name, and add them to `scope.production.branches`."
+        gaps = self._audit.gaps_around(f"{self.repository}@{name}", "branch", "branch_rule")
+        return self.unhosted or tuple(gap for gap in gaps if gap.origin != "history") or doubt(reason, hint, self._at)
+
+    def _enough_writers(self, number: int) -> Group:
+        """Return the writers. If they are unread, there are enough of them to meet the rules."""
+        writers = self.writers
+        if not writers.unread:
+            return writers
+        named = len(self._accounts.list_people(writers))
+        unnamed = {f"{GITHUB}:?{index + 1}" for index in range(number - named)}
+        return replace(writers, accounts=self._accounts.share(writers.accounts | unnamed))
+
+    def _find_pushers(self, identity: str, rules: list[hosting.BranchRule]) -> Group | None:
+        groups = []
+        for rule in (rule for rule in rules if rule.restricts_pushes):
+            nobody = self._accounts.group("an account that can push", GITHUB, [], rule.at)
+            if rule.pushers is None:
+                nobody = replace(nobody, unread=self._audit.gaps(identity, "branch_rule.pushers"))
+            actors = [self._accounts.actor(self.repository, actor, rule.at) for actor in rule.pushers or ()]
+            groups.append(self._accounts.union(actors or [nobody]))
+        return reduce(self._accounts.intersection, groups) if groups else None
+
+    def _with_bypasses(self, branch: Branch, identity: str, reviews: list[hosting.Reviews]) -> Branch:
+        bypasses = list[Bypass]()
+        for _, fact in self._audit.select("bypass", f"{identity}#"):
+            if fact.actor == "workflows":
+                branch = replace(branch, workflows_approve=fact.at)
+                continue
+            group = self._accounts.actor(self.repository, fact.actor, fact.at)
+            if requirements := _REQUIREMENTS.intersection(fact.lets_off):
+                bypasses.append(Bypass(group=group, requirements=requirements, at=fact.at))
+            if "further approvals" in fact.lets_off and "approvals" not in fact.lets_off:
+                if self._accounts.list_people(group):  # one of them merges with the approvals of the remaining rule
+                    remaining = min((review for review in reviews if review.approvals), key=lambda r: r.approvals)
+                    branch = replace(branch, approvals=remaining.approvals, at=remaining.at)
+                elif group.unread:
+                    bypasses.append(Bypass(group=group, requirements=requirements | {"approvals"}, at=fact.at))
+        gaps = self._audit.gaps(identity, "bypass")
+        of_workflows = tuple(gap for gap in gaps if _WORKFLOW_PERMISSIONS in self._audit.repositories.uri(gap.source))
+        if unread := tuple(gap for gap in gaps if gap not in of_workflows):
+            group = self._accounts.group("an account on a bypass list", GITHUB, [], branch.at)
+            bypasses.append(Bypass(group=replace(group, unread=unread), requirements=_REQUIREMENTS, at=branch.at))
+        return replace(branch, bypasses=tuple(bypasses), workflows_unread=of_workflows)
+
+    def _tags(self, pattern: str) -> Branch:
+        """Return the tags that match a pattern. Rules are known only for the formats of existing release tags."""
+        name = "a tag" if f"tag {pattern}" == ANY_TAG else f"a tag `{pattern}`"
+        tags = Branch(name=name + self._label, writers=self.writers, at=self._at)
+        unread = self.unhosted or self._audit.gaps(self.repository, "tag_rule", "hosted_repository.release_tags")
+        examples = [tag for tag in (self.hosted and self.hosted.release_tags) or () if fnmatchcase(tag, pattern)]
+        rules: list[hosting.TagRule] = [rule for _, rule in self._audit.select("tag_rule", f"{self.repository}#tags/")]
+        if not examples:
+            reason = f"It is unknown who can create {name} in {self.repository}, because no release has such a tag."
+            return replace(tags, unread=unread or doubt(reason, "Allow only release tags to deploy.", self._at))
+        created = {tag for rule in rules if rule.blocks_creation for tag in rule.tags}
+        moved = {tag for rule in rules if rule.blocks_update for tag in rule.tags}
+        if not (created & moved).issuperset(examples):
+            return replace(tags, unread=unread)
+        nobody = self._accounts.group("an account that can create tags", GITHUB, [], rules[0].at)
+        nobody = replace(nobody, unread=self._audit.gaps(self.repository, "tag_bypass"))
+        pushers = replace(self._accounts.union([*self._list_taggers(), nobody]), name=nobody.name)
+        return replace(tags, pushers=pushers, unread=unread, at=rules[0].at)
+
+    def _list_taggers(self) -> Iterator[Group]:
+        for _, fact in self._audit.select("tag_bypass", f"{self.repository}#tags/"):
+            if not {"no new tags", "no moved tags"}.isdisjoint(fact.lets_off):
+                yield self._accounts.actor(self.repository, fact.actor, fact.at)

@@ -1,0 +1,106 @@
+"""Determine the groups, gates and settings of the gocdnext server that runs the pipelines of a repository."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from msgspec.structs import replace
+
+from auditor.analysis.people.permissions import DirectAccess, Fix, Gate, Group, Unread
+from auditor.collect.resolve.services.accounts import GOCDNEXT
+from auditor.collect.resolve.services.audit import doubt
+from auditor.collect.resolve.services.repository import Repository
+from auditor.model.facts.ci_server import ServerGate, ServerProject
+from auditor.model.place import At
+
+NOT_EVALUATED = "permissions and settings on the gocdnext server"
+_SERVICE_ACCOUNT = "@service-account"
+_HINT = "Set `url` in `sources.gocdnext`, and provide the token of an administrator."
+
+
+class CiServer:
+    """The server of one repository."""
+
+    def __init__(self, repository: Repository) -> None:
+        self._repository, self._audit, self._accounts = repository, repository.audit, repository.accounts
+        audit, name = self._audit, repository.name
+        self.projects: list[ServerProject] = [project for _, project in audit.select("server_project", f"{name}#")]
+        self._unread = audit.gaps(name, "server_project")
+        self.is_configured = bool(self.projects or self._unread)
+        servers = list(audit.facts["ci_server"]) if self.is_configured else []
+        uris = [audit.repositories.uri(project.at.source) for project in self.projects]
+        own = [server for server in servers if len(servers) == 1 or any(server.split("/")[2] in uri for uri in uris)]
+        self.identity = own[0] if len(own) == 1 else ""
+        """ID of the `ci_server`. Empty if it is unknown."""
+        self.enforced = tuple(self._list_enforced_gates()) if self.is_configured else ()
+        """Gates that the server adds to every pipeline."""
+
+    def role(self, name: str, at: At) -> Group:
+        """Return the users with the role `maintainer` or `admin`."""
+        description = "an administrator" if name == "admin" else "a maintainer"
+        return self._find_group(f"roles/{name}", f"{description} in gocdnext", at)
+
+    def find_approvers(self, groups: Sequence[str], users: Sequence[str], at: At) -> Group:
+        """Return who can approve a gate. Without lists, every maintainer can."""
+        maintainers = self.role("maintainer", at)
+        people = frozenset(account for account in maintainers.accounts if not account.endswith(_SERVICE_ACCOUNT))
+        maintainers = replace(maintainers, accounts=self._accounts.share(people))
+        listed = [self._find_group(f"groups/{name}", f"a member of `{name}`", at) for name in groups if name]
+        for user in users:
+            group = self._accounts.intersection(self._accounts.group(f"`{user}`", GOCDNEXT, [user], at), maintainers)
+            reason = f"It is unknown which accounts in gocdnext have the name `{user}`."
+            by_name = () if "@" in user else doubt(reason, "Use e-mail addresses or groups in the gate.", at)
+            listed.append(replace(group, unread=group.unread or by_name))
+        if groups and not listed:
+            return self._accounts.group("a member of an empty group", GOCDNEXT, [], at)
+        return self._accounts.union(listed or [maintainers])
+
+    def find_request_definitions(self) -> tuple[At, Unread] | None:
+        """Return the setting that lets pull requests run their own pipeline files, and why it is unknown. Return None
+        if it is off."""
+        for project in self.projects:
+            if project.pull_request_definitions:
+                return project.at, ()
+        unread = self._unread or self._audit.gaps(self._repository.name, "server_project.pull_request_definitions")
+        return (self._repository.at, unread) if unread else None
+
+    def list_direct_access(self) -> Iterator[DirectAccess]:
+        """Yield who can send a pipeline definition to the server."""
+        at = self.projects[0].at if self.projects else self._repository.at
+        name = self.identity.rpartition("/")[2] or "gocdnext"
+        maintainers = self.role("maintainer", at)
+        text = "Add the approval gate with a compliance policy, and give the role `maintainer` only to approvers."
+        fix = Fix(control="pipelines.definition_drift", text=text, at=maintainers.at)
+        yield DirectAccess(type="CI server", name=name, group=maintainers, gates=self.enforced, fix=fix)
+        server = self._audit.facts["ci_server"].get(self.identity)
+        unread = self._audit.gaps_around(self.identity, "ci_server.anonymous") if server else maintainers.unread
+        if server is None or server.anonymous is not False:
+            at = server.at if server is not None else at
+            anyone = self._accounts.group("anyone who can reach the server", GOCDNEXT, [] if unread else ["?1"], at)
+            fix = Fix(control="credentials.auth_enabled", text="Turn on authentication on the server.", at=at)
+            yield DirectAccess(type="CI server", name=name, group=replace(anyone, unread=unread), fix=fix)
+
+    def _find_group(self, path: str, name: str, at: At) -> Group:
+        audit, identity = self._audit, f"{self.identity}/{path}"
+        fact = audit.facts["server_group"].get(identity)
+        if fact is not None:
+            group = self._accounts.group(name, GOCDNEXT, fact.members, fact.at)
+            return replace(group, unread=audit.gaps_around(identity, "server_group.complete"))
+        unread = audit.gaps_around(identity, "server_group", "ci_server") if self.is_configured else ()
+        reason = "The users and groups on the gocdnext server were not read."
+        unread = unread or self._unread or doubt(reason, _HINT, unconfigured=not self.is_configured)
+        return replace(self._accounts.group(name, GOCDNEXT, [], at), unread=unread)
+
+    def _list_enforced_gates(self) -> Iterator[Gate]:
+        audit, name, at = self._audit, self._repository.name, self._repository.at
+        facts: dict[str, ServerGate] = {
+            gate.name: gate for _, gate in audit.select("server_gate", f"{name}#") if gate.enforced
+        }
+        for gate in facts.values():
+            approvers = self.find_approvers(gate.groups, gate.approvers, gate.at)
+            yield Gate(name=gate.name, required=gate.required, approvers=approvers, kept_by_server=True, at=gate.at)
+        if unread := audit.gaps(name, "server_gate", "server_gate.enforced"):
+            approvers = replace(self._accounts.group("an approver", GOCDNEXT, [], at), unread=unread)
+            yield Gate(
+                name="a compliance policy", required=1, approvers=approvers, kept_by_server=True, unread=unread, at=at
+            )

@@ -1,0 +1,82 @@
+"""Determine who must approve a change of the content or of the pipeline files as a code owner."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor.analysis.people.permissions import Group, Owners, Unread
+from auditor.collect.resolve.services.accounts import GITHUB, Accounts
+from auditor.collect.resolve.services.audit import Audit, doubt
+from auditor.collect.resolve.services.branches import Branches
+from auditor.model.facts.repository import CodeOwners, Ownership
+from auditor.model.place import At
+
+_LINE = re.compile(r"line (\d+):")
+
+
+class FileOwners(Struct, frozen=True):
+    """The code owners of some files."""
+
+    owners: Owners = (None,)
+    unread: Unread = ()
+    """Why some of the files may have no owner."""
+
+
+class RepositoryOwners:
+    """The code owners of one repository."""
+
+    def __init__(self, audit: Audit, accounts: Accounts, repository: str, branches: Branches) -> None:
+        self._audit, self._accounts, self._repository, self._branches = audit, accounts, repository, branches
+        self.of = cache(self._find)
+
+    def _find(self, folder: str) -> FileOwners:
+        """Return the owners of the pipeline files in a folder, or those of the content for ""."""
+        audit, name, writers = self._audit, self._repository, self._branches.writers
+        files: list[CodeOwners] = [file for _, file in audit.select("code_owners", f"{name}/")]
+        file = next((file for file in files if file.standing == "in force"), None)
+        unread = audit.gaps(name, "code_owners", "code_owners.content", "code_owners.pipelines")
+        hosted = audit.facts["hosted_code_owners"].get(f"{self._branches.repository}/CODEOWNERS")
+        if not unread and ((file is None and name in audit.facts["repository"]) or (file and not file.loaded)):
+            return FileOwners()
+        if unread or file is None or not file.content:
+            hint = f"Add a checkout of {name} to `sources.repository`, or set `files: true` in `sources.github`."
+            unread = unread or doubt(f"The code owners of {name} were not read.", hint, unconfigured=True)
+            return FileOwners((self._unknown("a code owner", unread, writers.at),), unread)
+        in_folder = [entry for entry in file.pipelines or () if f"/{folder}/" in f"/{entry.example}"] if folder else []
+        errors = [error.message for error in (hosted and hosted.errors) or ()]
+        invalid = {int(match[1]) for error in errors if (match := _LINE.match(error))}
+        unread = audit.gaps(self._branches.repository, "hosted_code_owners", "hosted_repository.code_owners_enforced")
+        owners = list[Group | None]()
+        for entry in in_folder or file.content:
+            group = self._find_group(entry) if entry.owners else None
+            if group is not None and (entry.at.line in invalid or not (group.accounts or group.unread)):
+                reason = f"GitHub may ignore line {entry.at.line} of CODEOWNERS in {name}, or some of its owners."
+                ignored = doubt(reason, "Give each owner write access, and correct the line.", entry.at)
+                group, unread = replace(group, unread=(*group.unread, *ignored)), (*unread, *ignored)
+            owners.append(group if group is None or not unread else replace(group, unread=(*group.unread, *unread)))
+        unread += tuple(gap for group in owners if group is not None and not group.accounts for gap in group.unread)
+        return FileOwners(tuple(dict.fromkeys(owners)), unread)
+
+    def _find_group(self, entry: Ownership) -> Group:
+        """Return the owners that have write access."""
+        group = replace(self._accounts.union([self._find_owner(name, entry.at) for name in entry.owners]), at=entry.at)
+        return self._accounts.intersection(group, self._branches.writers)
+
+    def _find_owner(self, owner: str, at: At) -> Group:
+        if owner.startswith("@"):
+            name = owner[1:]
+            return (
+                self._accounts.team(name, at) if "/" in name else self._accounts.group(f"`{name}`", GITHUB, [name], at)
+            )
+        for names in self._audit.scope.people.values():
+            if owner.lower() in map(str.lower, names):
+                return self._accounts.group(f"`{owner}`", GITHUB, names, at)
+        reason = f"It is unknown which account on GitHub the code owner {owner} has."
+        return self._unknown(f"`{owner}`", doubt(reason, "List the address and the login in `scope.people`.", at), at)
+
+    def _unknown(self, name: str, unread: Unread, at: At) -> Group:
+        return replace(self._accounts.group(name, GITHUB, [], at), unread=unread)

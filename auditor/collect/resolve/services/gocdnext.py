@@ -1,0 +1,151 @@
+"""Determine how a job of gocdnext can run: from which references, with which triggers and behind which gates.
+
+The server reads pipeline files from the default branch, and a manual run cannot select another reference.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from msgspec.structs import replace
+
+from auditor.analysis.people.permissions import Fix, Gate, Job, Unread
+from auditor.collect.resolve.services.audit import doubt
+from auditor.collect.resolve.services.ci_server import CiServer
+from auditor.collect.resolve.services.production_jobs import SelectedJob
+from auditor.collect.resolve.services.refs import ANY_REF, ANY_TAG
+from auditor.collect.resolve.services.repository import Repository
+from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.collect.resolve.services.triggers import MANUALLY, describe_trigger
+from auditor.model.facts import pipelines
+from auditor.model.facts.federation import FederationTrust
+from auditor.model.place import At
+
+
+def add_gocdnext_job(paths: ServicePaths, item: SelectedJob, repository: Repository, server: CiServer) -> None:
+    """Add each kind of run of a job."""
+    branches, pipeline = repository.branches, repository.pipelines.get(item.job.pipeline)
+    folder = pipeline.file.removeprefix(f"{repository.name}/").rpartition("/")[0] if pipeline is not None else ""
+    template = Job(
+        name=item.name,
+        source=branches.default,
+        definition=branches.default,
+        trigger=MANUALLY,
+        starters=server.role("maintainer", item.job.at),
+        gates=_list_gates(item, repository, server),
+        unread=item.unread,
+        at=(item.secret or item.job).at,
+    )
+    runs = list(_list_runs(item.job.pipeline, repository, {item.job.pipeline}))
+    jobs = [] if any(ref == branches.default_ref and not unread for ref, _, unread in runs) else [template]
+    for ref, start, unread in runs:
+        is_request = start.cause == "pull_request"
+        gates = _list_gates(item, repository, server, has_labels=True) if is_request else template.gates
+        run = replace(
+            template, trigger=describe_trigger(start), starters=None, gates=gates, unread=item.unread + unread
+        )
+        fix = None if ref in branches.production_refs else _limit_trigger(item, start)
+        protected = branches.default if fix is not None else None
+        jobs += [replace(run, source=replace(branch, fix=fix), protected=protected) for branch in branches.resolve(ref)]
+    if (setting := server.find_request_definitions()) is not None and item.secret is None:
+        jobs += _with_request_definition(template, *setting, item, repository)
+    for job in jobs:
+        for owned in repository.with_owners(job, folder or "."):
+            paths.add(owned, item.job.pipeline)
+
+
+def _list_runs(identity: str, repository: Repository, seen: set[str]) -> Iterator[tuple[str, pipelines.Start, Unread]]:
+    """Yield the reference of each automatic run, its trigger, and why it is unknown. Adds the visited pipelines to
+    `seen`."""
+    audit, default = repository.audit, repository.branches.default_ref
+    pipeline = repository.pipelines.get(identity)
+    on_server = audit.facts["server_pipeline"].get(identity)
+    for schedule in (on_server and on_server.schedules) or ():
+        yield default, pipelines.Start(cause="schedule", at=schedule.at), ()
+    if unread := audit.gaps_around(identity, "pipeline.starts"):
+        yield ANY_REF, pipelines.Start(cause=None, at=repository.at), unread
+    for start in (pipeline and pipeline.starts) or ():
+        if start.cause is None:
+            yield ANY_REF, start, audit.gaps_around(identity, "pipeline.starts.cause")
+        elif start.cause in {"push", "poll"}:
+            yield from ((ref, start, ()) for ref in [f"branch {name}" for name in start.branches] or [default])
+        elif start.cause in {"pull_request", "tag", "schedule"}:
+            yield {"pull_request": ANY_REF, "tag": ANY_TAG}.get(start.cause, default), start, ()
+        elif start.cause == "upstream" and (upstream := f"{repository.name}#{start.source}") not in seen:
+            seen.add(upstream)
+            reason = (
+                f"It is unknown whether a run of `{start.source}` passes code that nobody reviewed to this pipeline."
+            )
+            possible = doubt(reason, "Start it only after pipelines of the default branch.", start.at)
+            for ref, _, unread in _list_runs(upstream, repository, seen):
+                yield ref, start, unread if ref == default else unread or possible
+
+
+def _limit_trigger(item: SelectedJob, start: pipelines.Start) -> Fix:
+    control = "credentials.scoped" if item.secret is not None else "pipelines.production_manual_only"
+    text = f"Run `{item.name}` only for the default branch"
+    text += f", or remove `{item.secret.name}` from it." if item.secret is not None else "."
+    return Fix(control=control, text=text, at=start.at)
+
+
+def _list_gates(
+    item: SelectedJob, repository: Repository, server: CiServer, *, has_labels: bool = False
+) -> tuple[Gate, ...]:
+    """Return the gates before a job. `has_labels`: the labels of a pull request can change the required approvals."""
+    audit, job = repository.audit, item.job
+    gates = list(server.enforced)
+    for identity in job.gates if job.gates is not None else [item.identity]:
+        fact: pipelines.Gate | None = audit.facts["gate"].get(identity)
+        unread = audit.gaps_around(identity, "gate", "gate.required", "job.gates")
+        if fact is None or fact.required is None:
+            unread = unread or doubt(f"An approval gate before `{item.name}` was not read.", at=job.at)
+            anyone = server.find_approvers([], [], job.at)
+            gates.append(Gate(name=identity.rpartition("/")[2], required=1, approvers=anyone, unread=unread, at=job.at))
+            continue
+        overrides = [override for _, override in audit.select("quorum_override", f"{identity}#")] if has_labels else []
+        quorums = [(override.quorum, override.at) for override in overrides if override.quorum and override.applies]
+        required, at = min([(fact.required, fact.at), *quorums], key=lambda entry: entry[0])
+        kinds = ("quorum_override", "quorum_override.quorum", "quorum_override.applies") if has_labels else ()
+        gates.append(
+            Gate(
+                name=fact.name,
+                required=required,
+                approvers=server.find_approvers(fact.groups, fact.approvers, fact.at),
+                excludes="author" if fact.author_exclusion == "honoured" else "",
+                unread=audit.gaps(identity, *kinds),
+                at=at,
+            )
+        )
+    return tuple(gates)
+
+
+def _with_request_definition(
+    template: Job, at: At, unread: Unread, item: SelectedJob, repository: Repository
+) -> list[Job]:
+    """Return the job as the pipeline file of a pull request defines it, unless the cloud rejects such runs."""
+    if item.job.authentication == "identity":
+        trusts = [trust for _, trust in repository.audit.select("federation_trust", f"{repository.name}/")]
+        trusts = [trust for trust in trusts if trust.product == "gocdnext" and trust.serves != "another"]
+        if (
+            trusts
+            and all(map(_rejects_requests, trusts))
+            and not repository.audit.gaps(repository.name, "federation_trust")
+        ):
+            return []
+        reason = f"It is unknown whether the cloud accepts the token of `{item.name}` in the run of a pull request."
+        unread = unread or doubt(reason, "In the trust policy, compare `sub` with an exact value.", item.job.at)
+    text = "Do not let pull requests run their own pipeline files."
+    fix = Fix(control="pipelines.reviewed_definition_only", text=text, at=at)
+    any_branch = replace(repository.branches.resolve(ANY_REF)[0], fix=fix, at=at)
+    return [replace(template, definition=any_branch, protected=template.source, unread=template.unread + unread)]
+
+
+def _rejects_requests(trust: FederationTrust) -> bool:
+    subjects = [
+        value
+        for pin in trust.pins or ()
+        if pin.claim == "sub" and pin.how in {"equals", "one of"}
+        for value in pin.values
+    ]
+    is_narrow = trust.any_branch == [] and trust.unprotected == []
+    return is_narrow and bool(subjects) and all(":ref_type:" in subject for subject in subjects)

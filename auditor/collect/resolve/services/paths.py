@@ -1,0 +1,147 @@
+"""Collect all paths on which a repository can change production."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from msgspec.structs import replace
+
+from auditor.analysis.people.permissions import Job
+from auditor.collect.resolve.services import ci_server, clusters
+from auditor.collect.resolve.services.accounts import Accounts
+from auditor.collect.resolve.services.audit import Audit, doubt
+from auditor.collect.resolve.services.gocdnext import add_gocdnext_job
+from auditor.collect.resolve.services.handovers import Handovers
+from auditor.collect.resolve.services.production_jobs import SelectedJob, list_changes, select_jobs
+from auditor.collect.resolve.services.refs import ANY_REF
+from auditor.collect.resolve.services.repository import Repository
+from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.collect.resolve.services.triggers import ON_PUSH
+from auditor.collect.resolve.services.workflow_credentials import Credentials
+from auditor.collect.resolve.services.workflows import add_workflow_job
+from auditor.model.facts import pipelines
+from auditor.model.facts.services import Administrators
+from auditor.model.gap import Gap
+from auditor.model.record import container_of
+
+_UNREAD_PIPELINES = ("pipeline", "job", "repository.other_pipelines")
+_IMAGES = "who can publish the images that are deployed"
+
+
+class PathFinder:
+    """The lookups that all services share."""
+
+    def __init__(self, audit: Audit) -> None:
+        self._audit = audit
+        self.accounts = Accounts(audit)
+        self._credentials = Credentials(audit)
+        self._handovers = Handovers(audit, self.accounts)
+        self._clusters = clusters.Clusters(audit, self.accounts)
+        self._unread_manifests: dict[str, list[Gap]] = {}
+        for gap in audit.all_gaps("deployed_branch"):
+            name = container_of(audit.repositories.file_at(audit.repositories.uri(gap.source)), audit.names)
+            self._unread_manifests.setdefault(name, []).append(gap)
+
+    def find(self, name: str) -> ServicePaths:
+        """Return the paths of a repository. It is a service if they have a location."""
+        audit, paths = self._audit, ServicePaths(name)
+        jobs: dict[str, pipelines.Job] = dict(audit.select("job", f"{name}#"))
+        selected, deployed = select_jobs(jobs, audit), self._handovers.deployed.get(name, [])
+        unread = (*audit.gaps(name, *_UNREAD_PIPELINES), *self._unread_manifests.get(name, ()))
+        senders = {identity: job for identity, job in jobs.items() if job.dispatches}
+        locations = [*(item.job.at for item in selected if item.changes), *(fact.at for fact in deployed)]
+        if not locations and not senders:
+            paths.unread = (*(gap for item in selected for gap in item.unread), *unread)
+            return paths
+        paths.at = locations[0] if locations else None
+        repository = Repository(audit, self.accounts, name, paths.at or next(iter(senders.values())).at)
+        self._add_jobs(paths, selected, repository)
+        self._add_dispatches(paths, senders, repository)
+        self._add_deployed_branches(paths, selected, jobs, repository)
+        if unread:
+            source = repository.branches.resolve(ANY_REF)[0]
+            paths.add(
+                Job(
+                    name="a pipeline that was not read", source=source, trigger=ON_PUSH, unread=unread, at=repository.at
+                )
+            )
+        _add_tag_creations(paths, jobs, repository)
+        paths.unread = tuple(gap for job in paths.jobs for gap in job.unread)
+        if paths.at is not None and paths.namespaces:
+            paths.direct += self._clusters.list_access(paths.namespaces, paths.at)
+            paths.not_evaluated.update([] if self._clusters.is_evaluated else [clusters.NOT_EVALUATED])
+        admins = self.accounts.role(repository.branches.repository, "admin", repository.at)
+        paths.administrators.insert(0, Administrators(system="GitHub", people=self.accounts.list_people(admins)))
+        return paths
+
+    def _add_jobs(self, paths: ServicePaths, selected: list[SelectedJob], repository: Repository) -> None:
+        has_gocdnext = any(item.job.product == "gocdnext" for item in selected)
+        server = ci_server.CiServer(repository) if has_gocdnext else None
+        for item in selected:
+            paths.namespaces.update(clusters.list_namespaces(item.changes, self._audit.scope))
+            if any(image.trace.kind in {"tag", "input"} for touch in item.changes for image in touch.images):
+                paths.not_evaluated.add(_IMAGES)
+            if server is not None and item.job.product == "gocdnext":
+                add_gocdnext_job(paths, item, repository, server)
+            else:
+                add_workflow_job(paths, item, repository, self._credentials, self._handovers.find_review(item))
+        if server is None:
+            return
+        people = self.accounts.list_people(server.role("admin", repository.at))
+        paths.administrators.append(Administrators(system="gocdnext", people=people))
+        if server.is_configured:
+            paths.direct += server.list_direct_access()
+        else:
+            paths.not_evaluated.add(ci_server.NOT_EVALUATED)
+
+    def _add_dispatches(
+        self, paths: ServicePaths, senders: Mapping[str, pipelines.Job], repository: Repository
+    ) -> None:
+        """Add the jobs that start a deployment in another repository."""
+        for identity, job in senders.items():
+            for dispatch in job.dispatches:
+                for gates, unread, receiver in self._handovers.follow(identity, dispatch):
+                    sender = SelectedJob(identity, replace(job, authentication="secret"), unread=unread)
+                    add_workflow_job(paths, sender, repository, self._credentials, gates)
+                    scope = self._audit.scope
+                    paths.namespaces.update(clusters.list_namespaces(list_changes(receiver, scope), scope))
+                    paths.at = paths.at or (None if unread else job.at)
+
+    def _add_deployed_branches(
+        self, paths: ServicePaths, selected: list[SelectedJob], jobs: dict[str, pipelines.Job], repository: Repository
+    ) -> None:
+        """Add the branches that Argo CD or Flux deploys: those of the repository, and those that deploy its images."""
+        handovers, found = self._handovers, list[Job]()
+        commits = [(item, touch, commit) for item in selected for touch in item.changes for commit in touch.commits]
+        for name in dict.fromkeys([repository.name, *handovers.find_deployers(jobs)]):
+            for fact in handovers.deployed.get(name, ()):
+                is_own = name == repository.name
+                found += handovers.list_deployments(fact, repository if is_own else handovers.other(name, fact.at))
+                paths.namespaces.update(fact.namespaces or [clusters.SOME_NAMESPACE] if is_own else [])
+        for item, touch, commit in commits:
+            name = self._audit.repositories.find(commit.repository, item.identity)
+            target = repository if name == repository.name else handovers.other(name, touch.at)
+            branch = target.branches.named(commit.branch) if commit.branch else target.branches.default
+            if not any(job.source.name == branch.name for job in found):
+                job = Job(
+                    name=f"the deployment of {name}", source=branch, trigger=ON_PUSH, unread=item.unread, at=touch.at
+                )
+                found += target.with_owners(job)
+        for job in found:
+            paths.add(job, "GitOps")
+
+
+def _add_tag_creations(paths: ServicePaths, jobs: Mapping[str, pipelines.Job], repository: Repository) -> None:
+    """Add the paths through release jobs, if tags deploy and only certain accounts can create them. The token of such a
+    job may belong to one of these accounts."""
+    branches = repository.branches
+    creators = [job for job in jobs.values() if job.tag_creations]
+    exposed = [job for job in creators if job.product == "GitHub Actions" and job.secrets and not job.environment]
+    source = branches.resolve(ANY_REF)[0] if exposed else branches.default
+    creator = next(iter(exposed or creators), None)
+    for job in [job for job in paths.jobs if job.source.name.startswith("a tag") and job.source.pushers is not None]:
+        reason = f"It is unknown whether {f'job `{creator.name}`' if creator else 'a program'} can create the tags that deploy."
+        hint = "Store its token in an environment that only production branches can use."
+        unread = (*job.unread, *doubt(reason, hint, (creator or job).at))
+        gates = tuple(replace(gate, excludes="") for gate in job.gates)
+        paths.add(replace(job, source=source, definition=source, protected=None, gates=gates, unread=unread))

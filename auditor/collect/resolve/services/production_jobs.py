@@ -1,0 +1,97 @@
+"""Select the jobs that change production, that may do so, or that receive the credentials for it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from msgspec import Struct
+
+from auditor.analysis.people.permissions import Unread
+from auditor.analysis.production.declared import matches_any, on_production
+from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.steps.leaked_secrets import is_public_name
+from auditor.collect.resolve.services.audit import Audit, doubt
+from auditor.model.configuration import Scope
+from auditor.model.facts.actions import Secret, Touch
+from auditor.model.facts.pipelines import Job
+
+_SIGNING_PREFIX = "COSIGN_"
+_HINT = "Remove the secret from the job, or give it another name if it has no access to production."
+
+
+class SelectedJob(Struct, frozen=True):
+    """A job that is on a path to production."""
+
+    identity: str
+    job: Job
+    changes: list[Touch] = []
+    """Its known changes of production."""
+    secret: Secret | None = None
+    """The production secret of a job that does not change production itself."""
+    unread: Unread = ()
+    """Why it is unknown whether the job can change production."""
+
+    @property
+    def name(self) -> str:
+        return self.identity.partition("#")[2]
+
+
+def list_changes(job: Job, scope: Scope) -> list[Touch]:
+    """Return the changes that make a job one of `production` in policies/lib/jobs.rego."""
+    return [touch for touch in job.touches or () if touch.verb != "observe" and on_production(touch, scope)]
+
+
+def select_jobs(jobs: Mapping[str, Job], audit: Audit) -> list[SelectedJob]:
+    """Return the jobs of one repository that can change production, deployments first."""
+    selected = []
+    for identity, job in jobs.items():
+        if changes := list_changes(job, audit.scope):
+            selected.append(SelectedJob(identity, job, changes, unread=_find_rejection(job, audit)))
+    selected.sort(key=lambda item: all(touch.verb != "deploy" for touch in item.changes))
+    others = {identity: job for identity, job in jobs.items() if not list_changes(job, audit.scope)}
+    possible = [
+        SelectedJob(identity, job, unread=unread)
+        for identity, job in others.items()
+        if (unread := _find_unknown_target(identity, job, audit))
+    ]
+    return [*selected, *(_select_holders(selected, others, jobs, audit) if selected else ()), *possible]
+
+
+def _find_rejection(job: Job, audit: Audit) -> Unread:
+    return tuple(gap for gap in audit.gaps_around(job.pipeline, "pipeline") if gap.unapplied)
+
+
+def _find_unknown_target(identity: str, job: Job, audit: Audit) -> Unread:
+    """Return why it is unknown whether a job changes production."""
+    if job.touches is None:
+        return audit.gaps_around(identity, "job.touches")
+    is_unknown = any(
+        touch.namespace is None and touch.verb != "observe" and not names_other_environment(touch.environment)
+        for touch in job.touches
+    )
+    return audit.gaps_around(identity, "job.touches.namespace") if is_unknown else ()
+
+
+def _select_holders(
+    production: list[SelectedJob], others: Mapping[str, Job], jobs: Mapping[str, Job], audit: Audit
+) -> Iterator[SelectedJob]:
+    """Yield the jobs that receive a secret with which another job changes production, or another production secret."""
+    used = {(item.job.product, touch.credential) for item in production for touch in item.changes if not touch.commits}
+    signing = {entry.secret for job in jobs.values() for entry in (*(job.signs or ()), *(job.attests or ()))}
+    for identity, job in others.items():
+        found = list[SelectedJob]()
+        for secret in () if job.notification else job.secrets:
+            is_declared = matches_any(audit.scope.production.secrets, secret.name)
+            is_used = (job.product, secret.name) in used
+            is_harmless = secret.name in signing or secret.name.startswith(_SIGNING_PREFIX)
+            if is_public_name(secret.name) or not (is_used or (is_declared and not is_harmless)):
+                continue
+            is_workflow = job.product == "GitHub Actions"
+            if is_workflow and job.environment and not is_declared:  # each environment can have a secret of this name
+                continue
+            reason = f"It is unknown whether the secret `{secret.name}` of job `{job.name}` can change production."
+            is_proven = is_used and (is_declared or not is_workflow)
+            unread = _find_rejection(job, audit) if is_proven else doubt(reason, _HINT, secret.at)
+            found.append(SelectedJob(identity, job, secret=secret, unread=unread))
+        if found:
+            yield min(found, key=lambda item: bool(item.unread))

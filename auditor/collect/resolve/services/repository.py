@@ -1,0 +1,63 @@
+"""One repository with its rules, and the jobs that run its branches."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import cached_property
+
+from msgspec.structs import replace
+
+from auditor.analysis.people.permissions import Branch, Job
+from auditor.collect.resolve.services.accounts import Accounts
+from auditor.collect.resolve.services.audit import Audit
+from auditor.collect.resolve.services.branches import Branches
+from auditor.collect.resolve.services.code_owners import FileOwners, RepositoryOwners
+from auditor.collect.resolve.services.environments import Environments
+from auditor.model.facts import pipelines
+from auditor.model.place import At
+
+
+class Repository:
+    """The facts of a repository, each decoded once. `at` and `label`: see `Branches`."""
+
+    def __init__(self, audit: Audit, accounts: Accounts, name: str, at: At, label: str = "") -> None:
+        self.audit, self.accounts, self.name, self.at = audit, accounts, name, at
+        self.branches = Branches(audit, accounts, name, at, label)
+        self.owners = RepositoryOwners(audit, accounts, name, self.branches)
+
+    @cached_property
+    def environments(self) -> Environments:
+        return Environments(self.audit, self.accounts, self.branches)
+
+    @cached_property
+    def pipelines(self) -> dict[str, pipelines.Pipeline]:
+        return dict(self.audit.select("pipeline", f"{self.name}#"))
+
+    def list_starts(self, job: pipelines.Job) -> list[pipelines.Start]:
+        """Return the known triggers of a job."""
+        pipeline = self.pipelines.get(job.pipeline)
+        return (pipeline and pipeline.starts) or []
+
+    def with_owners(self, job: Job, folder: str = "") -> Iterator[Job]:
+        """Yield a job with the code owners of the content and of the pipeline files in `folder`. If files may have no
+        owner, and an owner's review may be the only one, also yield it without owners for the open run."""
+        branches = [branch for branch in (job.source, job.definition, job.protected) if branch is not None]
+        if not any(branch.code_owner_review for branch in branches):
+            yield job
+            return
+        content, definition = self.owners.of(""), self.owners.of(folder) if folder else FileOwners()
+        yield replace(job, owners=content.owners, definition_owners=definition.owners)
+        if (unread := (*content.unread, *definition.unread)) and any(map(_depends_on_owners, branches)):
+            yield replace(
+                job,
+                owners=(None,) if content.unread else content.owners,
+                definition_owners=(None,) if definition.unread else definition.owners,
+                unread=(*job.unread, *unread),
+            )
+
+
+def _depends_on_owners(branch: Branch) -> bool:
+    """Return whether the review of a code owner can be required in addition to the other approvals."""
+    skips_approvals = any("code owner review" not in bypass.requirements for bypass in branch.bypasses)
+    has_workflows = branch.workflows_approve is not None or bool(branch.workflows_unread)
+    return branch.code_owner_review and (not branch.approvals or has_workflows or skips_approvals)

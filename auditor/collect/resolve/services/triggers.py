@@ -1,0 +1,24 @@
+"""Describe how a job starts."""
+
+from __future__ import annotations
+
+from auditor.model.facts.pipelines import Start
+
+ON_PUSH, MANUALLY = "on a push", "manually"
+_TRIGGERS: dict[str | None, str] = {
+    "push": ON_PUSH,
+    "poll": ON_PUSH,
+    "manual": MANUALLY,
+    "tag": "on a tag",
+    "pull_request": "on a pull request",
+    "upstream": "after another pipeline",
+    "schedule": "on a schedule",
+    "dispatch": "on a dispatch",
+    "comment": "on a comment",
+    "call": "when a workflow calls it",
+}
+
+
+def describe_trigger(start: Start) -> str:
+    """Return the words that follow "the job starts"."""
+    return _TRIGGERS.get(start.cause, "on an event")

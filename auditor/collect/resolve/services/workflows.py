@@ -1,0 +1,184 @@
+"""Determine how a job of GitHub Actions can run: from which references, with which triggers and behind which gates."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor.analysis.people.permissions import Branch, Fix, Gate, Job, Unread
+from auditor.collect.resolve.hosting import ENVIRONMENTS
+from auditor.collect.resolve.services.audit import doubt
+from auditor.collect.resolve.services.environments import Protection
+from auditor.collect.resolve.services.production_jobs import SelectedJob
+from auditor.collect.resolve.services.refs import ANY_REF, ANY_TAG, intersect
+from auditor.collect.resolve.services.repository import Repository
+from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.collect.resolve.services.triggers import MANUALLY, ON_PUSH, describe_trigger
+from auditor.collect.resolve.services.workflow_credentials import Credentials, Entrance
+from auditor.model.facts import pipelines
+
+FOLDER = ".github/workflows"
+_OTHER_BRANCHES = "protected branches other than the production branches"
+_BY_PEOPLE = frozenset({"manual", "comment", "dispatch", "event"})
+
+
+class _Run(Struct, frozen=True):
+    """One kind of run of a workflow."""
+
+    ref: str
+    """`github.ref`, which environments and trust policies check."""
+    trigger: str
+    needs_starter: bool = False
+    by_machine: bool = False
+    """Whether no person counts as the starter, so that "Prevent self-review" excludes nobody."""
+    other_code: bool = False
+    """Whether the job checks out the code of any branch or pull request."""
+    unread: Unread = ()
+
+
+def add_workflow_job(
+    paths: ServicePaths,
+    item: SelectedJob,
+    repository: Repository,
+    credentials: Credentials,
+    later: tuple[Gate, ...] = (),
+) -> None:
+    """Add each kind of run that has the credentials of a job. `later`: gates in another repository that follow it."""
+    runs = list(dict.fromkeys(_list_runs(item, repository)))
+    own_refs = list(dict.fromkeys(run.ref for run in runs)) or [repository.branches.default_ref]
+    entrances, not_evaluated = credentials.find(item, repository, own_refs)
+    paths.not_evaluated.update(filter(None, [not_evaluated]))
+    in_file = _list_needed_gates(item, repository)
+    for entrance in entrances:
+        protection = repository.environments.find(entrance.environment) if entrance.environment else None
+        paths.not_evaluated.update([_OTHER_BRANCHES] if protection and protection.protected_branches else [])
+        gates = [*in_file, *(protection.gates if protection is not None else ())]
+        if item.job.environment.lower() not in {"", entrance.environment.lower()}:  # the change can remove it
+            gates += [replace(gate, kept_by_server=False) for gate in _gates_of(item.job.environment, repository)]
+        template = Job(
+            name=item.name,
+            source=repository.branches.default,
+            trigger=ON_PUSH,
+            gates=(*gates, *later),
+            at=(item.secret or item.job).at,
+        )
+        for ref, unread in _list_allowed_refs(entrance, protection):
+            template = replace(template, unread=(*item.unread, *unread))
+            fix = entrance.fix or _restrict(entrance.environment, protection, item)
+            for job in _build_jobs(template, ref, runs, fix, repository):
+                for owned in repository.with_owners(job, FOLDER):
+                    paths.add(owned, item.job.pipeline)
+
+
+def _list_runs(item: SelectedJob, repository: Repository) -> Iterator[_Run]:
+    """Yield the runs that the triggers start. For a trigger without a filter, this is the run of the default branch,
+    because the job may have a condition. Other branches are covered by the references of its credentials."""
+    job, default, starts = item.job, repository.branches.default_ref, repository.list_starts(item.job)
+    for start in starts:
+        is_sent = bool(start.sender) and start.cause != "manual"
+        run = _Run(default, describe_trigger(start), start.cause in _BY_PEOPLE and not is_sent, is_sent)
+        if start.cause is None:
+            run = replace(run, unread=repository.audit.gaps_around(job.pipeline, "pipeline.starts.cause"))
+        if start.cause == "push":
+            names = [name for name in start.branches if not name.startswith("!") and name not in {"*", "**"}]
+            yield from [replace(run, ref=f"branch {name}") for name in names] or [run]
+        elif start.cause == "tag":
+            yield replace(run, ref=ANY_TAG)
+        elif start.event == "pull_request":
+            yield replace(run, ref=ANY_REF)
+        elif job.runs_request_code is not False and _may_run_other_code(start, starts):
+            yield from _with_other_code(run, start, item)
+        elif start.cause != "pull_request":
+            yield replace(run, by_machine=is_sent or start.cause == "schedule")
+        else:  # it deploys the default branch, when a person opens a pull request
+            yield replace(run, needs_starter=True)
+
+
+def _may_run_other_code(start: pipelines.Start, starts: list[pipelines.Start]) -> bool:
+    """Return whether `runs_request_code` can refer to this trigger. It is always true for the event `pull_request`."""
+    if start.cause in {"manual", "dispatch"}:
+        return not any(other.event == "pull_request" and other.cause == "pull_request" for other in starts)
+    return start.cause in {"pull_request", "comment"} and start.event != "merge_group"
+
+
+def _with_other_code(run: _Run, start: pipelines.Start, item: SelectedJob) -> Iterator[_Run]:
+    """Yield a run that checks out other code than that of its reference."""
+    if item.job.runs_request_code and (start.cause == "comment" or start.event == "pull_request_target"):
+        yield replace(run, other_code=True)
+        return
+    reason = f"Job `{item.name}` checks out a reference from its event, which may contain code that nobody reviewed."
+    unread = doubt(reason, "Remove `ref` from `actions/checkout`, so that the job runs its own commit.", item.job.at)
+    yield run
+    yield replace(run, other_code=True, unread=(*run.unread, *unread))
+
+
+def _list_needed_gates(item: SelectedJob, repository: Repository) -> list[Gate]:
+    """Return the gates of the jobs that a job needs. A change of the workflow can remove them."""
+    job = item.job
+    if job.gates is None:
+        unread = repository.audit.gaps_around(item.identity, "job.gates")
+        is_possible = job.after or job.unknown_environment
+        gate = repository.environments.unread_gate("an environment", unread, job.at, kept_by_server=False)
+        return [replace(gate, kept_by_server=job.unknown_environment)] if is_possible else []
+    names = [name for gate in job.gates if (name := gate.partition(ENVIRONMENTS)[2])]
+    return [
+        replace(gate, kept_by_server=False)
+        for name in names
+        if name.lower() != job.environment.lower()
+        for gate in _gates_of(name, repository)
+    ]
+
+
+def _gates_of(environment: str, repository: Repository) -> tuple[Gate, ...]:
+    return repository.environments.find(environment).gates
+
+
+def _list_allowed_refs(entrance: Entrance, protection: Protection | None) -> Iterator[tuple[str, Unread]]:
+    """Yield the references that both the credentials and the environment allow, each with why this is unknown."""
+    allowed = [(ref, tuple[()]()) for ref in (protection.refs if protection is not None else [ANY_REF])]
+    possible = [(ANY_REF, protection.unread)] if protection is not None and protection.unread else []
+    for allowed_ref, unread in (*allowed, *possible):
+        if (ref := intersect(allowed_ref, entrance.ref)) is not None:
+            yield ref, (*entrance.unread, *unread, *(entrance.unreviewed if ref == ANY_REF else ()))
+
+
+def _restrict(environment: str, protection: Protection | None, item: SelectedJob) -> Fix | None:
+    """Return the fix that limits an environment to the production branches."""
+    if protection is None:
+        return None
+    text = f"Allow only the production branches to deploy to environment `{environment}`."
+    return Fix(control="duties.environments_guarded", text=text, at=protection.at or item.job.at)
+
+
+def _build_jobs(
+    template: Job, allowed: str, runs: list[_Run], fix: Fix | None, repository: Repository
+) -> Iterator[Job]:
+    """Yield the jobs whose workflow file comes from the references `allowed`."""
+    branches = repository.branches
+
+    def resolve(ref: str) -> list[Branch]:
+        is_production = ref in branches.production_refs
+        found = branches.resolve(ref)
+        return found if is_production or fix is None else [replace(branch, fix=fix, at=fix.at) for branch in found]
+
+    matching = [(run, ref) for run in runs if (ref := intersect(run.ref, allowed)) is not None]
+    matching = [(run, ref) for run, ref in matching if run.ref != ANY_REF or allowed == ANY_REF]
+    # without a matching trigger, the change adds one
+    fallback = [] if any(ref == allowed for _, ref in matching) or (matching and allowed == ANY_REF) else [allowed]
+    for run, ref in (*matching, *((_Run(ref, ON_PUSH), ref) for ref in fallback)):
+        gates = tuple(replace(gate, excludes="") if run.by_machine else gate for gate in template.gates)
+        for branch in resolve(ref):
+            source = branches.resolve(ANY_REF)[0] if run.other_code else branch
+            definition = resolve(allowed)[0] if allowed == ANY_REF else branch
+            yield replace(
+                template,
+                source=source,
+                definition=definition,
+                protected=branches.default if definition.fix is not None else None,
+                trigger=run.trigger,
+                starters=source.writers if run.needs_starter or run.trigger == MANUALLY else None,
+                gates=gates,
+                unread=(*template.unread, *run.unread),
+            )
