@@ -172,14 +172,14 @@ class Accounts:
             unread = unread or self.role(repository, "write", at).unread
         accounts = set[Account]()
         for key in access.deploy_keys or () if access is not None else ():
-            if holders := self._declared.get(_KEY + key.title.lower()):
+            adder = self._account(GITHUB, key.added_by)
+            holders = self._declared.get(_KEY + key.title.lower())
+            if holders or key.added_by:
                 account = f"key:{repository}/{key.title}".lower()
-                self._holders[account] = holders
+                self._holders[account] = holders or self._holders.get(adder, frozenset({adder}))
                 accounts.add(account)
-            elif key.added_by:
-                accounts.add(self._account(GITHUB, key.added_by))
             else:
                 hint = f"Add `{_KEY}{key.title}` to its holder in `scope.people`."
                 unread += doubt(f"It is unknown who holds the deploy key `{key.title}` of {repository}.", hint, key.at)
         name = "a person with a deploy key"
-        return Group(name=name, system=GITHUB, accounts=self.share(frozenset(accounts)), unread=unread, at=at)
+        return Group(name=name, system="key", accounts=self.share(frozenset(accounts)), unread=unread, at=at)

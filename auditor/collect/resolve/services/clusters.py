@@ -17,7 +17,7 @@ from auditor.model.facts.actions import Touch
 from auditor.model.place import At
 
 NOT_EVALUATED = "permissions in the cluster"
-CONTROL = "duties.no_direct_cluster_access"
+CONTROL = "credentials.no_direct_access"
 _KUBERNETES_TOOLS = ("helm", "kubectl", "kustomize", "argocd", "flux", "skaffold", "kapp", "oc ", "k8s")
 _PLATFORMS = frozenset({
     "aws lambda", "cf", "cloudflare-pages", "eb", "firebase", "gcloud app", "gcloud functions", "gh-pages",

@@ -13,7 +13,7 @@ from auditor.collect.resolve.services.audit import Audit
 from auditor.collect.resolve.services.branches import Branches
 from auditor.collect.resolve.services.code_owners import FileOwners, RepositoryOwners
 from auditor.collect.resolve.services.environments import Environments
-from auditor.model.facts import pipelines
+from auditor.model.facts import pipelines as facts
 from auditor.model.place import At
 
 
@@ -30,10 +30,10 @@ class Repository:
         return Environments(self.audit, self.accounts, self.branches)
 
     @cached_property
-    def pipelines(self) -> dict[str, pipelines.Pipeline]:
+    def pipelines(self) -> dict[str, facts.Pipeline]:
         return dict(self.audit.select("pipeline", f"{self.name}#"))
 
-    def list_starts(self, job: pipelines.Job) -> list[pipelines.Start]:
+    def list_starts(self, job: facts.Job) -> list[facts.Start]:
         """Return the known triggers of a job."""
         pipeline = self.pipelines.get(job.pipeline)
         return (pipeline and pipeline.starts) or []
