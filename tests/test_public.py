@@ -45,7 +45,7 @@ PUBLIC_FIELDS = {
     *("server_pipeline.starts.paths", "server_pipeline.starts.sender", "server_pipeline.starts.sender_cause"),
     *("server_pipeline.starts.source", "server_pipeline.starts.types", "server_project.name"),
     *("server_gate.groups_with_authors", "server_project.earlier_uses.message"),
-    *("server_secret.name", "server_secret.written"),
+    *("server_group.name", "server_secret.name", "server_secret.written"),
     *("tag_bypass.lets_off", "tag_bypass.target", "tag_bypass.way"),
     *("tag_rule.name", "tag_rule.repository", "tag_rule.tags"),
 }

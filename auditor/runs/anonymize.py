@@ -37,6 +37,7 @@ NAME_FIELDS = frozenset(
         "change.approvals.by",
         "change.merged_by",
         "change.people",
+        "cluster_user.account",
         "deployment.approvals.by",
         "deployment.authors",
         "deployment.other_reviews.by",
@@ -53,12 +54,13 @@ NAME_FIELDS = frozenset(
         "server_gate.approvers",
         "server_gate.authors.message",
         "server_gate.people",
+        "server_group.members",
         "tag_bypass.actor",
         "tag_bypass.name",
     }
 )
 """Fields with the names of people. The names of teams, apps and roles in them are kept."""
-TEXT_FIELDS = frozenset({"change.keys", "change.title", "job.disclosures.command"})
+TEXT_FIELDS = frozenset({"change.keys", "change.title", "cluster_user.grants.message", "job.disclosures.command"})
 """Fields with texts by people. Only whether the text starts like the title of a change is kept."""
 MESSAGE_FIELDS = frozenset(
     {"fault", "message", "reason", "hint", "applied.differences.live", "applied.differences.written"}
@@ -77,6 +79,9 @@ _ACCOUNT = re.compile(r"(?:(?<=whether )|(?<=and )|(?<=account )|(?<=account of 
 _APPROVERS = re.compile(r"has `approvers` .* in Git\.", re.DOTALL)
 """The difference between two lists of approvers. Those on the gocdnext server are in no field with names."""
 _BYPASS_USER = re.compile(r"(#(?:tags/)?user )([^\s`]+)")
+_CLUSTER_USER = re.compile(r"(/people/User/)([^`\n]+)")
+_RBAC_NAME = re.compile(r"(Role|Binding) `[^`]*`")
+"""The name of a role or binding, which often contains the name of a person."""
 _CAUSE_TEXTS = {
     "waiver": "A waiver changed",
     "scope": "The scope or the sources of the audit changed",
@@ -112,7 +117,9 @@ def anonymize_run(
 def anonymize_subject(subject: str, people: Mapping[str, str]) -> str:
     """Replace the name in the ID of a resource with its pseudonym in `people`, as `anonymize_run` fills it."""
     pseudonyms = {**people, "*": "*"}
-    return _BYPASS_USER.sub(lambda match: match[1] + pseudonyms.get(match[2].lower(), "person"), subject)
+    for pattern in (_BYPASS_USER, _CLUSTER_USER):
+        subject = pattern.sub(lambda match: match[1] + pseudonyms.get(match[2].lower(), "person"), subject)
+    return subject
 
 
 class _Anonymizer:
@@ -135,7 +142,7 @@ class _Anonymizer:
         self._has_all_names = False
         """Whether all names are in `pseudonyms`. Messages can only be changed then."""
         for kind in sorted({field.partition(".")[0] for field in NAME_FIELDS}):
-            for fact in getattr(evidence, kind).values():
+            for fact in (*getattr(evidence, kind).values(), *getattr(evidence.live, kind).values()):
                 self._replace_values(msgspec.to_builtins(fact), kind)
         names = sorted((re.escape(name) for name in self.pseudonyms if len(name) > 1), key=len, reverse=True)
         self.known_names = re.compile(rf"(?<![\w-])(?:{'|'.join(names)})(?![\w-])", re.IGNORECASE) if names else None
@@ -190,8 +197,15 @@ class _Anonymizer:
         return self.pseudonyms.get(name.lower(), "a person")
 
     def _replace_user(self, text: str) -> str:
-        """Replace the name in the ID of a bypass, whatever text contains it."""
+        """Replace the name in the ID of a bypass or of a user of a cluster, whatever text contains it."""
+        text = _CLUSTER_USER.sub(lambda match: match[1] + self._replace_account(match[2]), text)
         return _BYPASS_USER.sub(lambda match: match[1] + self.replace_actor(match[2]), text)
+
+    def _replace_account(self, name: str) -> str:
+        """Replace an account of a person. In a cluster, its name can be a URL or an ARN. Groups are kept."""
+        if name == "*" or name.startswith(("group:", "system:")):
+            return name
+        return self.pseudonym(name) if "/" in name and ":" in name else self.replace_actor(name)
 
     def pseudonym(self, name: str) -> str:
         """Return the pseudonym of a person."""
@@ -232,7 +246,7 @@ class _Anonymizer:
 
     def _anonymize_scope(self, scope: Scope) -> Scope:
         """Replace the names and accounts in `people`, and remove the locations of its entries, which contain names."""
-        people = {self.replace_actor(name): [*map(self.replace_actor, own)] for name, own in scope.people.items()}
+        people = {self.replace_actor(name): [*map(self._replace_account, own)] for name, own in scope.people.items()}
         places = {key: at for key, at in scope.places.items() if not key.startswith("people.")}
         return replace(scope, people=people, places=places)
 
@@ -254,6 +268,8 @@ class _Anonymizer:
             return value
         if path in TEXT_FIELDS:
             return f"change: {OMITTED}" if _TITLE.match(value) else OMITTED
+        if path == "cluster_user.account":
+            return self._replace_account(value)
         if path in NAME_FIELDS:
             return self.replace_actor(value) if not actor or actor.startswith("user ") else value
         return (
@@ -270,7 +286,9 @@ class _Anonymizer:
         return facts
 
     def _replace_in_id(self, kind: str, identity: str) -> str:
-        """Replace the name in the ID of a bypass."""
+        """Replace the name in the ID of a bypass or of a user of a cluster."""
+        if kind == "cluster_user":
+            return self._replace_user(identity)
         start, separator, actor = (
             identity.partition("#user ") if kind == "bypass" else identity.partition("#tags/user ")
         )
@@ -283,7 +301,8 @@ class _Anonymizer:
     def _anonymize_gap(self, gap: Gap) -> Gap:
         path = self._replace_in_id(gap.kind.partition(".")[0], gap.path)
         pointed: Gap = self._update_source_ids(gap)
-        return replace(pointed, path=path, reason=self.replace_names(gap.reason), hint=self.replace_names(gap.hint))
+        reason = _RBAC_NAME.sub(r"\1", gap.reason)
+        return replace(pointed, path=path, reason=self.replace_names(reason), hint=self.replace_names(gap.hint))
 
     def _anonymize_waiver(self, waiver: WaiverSpec) -> WaiverSpec:
         """Replace the names in a waiver. It stays visible whether it is complete, and whether another person approved
