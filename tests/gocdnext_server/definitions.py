@@ -63,6 +63,21 @@ def parse(file_name: str, text: str) -> Json:
     }
 
 
+def with_policies(definition: Json, policies: list[Json]) -> Json:
+    """Return a definition with the stages and jobs of the enabled compliance policies."""
+    stages, jobs = list(definition["stages"]), dict(definition["jobs"])
+    for policy in (policy for policy in policies if policy["enabled"]):
+        added = parse("policy.yaml", policy["config_yaml"])
+        before, after = policy["position_before"], policy["position_after"]
+        index = stages.index(before) if before in stages else stages.index(after) + 1 if after in stages else 0
+        stages[index:index] = [stage for stage in added["stages"] if stage not in stages]
+        jobs = added["jobs"] | jobs
+    return definition | {
+        "stages": stages,
+        "jobs": dict(sorted(jobs.items(), key=lambda job: stages.index(job[1]["stage"]))),
+    }
+
+
 def reconstruct(definition: Json) -> str:
     """Return the YAML of `GET /pipelines/ID/yaml`, which lacks parts of the file."""
     shown = definition | {

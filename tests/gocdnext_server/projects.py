@@ -19,6 +19,8 @@ class Projects(Accounts):
         self.projects: list[Project] = []
         self.global_secrets: dict[str, Secret] = {}
         self.runs: dict[str, Run] = {}
+        self.policies: list[Json] = []
+        """The compliance policies, in the order of their priority."""
 
     @property
     def project(self) -> Project:
@@ -28,6 +30,15 @@ class Projects(Accounts):
         now = self.clock.tick()
         self.projects.append(Project(self.new_id(), slug, name or slug, url, self.new_id(), now, now))
         return self.projects[-1]
+
+    def add_policy(self, name: str, text: str, before: str = "", after: str = "", enabled: bool = True) -> None:
+        """Add a compliance policy that injects the stages and jobs in `text` into the pipelines of all projects."""
+        actor = self.begin(None, "admin")
+        policy = {"id": self.new_id(), "name": name, "enabled": enabled, "mode": "inject", "applies_to_all": True}
+        self.policies.append(policy | {"position_before": before, "position_after": after, "config_yaml": text})
+        for pipeline in (each for project in self.projects for each in project.pipelines.values()):
+            pipeline.definition = definitions.with_policies(pipeline.definition, self.policies[-1:])
+        self.record(actor, "compliance_policy.create", "compliance_policy", self.policies[-1]["id"], {"name": name})
 
     def rename_project(self, slug: str, project: Project | None = None) -> None:
         """Change the slug in the database. Nothing is logged, and earlier events keep the old slug."""
@@ -44,7 +55,9 @@ class Projects(Accounts):
     def load_definitions(self, files: Mapping[str, str], project: Project) -> int:
         """Replace all pipelines without an audit event, and return how many were removed with their runs."""
         parsed = [definitions.parse(name, text) for name, text in files.items()]
-        by_name = {definition["name"]: definition for definition in parsed}
+        if any(name.startswith("_compliance_") for each in parsed for name in (*each["stages"], *each["jobs"])):
+            raise Refused(500, "internal error")
+        by_name = {each["name"]: definitions.with_policies(each, self.policies) for each in parsed}
         if len(by_name) < len(parsed):
             raise Refused(400, "duplicate pipeline name")
         now = project.updated_at = self.clock.now

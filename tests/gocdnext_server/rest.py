@@ -12,6 +12,7 @@ from datetime import UTC, datetime
 from typing import TypeVar
 
 from tests.gocdnext_server import definitions, views
+from tests.gocdnext_server.accounts import SERVICE_ACCOUNT
 from tests.gocdnext_server.clock import format_time
 from tests.gocdnext_server.faults import Faults
 from tests.gocdnext_server.projects import Projects
@@ -29,7 +30,7 @@ class Call:
     user: User | None
     query: dict[str, str]
 
-    def respond(self, path: str) -> Json:
+    def respond(self, path: str) -> Json | list[Json]:
         """Return the body for a path. Raises Refused."""
         if self.user is None and not self.faults.authentication_off:
             raise Refused(401, "not authenticated")
@@ -138,6 +139,21 @@ class Call:
     def users(self) -> Json:
         return {"users": [views.user(user) for user in sorted(self.state.users, key=lambda user: user.email)]}
 
+    def service_accounts(self) -> Json:
+        accounts = [user for user in self.state.tokens.values() if user.provider == SERVICE_ACCOUNT]
+        keys = ("id", "name", "role", "disabled_at")
+        return {"service_accounts": [{k: v for k, v in views.user(each).items() if k in keys} for each in accounts]}
+
+    def policies(self) -> list[Json]:
+        """The list lacks the content of the policies."""
+        return [policy | {"config_yaml": ""} for policy in self.state.policies]
+
+    def policy(self, policy_id: str) -> Json:
+        for policy in self.state.policies:
+            if policy["id"] == _check_id(policy_id):
+                return policy
+        raise Refused(404, "policy not found")
+
     def _project(self, slug: str) -> Project:
         for project in self.state.projects:
             if project.slug == slug:
@@ -191,7 +207,7 @@ def _read_cursor(text: str) -> datetime:
         raise Refused(400, "malformed cursor") from error
 
 
-_ROUTES: tuple[tuple[str, Role, Callable[..., Json]], ...] = (
+_ROUTES: tuple[tuple[str, Role, Callable[..., Json | list[Json]]], ...] = (
     ("/me", "viewer", Call.me),
     ("/projects", "viewer", Call.projects),
     ("/projects/*", "viewer", Call.project),
@@ -205,6 +221,9 @@ _ROUTES: tuple[tuple[str, Role, Callable[..., Json]], ...] = (
     ("/projects/*/pr-head-config", "maintainer", Call.pr_head_config),
     ("/projects/*/deploy-targets", "maintainer", Call.deploy_targets),
     ("/admin/audit", "admin", Call.audit),
+    ("/admin/compliance/policies", "admin", Call.policies),
+    ("/admin/compliance/policies/*", "admin", Call.policy),
+    ("/admin/service-accounts", "admin", Call.service_accounts),
     ("/admin/groups", "admin", Call.groups),
     ("/admin/groups/*/members", "admin", Call.members),
     ("/admin/users", "admin", Call.users),

@@ -8,6 +8,7 @@ from auditor.collectors import gocdnext
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.readers.http.response_store import ResponseStore
+from tests.collectors.gocdnext.server.test_groups import GATE, enforced, members
 from tests.gocdnext_server.accounts import ADMIN, VIEWER
 from tests.gocdnext_server.auditing import audit
 
@@ -40,6 +41,16 @@ def test_a_file_gives_the_results_of_an_administrator(team, save):
 
     assert found.having("fail") == audit(team).having("fail") != []
     assert found.controls("unknown") == NEED_MAINTAINER
+
+
+def test_a_file_contains_groups_and_compliance_policies(team, save):
+    team.server.add_policy("gate", GATE)
+    save(team.now)
+
+    evidence = audit(team, VIEWER, FILE).evidence
+
+    assert enforced(evidence)["_compliance_gate"] is True
+    assert members(evidence)["sre"] == ["erin", "frank"]
 
 
 def test_a_file_does_not_cover_later_deployments_or_the_groups_of_today(team, save):
