@@ -115,6 +115,7 @@ cluster.assumed: {survives: 'it is told beside a finding, and decides nothing'}
 cluster.engine: {survives: 'it is told beside a finding, and decides nothing'}
 cluster.version: {silent: 'it is told beside a finding, and decides nothing', survives: 'it is told beside a finding, and decides nothing'}
 cluster.whole: {survives: 'what the collector computes from it counts, not itself'}
+cluster_access.running: {survives: 'it is for the number of people, and this control evaluates both sources'}
 code_owners.garbled:
   fails: [duties.code_owners_valid]
 code_owners.idle:

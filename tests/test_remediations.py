@@ -9,6 +9,7 @@ Which input and where is data, a file for each family: tests/remediations/FAMILY
         at: [spec, rules, signed]       # where (tests/pasting.py)
         replace: {my-app: shop}         # what a reader puts in place of names of the example
         without: '^ *mode: warn\n'      # what the prose says to take out: a regular expression
+        removes: true                   # the fix removes the failed resources, and another one passes
 """
 
 from __future__ import annotations
@@ -44,6 +45,7 @@ class Case(msgspec.Struct, forbid_unknown_fields=True, kw_only=True):
     at: list[str | int] | str | None = None
     replace: dict[str, str] = {}
     without: str = ""
+    removes: bool = False
 
 
 CASES = [
@@ -120,7 +122,8 @@ def test_what_is_pasted_mends_it(control, case, tmp_path):
         f"the product does not read it\n{auditing.describe(after, [READ])}\n{(folder / case.file).read_text()}"
     )
     bad = results(after, control, "fail", "error", "unknown").keys() - results(before, control, "unknown").keys()
-    mended = accused.keys() <= results(after, control, "pass", "waived").keys()
+    passed = results(after, control, "pass", "waived").keys()
+    mended = bool(passed) if case.removes else accused.keys() <= passed
     assert mended and not bad, f"{auditing.describe(after, [control])}\n{(folder / case.file).read_text()}"
 
 

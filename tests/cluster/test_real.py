@@ -215,3 +215,37 @@ def test_the_audit_has_the_rights_of_whom_the_kubeconfig_names(cluster, audit, l
     path.write_text(yaml.safe_dump(written))
     monkeypatch.setattr(cluster, "kubeconfig", lambda _: path)
     assert audit(ADMIN)[0] == expected != before
+
+
+def test_the_people_with_access_are_those_whom_the_server_allows(cluster, log_in, folder):
+    """The default bindings of the server give no person access."""
+    rules = {
+        "patcher": {"verbs": ["patch"], "apiGroups": ["apps"], "resources": ["deployments"]},
+        "debugger": {"verbs": ["create"], "apiGroups": [""], "resources": ["*/exec"]},
+        "reader": {"verbs": ["get"], "apiGroups": [""], "resources": ["pods/log"]},
+    }
+    actions = [
+        {"verb": "patch", "group": "apps", "resource": "deployments"},
+        {"verb": "create", "resource": "pods", "subresource": "exec"},
+    ]
+
+    def allowed(user, attributes):
+        review = {"spec": {"user": f"person-{user}", "resourceAttributes": {"namespace": "prod"} | attributes}}
+        return cluster.ask("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", review)["status"]["allowed"]
+
+    objects = []
+    for name, rule in rules.items():
+        role = {"apiVersion": f"{RBAC}/v1", "kind": "Role", "metadata": {"name": name, "namespace": "prod"}}
+        subjects = [{"kind": "User", "name": f"person-{name}", "apiGroup": RBAC}]
+        reference = {"apiGroup": RBAC, "kind": "Role", "name": name}
+        objects += [
+            role | {"rules": [rule]},
+            role | {"kind": "RoleBinding", "roleRef": reference, "subjects": subjects},
+        ]
+    log_in(AUDITOR)
+    with cluster.having(*objects):
+        logs = {"verb": "get", "resource": "pods", "subresource": "log"}
+        cluster._until("knows the roles", lambda: allowed("reader", logs))
+        expected = {f"person-{name}" for name in rules if any(allowed(name, action) for action in actions)}
+        users = auditing.collect(folder).live.cluster_user
+    assert {user.account for user in users.values()} == expected == {"person-patcher", "person-debugger"}

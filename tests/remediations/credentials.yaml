@@ -1,3 +1,5 @@
+credentials.no_direct_access:
+  - {paste: 1, trap: kubernetes/people-edit, removes: true, file: cluster/access.yaml, at: "roleRef:\n.*\n.*\n  name: edit(?=\nsubjects:\n- kind: Group)"}
 credentials.not_on_argv:
   - {paste: 1, trap: gocdnext/11-53-password-option, file: .gocdnext/prod.yaml, at: "docker login .*$", replace: {REGISTRY_TOKEN: API_TOKEN}}
   - {paste: 2, trap: gocdnext/11-53-curl-header, file: .gocdnext/prod.yaml, at: "curl -fsS -H .*$"}

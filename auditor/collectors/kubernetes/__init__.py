@@ -50,7 +50,7 @@ from auditor.readers.text.yaml import Node
 
 POLICY_KINDS = ("namespace", "workload", "fetched", *ADMISSION_KINDS, *rollouts.KINDS)
 """Kinds of fact that may be missing if an object could not be read."""
-WORKLOAD_KINDS = ("cluster", "namespace", "workload", "fetched", *rollouts.KINDS)
+WORKLOAD_KINDS = ("cluster", "cluster_user", "namespace", "workload", "fetched", *rollouts.KINDS)
 """Kinds of fact that are read if the manifests do not contain the cluster's policies."""
 LIVE_KINDS = ("applied", "deployer", "secret", "probe")
 """Kinds of fact that only a running cluster provides."""

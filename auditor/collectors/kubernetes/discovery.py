@@ -33,6 +33,7 @@ from auditor.collectors.kubernetes.manifests.chart_objects import (
     may_declare_releases,
 )
 from auditor.collectors.kubernetes.manifests.generators import fill, generate_parameters
+from auditor.collectors.kubernetes.manifests.relevance import binds_users
 from auditor.collectors.kubernetes.manifests.unread_file import read_without_bulk
 from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS
 from auditor.collectors.kubernetes.production_folders import ProductionFolders
@@ -71,15 +72,16 @@ class Manifests(Discovery):
 
     These are policies, rollouts, workloads and settings of admission controllers outside charts, with the
     kustomizations that can change them. Unreadable files and folders are included, so that they are reported as gaps.
-    Files that may install an admission controller are added only if there are other manifests. If there are only
-    workloads, applications and remote content, the policies of the cluster are assumed to be in another repository.
+    Files that may install an admission controller, and roles and bindings, are added only if there are other manifests.
+    If there are only workloads, applications and remote content, the policies of the cluster are assumed to be in
+    another repository.
     """
 
     def __init__(self, tree: Tree) -> None:
         super().__init__(tree)
         self._charts: list[Path] = []
         self._installing: list[Path] = []
-        """Files that may install an admission controller, or through which Flux applies folders."""
+        """Files that may install an admission controller, through which Flux applies folders, or with roles."""
         self._fetching: list[Path] = []
         """Files that install charts or list manifests of other repositories. They are read even if there is nothing
         else."""
@@ -95,6 +97,8 @@ class Manifests(Discovery):
         self._kustomizations: dict[Path, bytes] = {}
         self._delivering: list[Path] = []
         """Files through which Argo CD or Flux deploy to a namespace."""
+        self._roles: dict[Path, bool] = {}
+        """File with roles or bindings -> whether it binds users or groups."""
         self._applying: list[Path] = []
         """Files through which Flux applies folders. They are read if there is nothing else."""
         self._listed: tuple[frozenset[Path], list[Path]] = frozenset(), []
@@ -152,6 +156,8 @@ class Manifests(Discovery):
             self._kustomizations[file.path] = data
         if any(mark in data for mark in _TARGETS):
             self._delivering.append(file.path)
+        if b"rbac.authorization.k8s.io/v1" in data and _OBJECT.match(data) and not is_template(data):
+            self._roles[file.path] = binds_users(data)
         is_manifest = _is_manifest(data, file.suffix)
         if _is_workload(data, file.suffix) if not is_manifest else _has_only_applications(data):
             self._plain.add(file.path)
@@ -193,6 +199,8 @@ class Manifests(Discovery):
         self._others.update(parent for path in self.left_out for parent in path.parents)
         self._lost &= set(self.found)
         self._installing += sorted({chart / CHART for chart in self._charts if self._only_creates(chart)})
+        roles = [path for path in self._roles if self.tree.in_use(path) and not self._in_chart(path)]
+        self._installing += roles if any(self._roles[path] for path in roles) else []
         found_paths = set(self.found)
         self._installing = [
             path
@@ -290,8 +298,12 @@ class Manifests(Discovery):
     def sources(self) -> object:
         if not self.found:
             return None
-        paths = sorted({*(self._widest_path(path) for path in self.found), *map(self.tree.relative, self._installing)})
-        return {"cluster": "default", "manifests": paths} | (
+        paths = {self._widest_path(path) for path in self.found}
+        folders = tuple(path for path in paths if path.endswith("/"))
+        for path in self._installing:
+            if path not in self._roles or not self.tree.relative(path).startswith(folders):
+                paths.add(self.tree.relative(path))
+        return {"cluster": "default", "manifests": sorted(paths)} | (
             {"admission": "if_whole"} if self._without_policies else {}
         )
 

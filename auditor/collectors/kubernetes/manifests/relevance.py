@@ -18,6 +18,12 @@ RELEVANT = WORKLOADS | _POLICIES | _WEBHOOKS | {"Namespace", "ConfigMap", "Secre
 """Kinds of objects that controls evaluate, or that affect what they evaluate."""
 CONTROLLERS = re.compile(r"kyverno|sigstore|cosign|policy-controller|connaisseur")
 """Matches the name or service of a webhook that belongs to an admission controller."""
+_PERSON = re.compile(rb"""\bkind["']?\s{0,20}:\s{0,20}["']?(?:User|Group)\b""")
+
+
+def binds_users(text: bytes) -> bool:
+    """Return whether the text of a manifest seems to contain a binding for a user or group."""
+    return b"RoleBinding" in text and _PERSON.search(text) is not None
 
 
 def affected_facts(obj: Object) -> frozenset[str] | None:

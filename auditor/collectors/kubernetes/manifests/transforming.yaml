@@ -9,5 +9,7 @@ namespaced_kinds:
   - HelmRelease
   - HorizontalPodAutoscaler
   - MetricTemplate
+  - Role
+  - RoleBinding
   - ScaledObject
   - Secret

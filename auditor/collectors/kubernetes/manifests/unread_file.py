@@ -10,7 +10,7 @@ from auditor.analysis.kubernetes.installation import CHARTS
 from auditor.analysis.rollouts import KINDS
 from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
 from auditor.collectors.kubernetes.live.resources import RESOURCES
-from auditor.collectors.kubernetes.manifests.relevance import CONTROLLERS, RELEVANT
+from auditor.collectors.kubernetes.manifests.relevance import CONTROLLERS, RELEVANT, binds_users
 from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS, POLICY_KINDS
 from auditor.readers.text import files
 from auditor.readers.text.yaml import TextError, decode
@@ -78,6 +78,8 @@ def _facts_hidden_by_document(text: bytes) -> frozenset[str] | None:
     facts = frozenset[str]().union(*(r.hides for r in RESOURCES if r.kind.lower() in relevant)) & _FROM_MANIFESTS
     if "workload" in facts:  # its images may be those of other publishers
         facts |= {"fetched"}
+    if binds_users(text):
+        facts |= {"cluster_user"}
     if relevant and b"namespace" in text:  # without `auditor.yaml`, the names in manifests decide what production is
         facts |= {"namespace"}
     if relevant and CONTROLLERS.search(text.decode()):

@@ -49,6 +49,8 @@ def people_in_cluster(cluster: str, scope: Scope, live: Manifests) -> Iterator[Y
 
 def people_in_manifests(cluster: str, scope: Scope, manifests: Manifests) -> Iterator[Yielded]:
     """Yield the facts of manifests. If no binding names a person, they do not show who has access, and there are none."""
+    unread = [trouble for trouble in manifests.unread if trouble.hides is None]
+    yield from (trouble.gap(_KIND, cluster) for trouble in unread if trouble.whole_file)
     if not manifests.uncertain_rights and all(obj.group != GROUP for obj in manifests.objects):
         return
     read, people = ManifestRoles(manifests), PeopleFilter(scope)
@@ -59,7 +61,7 @@ def people_in_manifests(cluster: str, scope: Scope, manifests: Manifests) -> Ite
         return
     production = frozenset(view.name for view in production_views(scope.production.namespaces, manifests))
     yield cluster, ClusterAccess(at=at, running=False)
-    yield from (trouble.gap(_KIND, cluster) for trouble in manifests.unread if trouble.hides is None)
+    yield from (trouble.gap(_KIND, cluster) for trouble in unread if not trouble.whole_file)
     yield from _user_facts(cluster, scope, read.roles, production, None, uncertain)
 
 
