@@ -7,6 +7,7 @@ import json
 import os
 import re
 from collections.abc import Iterator, Mapping
+from fnmatch import fnmatchcase
 from itertools import islice
 from pathlib import Path
 from typing import Any, TypeVar
@@ -18,6 +19,7 @@ from auditor.config import baseline
 from auditor.config.responses import check_responses
 from auditor.errors import ConfigurationError
 from auditor.model.configuration import (
+    DEPLOY_KEY,
     BuilderSpec,
     ChangeSettings,
     CommonScope,
@@ -245,8 +247,9 @@ def _check_changes(changes: ChangeSettings, node: Node) -> None:
 
 
 def _check_people(scope: _Scope, node: Node) -> None:
-    """Raise Mismatch for a person without a name or an account, and for an account under two names."""
+    """Raise Mismatch for a person without a name or an account, and for a personal account under two names."""
     owners: dict[str, str] = {}
+    machines = [DEPLOY_KEY + "*", "*[[]bot]", "*@service-account", *map(str.lower, scope.machine_accounts)]
     for name, accounts in scope.people.items():
         entry = node.get("scope", "people", name) or node
         if not name.strip() or not accounts:
@@ -255,12 +258,16 @@ def _check_people(scope: _Scope, node: Node) -> None:
             raise Mismatch(f"scope.people: {problem}", entry, hint)
         for number, account in enumerate(accounts):
             location = entry.get(number) or entry
-            if account.split() != [account]:
+            if account.split() != [account] and not account.startswith(DEPLOY_KEY):
                 message = f"scope.people: `{account}` is not an e-mail address or a login"
                 raise Mismatch(message, location, "Write each account as an entry of its own, without spaces.")
-            if (owner := owners.setdefault(account.lower(), name)) != name:
+            owner = owners.setdefault(account.lower(), name)
+            if owner != name and not any(fnmatchcase(account.lower(), pattern) for pattern in machines):
                 message = f"scope.people: `{account}` is listed under both `{owner}` and `{name}`"
-                raise Mismatch(message, location, "List each account once. Use one name for each person.")
+                hint = (
+                    "Use one name for each person. If several people hold its key, add it to `scope.machine_accounts`."
+                )
+                raise Mismatch(message, location, hint)
 
 
 def _builders(scope: _Scope, node: Node) -> dict[str, Any]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any
 
 import msgspec
@@ -9,6 +10,19 @@ import msgspec
 from auditor.model.control import Aspect, Key
 from auditor.model.place import At
 from auditor.model.record import ORGANIZATION, Record
+
+DEPLOY_KEY = "deploy-key:"
+"""Start of a deploy key in `scope.people`, before its title."""
+
+
+def find_sole_holders(people: Mapping[str, list[str]]) -> dict[str, str]:
+    """Return account in lower case -> person, for `scope.people`. An account that several people list identifies none of
+    them, so it is left out."""
+    holders: dict[str, set[str]] = {}
+    for name, accounts in people.items():
+        for account in accounts:
+            holders.setdefault(account.lower(), set()).add(name)
+    return {account: min(names) for account, names in holders.items() if len(names) == 1}
 
 
 class Production(Record, frozen=True, kw_only=True):
@@ -82,7 +96,8 @@ class CommonScope(Record, frozen=True, kw_only=True):
     gocdnext. Their approvals do not count. GitHub Apps and service accounts of gocdnext are recognized without this
     setting."""
     people: dict[str, list[str]] = {}
-    """Name of a person -> all their accounts: e-mail addresses in Git and gocdnext, and logins on GitHub."""
+    """Name of a person -> all their accounts: logins on GitHub, e-mail addresses in Git and gocdnext, user names in
+    clusters, and the machine accounts, Apps (`NAME[bot]`) and deploy keys (`deploy-key:TITLE`) whose key they hold."""
     deployers: list[str] = []
     """Accounts that deploy to production clusters: `NAMESPACE/NAME` for a ServiceAccount, the name of a user, or
     `group:NAME`. Empty for the ServiceAccounts that pipelines appear to use."""

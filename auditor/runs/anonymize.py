@@ -39,6 +39,8 @@ NAME_FIELDS = frozenset(
         "change.merged_by",
         "change.people",
         "cluster_user.account",
+        "code_owners.content.owners",
+        "code_owners.pipelines.owners",
         "deployment.approvals.by",
         "deployment.authors",
         "deployment.other_reviews.by",

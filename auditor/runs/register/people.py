@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from auditor.model.configuration import find_sole_holders
 from auditor.model.readings import Contributor
 from auditor.model.register import RegisterSettings
 from auditor.policy.waivers import matches_any
@@ -14,9 +15,7 @@ class People:
 
     def __init__(self, settings: RegisterSettings) -> None:
         self._names = {name.lower(): name.lower() for name in settings.people}
-        self._names |= {
-            account.lower(): name.lower() for name, accounts in settings.people.items() for account in accounts
-        }
+        self._names |= {account: name.lower() for account, name in find_sole_holders(settings.people).items()}
         self._machines = [account.lower() for account in settings.machine_accounts]
 
     def person(self, account: str) -> str:

@@ -4,7 +4,8 @@
 2. `accounts`, `branches`, `code_owners`, `environments` and `ci_server` turn them into groups, branches and gates.
 3. `production_jobs` selects the jobs of a repository. `workflows` and `gocdnext` determine how each one can run;
    `workflow_credentials` determines which runs get the credentials of a workflow job.
-4. `handovers` adds the paths through other repositories, and `clusters` the permissions in clusters.
+4. `handovers` adds the paths through other repositories, `gitops` the branches that Argo CD or Flux deploys, and
+   `clusters` the permissions in clusters.
 5. `paths` combines them, and `auditor/analysis/people` counts the people.
 
 Evidence that is configured but unread becomes `unread` in the permissions. A source that is not configured becomes a

@@ -10,12 +10,12 @@ from msgspec.structs import replace
 from auditor.analysis.people.permissions import Account, Group, People
 from auditor.analysis.production.declared import matches_any
 from auditor.collect.resolve.services.audit import Audit, doubt
+from auditor.model.configuration import DEPLOY_KEY
 from auditor.model.facts.hosting import RepositoryAccess
 from auditor.model.place import At
 from auditor.model.record import ORGANIZATION
 
 GITHUB, GOCDNEXT, CLUSTER = "github", "gocdnext", "cluster"
-_KEY = "deploy-key:"
 _ROLES = {
     "read": "a person with write access",
     "triage": "a person with write access",
@@ -38,7 +38,7 @@ class Accounts:
         self._holders = {
             f"{system}:{name}": people
             for name, people in self._declared.items()
-            if not name.startswith(_KEY)
+            if not name.startswith(DEPLOY_KEY)
             for system in (GITHUB, GOCDNEXT, CLUSTER)
         }
         self._machines = [pattern.lower() for pattern in audit.scope.machine_accounts]
@@ -173,13 +173,13 @@ class Accounts:
         accounts = set[Account]()
         for key in access.deploy_keys or () if access is not None else ():
             adder = self._account(GITHUB, key.added_by)
-            holders = self._declared.get(_KEY + key.title.lower())
+            holders = self._declared.get(DEPLOY_KEY + key.title.lower())
             if holders or key.added_by:
                 account = f"key:{repository}/{key.title}".lower()
                 self._holders[account] = holders or self._holders.get(adder, frozenset({adder}))
                 accounts.add(account)
             else:
-                hint = f"Add `{_KEY}{key.title}` to its holder in `scope.people`."
+                hint = f"Add `{DEPLOY_KEY}{key.title}` to its holder in `scope.people`."
                 unread += doubt(f"It is unknown who holds the deploy key `{key.title}` of {repository}.", hint, key.at)
         name = "a person with a deploy key"
         return Group(name=name, system="key", accounts=self.share(frozenset(accounts)), unread=unread, at=at)

@@ -16,6 +16,8 @@ from auditor.collect.resolve.services.refs import ANY_REF, ANY_TAG, is_pattern
 from auditor.model.facts import hosting
 from auditor.model.place import At
 
+TAG = "a tag"
+"""Start of the name of a `Branch` that stands for tags."""
 _REQUIREMENTS: frozenset[Requirement] = frozenset(get_args(Requirement))
 _WORKFLOW_PERMISSIONS = "/actions/permissions/workflow"
 _RULE_GAPS = ("branch_rule", "branch.team_approvals", "branch.last_push_approvals")
@@ -124,7 +126,7 @@ class Branches:
             if "further approvals" in fact.lets_off and "approvals" not in fact.lets_off:
                 if self._accounts.list_people(group):  # one of them merges with the approvals of the remaining rule
                     remaining = min((review for review in reviews if review.approvals), key=lambda r: r.approvals)
-                    branch = replace(branch, approvals=remaining.approvals, at=remaining.at)
+                    branch = replace(branch, approvals=1 if branch.unread else remaining.approvals, at=remaining.at)
                 elif group.unread:
                     bypasses.append(Bypass(group=group, requirements=requirements | {"approvals"}, at=fact.at))
         gaps = self._audit.gaps(identity, "bypass")
@@ -136,7 +138,7 @@ class Branches:
 
     def _tags(self, pattern: str) -> Branch:
         """Return the tags that match a pattern. Rules are known only for the formats of existing release tags."""
-        name = "a tag" if f"tag {pattern}" == ANY_TAG else f"a tag `{pattern}`"
+        name = TAG if f"tag {pattern}" == ANY_TAG else f"{TAG} `{pattern}`"
         tags = Branch(name=name + self._label, writers=self.writers, at=self._at)
         unread = self.unhosted or self._audit.gaps(self.repository, "tag_rule", "hosted_repository.release_tags")
         examples = [tag for tag in (self.hosted and self.hosted.release_tags) or () if fnmatchcase(tag, pattern)]

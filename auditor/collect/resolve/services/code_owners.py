@@ -12,7 +12,7 @@ from auditor.analysis.people.permissions import Group, Owners, Unread
 from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.branches import Branches
-from auditor.model.facts.repository import CodeOwners, Ownership
+from auditor.model.facts.repository import CodeOwners
 from auditor.model.place import At
 
 _LINE = re.compile(r"line (\d+):")
@@ -49,10 +49,11 @@ class RepositoryOwners:
         in_folder = [entry for entry in file.pipelines or () if f"/{folder}/" in f"/{entry.example}"] if folder else []
         errors = [error.message for error in (hosted and hosted.errors) or ()]
         invalid = {int(match[1]) for error in errors if (match := _LINE.match(error))}
-        unread = audit.gaps(self._branches.repository, "hosted_code_owners", "hosted_repository.code_owners_enforced")
+        kinds = ("hosted_code_owners", "hosted_repository", "hosted_repository.code_owners_enforced")
+        unread = audit.gaps(self._branches.repository, *kinds)
         owners = list[Group | None]()
         for entry in in_folder or file.content:
-            group = self._find_group(entry) if entry.owners else None
+            group = self.find_group(entry.owners, entry.at) if entry.owners else None
             if group is not None and (entry.at.line in invalid or not (group.accounts or group.unread)):
                 reason = f"GitHub may ignore line {entry.at.line} of CODEOWNERS in {name}, or some of its owners."
                 ignored = doubt(reason, "Give each owner write access, and correct the line.", entry.at)
@@ -61,9 +62,9 @@ class RepositoryOwners:
         unread += tuple(gap for group in owners if group is not None and not group.accounts for gap in group.unread)
         return FileOwners(tuple(dict.fromkeys(owners)), unread)
 
-    def _find_group(self, entry: Ownership) -> Group:
+    def find_group(self, owners: list[str], at: At) -> Group:
         """Return the owners that have write access."""
-        group = replace(self._accounts.union([self._find_owner(name, entry.at) for name in entry.owners]), at=entry.at)
+        group = replace(self._accounts.union([self._find_owner(name, at) for name in owners]), at=at)
         return self._accounts.intersection(group, self._branches.writers)
 
     def _find_owner(self, owner: str, at: At) -> Group:

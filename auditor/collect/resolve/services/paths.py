@@ -10,9 +10,11 @@ from auditor.analysis.people.permissions import Job
 from auditor.collect.resolve.services import ci_server, clusters
 from auditor.collect.resolve.services.accounts import Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
+from auditor.collect.resolve.services.branches import TAG
+from auditor.collect.resolve.services.gitops import GitOps
 from auditor.collect.resolve.services.gocdnext import add_gocdnext_job
 from auditor.collect.resolve.services.handovers import Handovers
-from auditor.collect.resolve.services.production_jobs import SelectedJob, list_changes, select_jobs
+from auditor.collect.resolve.services.production_jobs import SelectedJob, select_jobs
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
@@ -21,8 +23,6 @@ from auditor.collect.resolve.services.workflow_credentials import Credentials
 from auditor.collect.resolve.services.workflows import add_workflow_job
 from auditor.model.facts import pipelines
 from auditor.model.facts.services import Administrators
-from auditor.model.gap import Gap
-from auditor.model.record import container_of
 
 _UNREAD_PIPELINES = ("pipeline", "job", "repository.other_pipelines")
 _IMAGES = "who can publish the images that are deployed"
@@ -37,17 +37,14 @@ class PathFinder:
         self._credentials = Credentials(audit)
         self._handovers = Handovers(audit, self.accounts)
         self._clusters = clusters.Clusters(audit, self.accounts)
-        self._unread_manifests: dict[str, list[Gap]] = {}
-        for gap in audit.all_gaps("deployed_branch"):
-            name = container_of(audit.repositories.file_at(audit.repositories.uri(gap.source)), audit.names)
-            self._unread_manifests.setdefault(name, []).append(gap)
+        self._gitops = GitOps(audit, self._handovers)
 
     def find(self, name: str) -> ServicePaths:
         """Return the paths of a repository. It is a service if they have a location."""
         audit, paths = self._audit, ServicePaths(name)
         jobs: dict[str, pipelines.Job] = dict(audit.select("job", f"{name}#"))
-        selected, deployed = select_jobs(jobs, audit), self._handovers.deployed.get(name, [])
-        unread = (*audit.gaps(name, *_UNREAD_PIPELINES), *self._unread_manifests.get(name, ()))
+        selected, deployed = select_jobs(jobs, audit), self._gitops.deployed.get(name, [])
+        unread = (*audit.gaps(name, *_UNREAD_PIPELINES), *self._gitops.unread.get(name, ()))
         senders = {identity: job for identity, job in jobs.items() if job.dispatches}
         locations = [*(item.job.at for item in selected if item.changes), *(fact.at for fact in deployed)]
         if not locations and not senders:
@@ -57,14 +54,10 @@ class PathFinder:
         repository = Repository(audit, self.accounts, name, paths.at or next(iter(senders.values())).at)
         self._add_jobs(paths, selected, repository)
         self._add_dispatches(paths, senders, repository)
-        self._add_deployed_branches(paths, selected, jobs, repository)
-        if unread:
+        self._gitops.add_paths(paths, selected, jobs, repository)
+        if unread := (*unread, *self._gitops.unread.get("", ())):
             source = repository.branches.resolve(ANY_REF)[0]
-            paths.add(
-                Job(
-                    name="a pipeline that was not read", source=source, trigger=ON_PUSH, unread=unread, at=repository.at
-                )
-            )
+            paths.add(Job(name="(unread files)", source=source, trigger=ON_PUSH, unread=unread, at=repository.at))
         _add_tag_creations(paths, jobs, repository)
         paths.unread = tuple(gap for job in paths.jobs for gap in job.unread)
         if paths.at is not None and paths.namespaces:
@@ -100,35 +93,11 @@ class PathFinder:
         """Add the jobs that start a deployment in another repository."""
         for identity, job in senders.items():
             for dispatch in job.dispatches:
-                for gates, unread, receiver in self._handovers.follow(identity, dispatch):
+                for gates, unread, changes in self._handovers.follow(identity, dispatch):
                     sender = SelectedJob(identity, replace(job, authentication="secret"), unread=unread)
                     add_workflow_job(paths, sender, repository, self._credentials, gates)
-                    scope = self._audit.scope
-                    paths.namespaces.update(clusters.list_namespaces(list_changes(receiver, scope), scope))
+                    paths.namespaces.update(clusters.list_namespaces(changes, self._audit.scope))
                     paths.at = paths.at or (None if unread else job.at)
-
-    def _add_deployed_branches(
-        self, paths: ServicePaths, selected: list[SelectedJob], jobs: dict[str, pipelines.Job], repository: Repository
-    ) -> None:
-        """Add the branches that Argo CD or Flux deploys: those of the repository, and those that deploy its images."""
-        handovers, found = self._handovers, list[Job]()
-        commits = [(item, touch, commit) for item in selected for touch in item.changes for commit in touch.commits]
-        for name in dict.fromkeys([repository.name, *handovers.find_deployers(jobs)]):
-            for fact in handovers.deployed.get(name, ()):
-                is_own = name == repository.name
-                found += handovers.list_deployments(fact, repository if is_own else handovers.other(name, fact.at))
-                paths.namespaces.update(fact.namespaces or [clusters.SOME_NAMESPACE] if is_own else [])
-        for item, touch, commit in commits:
-            name = self._audit.repositories.find(commit.repository, item.identity)
-            target = repository if name == repository.name else handovers.other(name, touch.at)
-            branch = target.branches.named(commit.branch) if commit.branch else target.branches.default
-            if not any(job.source.name == branch.name for job in found):
-                job = Job(
-                    name=f"the deployment of {name}", source=branch, trigger=ON_PUSH, unread=item.unread, at=touch.at
-                )
-                found += target.with_owners(job)
-        for job in found:
-            paths.add(job, "GitOps")
 
 
 def _add_tag_creations(paths: ServicePaths, jobs: Mapping[str, pipelines.Job], repository: Repository) -> None:
@@ -139,8 +108,9 @@ def _add_tag_creations(paths: ServicePaths, jobs: Mapping[str, pipelines.Job], r
     exposed = [job for job in creators if job.product == "GitHub Actions" and job.secrets and not job.environment]
     source = branches.resolve(ANY_REF)[0] if exposed else branches.default
     creator = next(iter(exposed or creators), None)
-    for job in [job for job in paths.jobs if job.source.name.startswith("a tag") and job.source.pushers is not None]:
-        reason = f"It is unknown whether {f'job `{creator.name}`' if creator else 'a program'} can create the tags that deploy."
+    for job in [job for job in paths.jobs if job.source.name.startswith(TAG) and job.source.pushers is not None]:
+        who = f"job `{creator.name}`" if creator else "a program"
+        reason = f"It is unknown whether {who} can create the tags that deploy."
         hint = "Store its token in an environment that only production branches can use."
         unread = (*job.unread, *doubt(reason, hint, (creator or job).at))
         gates = tuple(replace(gate, excludes="") for gate in job.gates)

@@ -58,7 +58,9 @@ def select_jobs(jobs: Mapping[str, Job], audit: Audit) -> list[SelectedJob]:
 
 
 def _find_rejection(job: Job, audit: Audit) -> Unread:
-    return tuple(gap for gap in audit.gaps_around(job.pipeline, "pipeline") if gap.unapplied)
+    """Return why the pipeline of a job may not run as written: it is rejected, or could not be read."""
+    is_missing = job.pipeline not in audit.facts["pipeline"]
+    return tuple(gap for gap in audit.gaps_around(job.pipeline, "pipeline") if gap.unapplied or is_missing)
 
 
 def _find_unknown_target(identity: str, job: Job, audit: Audit) -> Unread:

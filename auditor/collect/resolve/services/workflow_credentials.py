@@ -83,10 +83,9 @@ class Credentials:
         reason = f"The trust policy of the cloud role that job `{item.name}` uses was not read."
         unread = doubt(reason, _TRUST_HINT, job.at, unconfigured=True)
         refs = [ANY_REF] if job.environment else own_refs
-        entrances = [Entrance(ref, job.environment, unreviewed=unread) for ref in refs]
         if gaps := self._unread_policies(repository.name):
-            entrances.append(Entrance(ANY_REF, unread=gaps))
-        return entrances, TRUST_POLICIES
+            return [Entrance(ANY_REF, unread=gaps)], ""
+        return [Entrance(ref, job.environment, unreviewed=unread) for ref in refs], TRUST_POLICIES
 
     def _unread_policies(self, repository: str) -> Unread:
         """Return the gaps of trust policies that may belong to a repository: its own, and those of a shared one."""

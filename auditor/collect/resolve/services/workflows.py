@@ -137,7 +137,9 @@ def _gates_of(environment: str, repository: Repository) -> tuple[Gate, ...]:
 
 def _list_allowed_refs(entrance: Entrance, protection: Protection | None) -> Iterator[tuple[str, Unread]]:
     """Yield the references that both the credentials and the environment allow, each with why this is unknown."""
-    allowed: list[tuple[str, Unread]] = [(ref, ()) for ref in (protection.refs if protection is not None else [ANY_REF])]
+    allowed: list[tuple[str, Unread]] = [
+        (ref, ()) for ref in (protection.refs if protection is not None else [ANY_REF])
+    ]
     possible = [(ANY_REF, protection.unread)] if protection is not None and protection.unread else []
     for allowed_ref, unread in (*allowed, *possible):
         if (ref := intersect(allowed_ref, entrance.ref)) is not None:

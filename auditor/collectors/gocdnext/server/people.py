@@ -15,7 +15,7 @@ from msgspec import Struct
 
 from auditor.collectors.gocdnext.server.missing import Missing
 from auditor.collectors.gocdnext.server.records import User
-from auditor.model.configuration import Scope
+from auditor.model.configuration import Scope, find_sole_holders
 
 _PRIVATE_ADDRESS = re.compile(r"(?:\d+\+)?([^@]+)@users\.noreply\.[^@]+")
 """The address that GitHub uses in commits to hide the real one. It contains the login."""
@@ -49,7 +49,7 @@ class Declarations:
 
     def __init__(self, scope: Scope) -> None:
         self._machines = [pattern.lower() for pattern in scope.machine_accounts]
-        self._names = {account.lower(): name for name, accounts in scope.people.items() for account in accounts}
+        self._names = find_sole_holders(scope.people)
 
     def declared_name(self, account: Account) -> str:
         """Return the name of the person in `scope.people`, or ""."""

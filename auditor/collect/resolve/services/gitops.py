@@ -1,0 +1,106 @@
+"""Find the paths through branches that Argo CD or Flux deploys."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from functools import cached_property
+
+from msgspec.structs import replace
+
+from auditor.analysis.people.permissions import Job, Unread
+from auditor.analysis.production.declared import matches_any
+from auditor.collect.resolve.services.audit import Audit, doubt
+from auditor.collect.resolve.services.clusters import SOME_NAMESPACE
+from auditor.collect.resolve.services.handovers import Handovers
+from auditor.collect.resolve.services.production_jobs import SelectedJob
+from auditor.collect.resolve.services.repository import Repository
+from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.collect.resolve.services.triggers import MANUALLY, ON_PUSH
+from auditor.model.facts import pipelines
+from auditor.model.facts.kubernetes import DeployedBranch
+from auditor.model.record import container_of
+from auditor.readers.text.images import split
+
+_KEY = "GitOps"
+
+
+class GitOps:
+    """The deployed branches of all repositories."""
+
+    def __init__(self, audit: Audit, handovers: Handovers) -> None:
+        self._audit, self._handovers = audit, handovers
+        self.deployed: dict[str, list[DeployedBranch]] = {}
+        """Repository -> its deployed branches."""
+        for fact in audit.facts["deployed_branch"].values():
+            self.deployed.setdefault(audit.repositories.find(fact.repository, ""), []).append(fact)
+        self.unread = self._group_gaps("deployed_branch")
+        """Repository -> its files that may contain objects of Argo CD or Flux. "" for gaps without a file."""
+        self._unread_workloads = self._group_gaps("workload") if self.deployed else {}
+
+    def add_paths(
+        self, paths: ServicePaths, selected: list[SelectedJob], jobs: Mapping[str, pipelines.Job], own: Repository
+    ) -> None:
+        """Add the deployed branches of a repository, those that deploy its images, and those that its jobs change."""
+        found = [job for fact in self.deployed.get(own.name, ()) for job in _list_deployments(fact, own)]
+        for fact in self.deployed.get(own.name, ()):
+            paths.namespaces.update(fact.namespaces or [SOME_NAMESPACE])
+        found += self._list_image_deployments(jobs, own)
+        for item, touch in ((item, touch) for item in selected for touch in item.changes):
+            for commit in touch.commits:
+                name = self._audit.repositories.find(commit.repository, item.identity)
+                target = own if name == own.name else self._handovers.other(name, touch.at)
+                branch = target.branches.named(commit.branch) if commit.branch else target.branches.default
+                if not any(job.source.name == branch.name and not job.unread for job in found):
+                    job = Job(name=f"{name} (GitOps)", source=branch, trigger=ON_PUSH, unread=item.unread, at=touch.at)
+                    found += target.with_owners(job)
+        for job in found:
+            paths.add(job, _KEY)
+
+    def _list_image_deployments(self, jobs: Mapping[str, pipelines.Job], own: Repository) -> Iterator[Job]:
+        """Yield the branches of other repositories whose production workloads run an image of these jobs, or may."""
+        images = {publish.image for job in jobs.values() for publish in job.publishes or ()}
+        if not images or not (self.deployed or self.unread):
+            return
+        known = {name for image in images for name in self._repositories_by_image.get(image, ())}
+        for name in sorted({*known, *self._unread_workloads} - {own.name}):
+            unread = () if name in known else self._unread_workloads[name]
+            for fact in self.deployed.get(name, ()):
+                deployments = _list_deployments(fact, self._handovers.other(name, fact.at))
+                yield from (replace(job, unread=(*job.unread, *unread)) for job in deployments)
+            if name in known and name in self.unread:
+                branch = self._handovers.other(name, own.at).branches.default
+                yield Job(name=f"{name} (GitOps)", source=branch, trigger=ON_PUSH, unread=self.unread[name], at=own.at)
+
+    @cached_property
+    def _repositories_by_image(self) -> dict[str, set[str]]:
+        by_image: dict[str, set[str]] = {}
+        audit = self._audit
+        for workload in audit.facts["workload"].values():
+            if matches_any(audit.scope.production.namespaces, workload.namespace):
+                name = container_of(audit.repositories.file_of(workload.at), audit.names)
+                for container in workload.containers if name else ():
+                    by_image.setdefault(split(container.image or "")[0], set()).add(name)
+        return by_image
+
+    def _group_gaps(self, kind: str) -> dict[str, Unread]:
+        """Return the gaps in manifests, by the repository of their file."""
+        audit, by_repository = self._audit, dict[str, Unread]()
+        for gap in audit.all_gaps(kind):
+            if gap.origin == "file" and not gap.unapplied:
+                uri = audit.repositories.uri(gap.source)
+                name = container_of(audit.repositories.file_at(uri), audit.names) if uri else ""
+                by_repository[name] = (*by_repository.get(name, ())[:9], gap)
+        return by_repository
+
+
+def _list_deployments(fact: DeployedBranch, repository: Repository) -> Iterator[Job]:
+    """Yield the paths through a deployed branch."""
+    starters = None
+    if not fact.automatic:
+        reason = f"It is unknown who can sync `{fact.name}`, because the permissions in Argo CD are not read."
+        unread = doubt(reason, "Review these permissions manually.", fact.at, unconfigured=True)
+        starters = replace(repository.accounts.group("a person who can sync", "argocd", [], fact.at), unread=unread)
+    for branch in repository.branches.resolve(fact.ref or repository.branches.default_ref):
+        trigger = ON_PUSH if fact.automatic else MANUALLY
+        job = Job(name=f"{fact.name} ({fact.tool})", source=branch, trigger=trigger, starters=starters, at=fact.at)
+        yield from repository.with_owners(job)
