@@ -193,6 +193,11 @@ CASES = {
     # Other repositories
     "a reviewed pull request elsewhere": Case((2, 2), workflow(PULL_REQUEST), github() | github(TWO, name="gitops")),
     "a pull request that its author approves": Case((1, 1), workflow(PULL_REQUEST), github() | github(name="gitops")),
+    "a pull request that a code owner approves": Case(
+        (2, 2),
+        workflow(PULL_REQUEST) | {"gitops/CODEOWNERS": "/prod/ @sam", "gitops/prod/values.yaml": DEPLOYMENT},
+        github() | github(REVIEWED | {"code_owners": True}, SRE, name="gitops"),
+    ),
     "a pull request into an unread repository": Case((1, 0), workflow(PULL_REQUEST), github()),
     "a dispatch to a job without reviewers": Case((1, 1), workflow(DISPATCH) | RECEIVER, github() | github(environments={"production": environment()}, name="gitops")),
     "a dispatch to a job with reviewers": Case(

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.services.cases import CASES, PRODUCTION, application, guarded
+from tests.services.cases import CASES, PRODUCTION, application, guarded, pull_request_pipeline
 from tests.services.organization import PAY, WITH_ROLE, collect, github, interval, pipeline, workflow
 
 
@@ -31,7 +31,9 @@ def test_sources_that_are_not_configured_are_named(tmp_path):
 
 
 def test_gaps_without_github_do_not_affect_the_exit_code(tmp_path):
-    gaps = [gap for gap in collect(tmp_path, PRODUCTION | pipeline()).gaps if gap.kind == "service.exact"]
+    files = PRODUCTION | pipeline() | pull_request_pipeline("PROD_API_TOKEN")
+
+    gaps = [gap for gap in collect(tmp_path, files).gaps if gap.kind == "service.exact"]
 
     assert gaps
     assert all(gap.unconfigured and gap.hint for gap in gaps)

@@ -37,11 +37,12 @@ def resolve_services(audit: Audit) -> Iterator[tuple[str, Service] | Gap]:
     services = [finder.find(repository) for repository in audit.repositories_in_scope()]
     people = finder.accounts.people()  # it is complete only after all groups were created
     for paths in services:
+        lacks_github = any(gap.unconfigured for gap in audit.explain_unhosted(paths.repository))
         if paths.at is None:
-            yield from _copy_gaps(paths.unread, "service", paths.repository)
+            yield from _copy_gaps(paths.unread, "service", paths.repository, lacks_github=lacks_github)
             continue
         count = count_people(Permissions(people=people, jobs=tuple(paths.jobs), direct=tuple(paths.direct)))
-        yield from _copy_gaps(count.unread, "service.exact", paths.repository)
+        yield from _copy_gaps(count.unread, "service.exact", paths.repository, lacks_github=lacks_github)
         yield (
             paths.repository,
             Service(
@@ -59,8 +60,14 @@ def resolve_services(audit: Audit) -> Iterator[tuple[str, Service] | Gap]:
         yield from _copy_gaps((gap,), "service", gap.path)
 
 
-def _copy_gaps(gaps: Unread, kind: str, path: str) -> list[Gap]:
-    """Return the gaps for a service, one for each reason. Those that affect the exit code come first."""
+def _copy_gaps(gaps: Unread, kind: str, path: str, *, lacks_github: bool = False) -> list[Gap]:
+    """Return the gaps for a service, one for each reason. Those that affect the exit code come first.
+
+    `lacks_github`: GitHub is not configured. No gap then affects the exit code, because the number needs its rules.
+    """
     by_reason = {gap.reason: gap for gap in sorted(gaps, key=lambda gap: not gap.unconfigured)}
     selected = sorted(by_reason.values(), key=lambda gap: (gap.unconfigured, gap.reason))[:MAX_GAPS]
-    return [replace(gap, kind=kind, path=path, origin="file", unapplied=False) for gap in selected]
+    return [
+        replace(gap, kind=kind, path=path, origin="file", unapplied=False, unconfigured=gap.unconfigured or lacks_github)
+        for gap in selected
+    ]

@@ -45,8 +45,8 @@ class GitOps:
         for fact in self.deployed.get(own.name, ()):
             paths.namespaces.update(fact.namespaces or [SOME_NAMESPACE])
         found += self._list_image_deployments(jobs, own)
-        for item, touch in ((item, touch) for item in selected for touch in item.changes):
-            for commit in touch.commits:
+        for item in selected:
+            for touch, commit in [(touch, commit) for touch in item.changes for commit in touch.commits]:
                 name = self._audit.repositories.find(commit.repository, item.identity)
                 target = own if name == own.name else self._handovers.other(name, touch.at)
                 branch = target.branches.named(commit.branch) if commit.branch else target.branches.default
