@@ -30,8 +30,8 @@
 #     iso27001-2022: [A.8.2]
 #   remediation: |
 #     Delete the binding that the finding names, and bind the role `view` instead. The role of an existing
-#     binding cannot be changed. If a program uses the account, list it in `scope.deployers` in auditor.yaml. For
-#     emergencies, keep one group that has members only during an incident, and add a waiver for it.
+#     binding cannot be changed. If a program uses the account, list it in `scope.deployers` in auditor.yaml.
+#     For emergencies, keep one group that has members only during an incident, and add a waiver for it.
 #   remediation_examples:
 #     Kubernetes: |
 #       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view}
@@ -49,6 +49,8 @@
 #       subjects: [{kind: Group, name: developers}]
 #   added_in: "0.1.0"
 package controls.credentials.no_direct_access
+
+import future.keywords.not
 
 subjects contains id if some id, _ in input.cluster_user
 

@@ -28,7 +28,8 @@ test_pass_cluster_without_users if {
 test_fail_user_instead_of_its_cluster if {
 	doc := _document("ana")
 	data.controls.credentials.no_direct_access.subjects == {"eu", "eu-2/people/x"} with input as doc
-	_messages(doc) == {"User `ana` can change production workloads in `pay` and `prod` without a pipeline. A. B."}
+	text := "User `ana` can change production workloads in `pay` and `prod` without a pipeline. A. B."
+	_messages(doc) == {text}
 }
 
 test_fail_group if {

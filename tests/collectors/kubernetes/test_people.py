@@ -121,6 +121,7 @@ def test_an_aggregated_role_has_only_the_selected_rules(read, value, users):
 def test_default_accounts_of_providers_are_not_people(read):
     users = ("eks:addon-manager", "system:admin", "clusterAdmin", "clusterUser", "aks-support", "kube-apiserver")
     users += ("k3s-cloud-controller-manager", "service-1@container-engine-robot.iam.gserviceaccount.com")
+    users += ("gotk:prod:reconciler",)
     groups = ("system:masters", "kubeadm:cluster-admins", "system:cluster-admins", "system:nodes")
     subjects = [*(f"User {name}" for name in users), *(f"Group {name}" for name in groups)]
     assert read(*(bind("cluster-admin", subject, "") for subject in subjects)) == ({}, [], False)

@@ -19,13 +19,12 @@ _ROLES = {"maintainer": APPROVING_ROLES, "admin": frozenset({"admin"})}
 
 def group_facts(server: Server, names: Iterable[str]) -> Iterator[Yielded]:
     """Yield the roles `maintainer` and `admin`, and the groups with these names."""
-    wanted = [("roles", role, _read_role) for role in _ROLES]
-    wanted += [("groups", name, _read_group) for name in sorted(names) if name]
-    for folder, name, read in wanted:
+    wanted = [*(("roles", role) for role in _ROLES), *(("groups", name) for name in sorted(names) if name)]
+    for folder, name in wanted:
         fields = Fields("server_group", f"{ORGANIZATION}/gocdnext/{server.api.host}/{folder}/{name}")
         try:
             server.admin.require_current(server.end)
-            yield fields.identity, read(server, name, fields)
+            yield fields.identity, _read_role(server, name, fields) if folder == "roles" else _read_group(server, name)
         except Missing as error:
             yield error.gap(fields.kind, fields.identity)
         yield from fields.gaps
@@ -52,7 +51,7 @@ def _held_service_accounts(server: Server, roles: frozenset[str]) -> list[str]:
     return [account for entry in enabled if (account := entry.name.lower() + SERVICE_ACCOUNT) in declared]
 
 
-def _read_group(server: Server, name: str, _fields: Fields) -> ServerGroup:
+def _read_group(server: Server, name: str) -> ServerGroup:
     admin = server.admin
     group = admin.groups().get(name)
     users = [] if group is None else [user for user, _ in admin.users_in(group)]

@@ -26,6 +26,7 @@ _PROVIDERS = {
     r"|masterclient|nodeclient)",
     "k3s and RKE2": r"user:(?:k3s|rke2)-(?:cloud-controller-manager|controller)",
     "OpenShift": r"user:(?:kube:admin|kubeadmin)",
+    "Flux": r"user:gotk:[^:]+:reconciler",
 }
 """Product -> its components, and the administrator accounts that exist in each of its clusters."""
 _BUILT_IN = re.compile("|".join(_PROVIDERS.values()))

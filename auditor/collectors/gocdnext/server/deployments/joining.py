@@ -8,9 +8,10 @@ from msgspec import Struct
 
 from auditor.collectors.gocdnext.pipeline import Approval
 from auditor.collectors.gocdnext.server.admin import MISSING_EVENTS_HINT, AuditLog
-from auditor.collectors.gocdnext.server.approvers import APPROVING_ROLES, is_listed
+from auditor.collectors.gocdnext.server.approvers import is_listed
 from auditor.collectors.gocdnext.server.deployments.approvals import Vote
 from auditor.collectors.gocdnext.server.deployments.texts import time_of_day
+from auditor.collectors.gocdnext.server.groups import APPROVING_ROLES
 from auditor.collectors.gocdnext.server.missing import Missing
 from auditor.collectors.gocdnext.server.projects import Server
 from auditor.collectors.gocdnext.server.records import Group
