@@ -35,8 +35,8 @@ class Gap(Record, frozen=True, kw_only=True):
     only for this reason do not affect the exit code."""
 
 
-_SEPARATE_FIELDS = frozenset({"branch_rule.pushers"})
-"""Fields that their fact type does not include. They need more permissions than the others, and few controls use them."""
+_SEPARATE_FIELDS = frozenset({"branch_rule.pushers", "code_owners.content", "code_owners.pipelines"})
+"""Fields that their fact type does not include. They are unread more often than the others, and few controls use them."""
 
 
 def contains_kind(kinds: list[str] | tuple[str, ...], kind: str) -> bool:

@@ -163,8 +163,12 @@ def test_what_cannot_be_known_is_a_gap(tmp_path: Path) -> None:
     (tmp_path / "CODEOWNERS").unlink()
     write(tmp_path, {"CODEOWNERS": "* @a\nmigrations/**/** @b\n"})
     facts, gaps, _ = run(tmp_path)
-    assert [(gap.kind, gap.path) for gap in gaps] == [("risk_path.ownerships", "my-org/app/migrations/")]
-    assert "Line 2" in gaps[0].reason
+    assert [(gap.kind, gap.path) for gap in gaps] == [
+        ("code_owners.content", "my-org/app/CODEOWNERS"),
+        ("code_owners.pipelines", "my-org/app/CODEOWNERS"),
+        ("risk_path.ownerships", "my-org/app/migrations/"),
+    ]
+    assert all("Line 2" in gap.reason for gap in gaps)
 
 
 def test_monorepo(tmp_path: Path) -> None:

@@ -68,6 +68,8 @@ def _copy_gaps(gaps: Unread, kind: str, path: str, *, lacks_github: bool = False
     by_reason = {gap.reason: gap for gap in sorted(gaps, key=lambda gap: not gap.unconfigured)}
     selected = sorted(by_reason.values(), key=lambda gap: (gap.unconfigured, gap.reason))[:MAX_GAPS]
     return [
-        replace(gap, kind=kind, path=path, origin="file", unapplied=False, unconfigured=gap.unconfigured or lacks_github)
+        replace(
+            gap, kind=kind, path=path, origin="file", unapplied=False, unconfigured=gap.unconfigured or lacks_github
+        )
         for gap in selected
     ]

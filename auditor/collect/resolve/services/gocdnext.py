@@ -74,7 +74,7 @@ def _list_runs(identity: str, repository: Repository, seen: set[str]) -> Iterato
         elif start.cause == "upstream" and (upstream := f"{repository.name}#{start.source}") not in seen:
             seen.add(upstream)
             reason = (
-                f"It is unknown whether a run of `{start.source}` passes code that nobody reviewed to this pipeline."
+                f"It is unknown whether a run of `{start.source}` passes unreviewed code to this pipeline."
             )
             possible = doubt(reason, "Start it only after pipelines of the default branch.", start.at)
             for ref, _, unread in _list_runs(upstream, repository, seen):

@@ -108,7 +108,7 @@ def _with_other_code(run: _Run, start: pipelines.Start, item: SelectedJob) -> It
     if item.job.runs_request_code and (start.cause == "comment" or start.event == "pull_request_target"):
         yield replace(run, other_code=True)
         return
-    reason = f"Job `{item.name}` checks out a reference from its event, which may contain code that nobody reviewed."
+    reason = f"Job `{item.name}` checks out a reference from its event, which may contain unreviewed code."
     unread = doubt(reason, "Remove `ref` from `actions/checkout`, so that the job runs its own commit.", item.job.at)
     yield run
     yield replace(run, other_code=True, unread=(*run.unread, *unread))
