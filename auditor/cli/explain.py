@@ -15,6 +15,7 @@ import click
 
 from auditor.cli import common, runs, terminal
 from auditor.errors import UsageError
+from auditor.model.control import PEOPLE_CONTROL
 
 if TYPE_CHECKING:
     from auditor.model.control import Control
@@ -51,6 +52,8 @@ def command(control: str, subject: str, waiver: bool, document: Path | None, sto
     With CONTROL and SUBJECT, the output is the finding for this resource. The end or a part of the name is enough if it
     is unique.
 
+    With duties.two_people_at_least and a service, such as pay, the output is every path to production.
+
     With FILE:LINE, as printed in a report, the output is every finding at this location.
     """
     if document is not None and demo:
@@ -58,6 +61,8 @@ def command(control: str, subject: str, waiver: bool, document: Path | None, sto
     location = _parse_location(control)
     if location is not None and subject:
         raise UsageError(f"{control}: a location cannot be combined with SUBJECT.", f"Run `auditor explain {control}`.")
+    if control == PEOPLE_CONTROL and not (subject or waiver):
+        return _list_services(document, store, demo)
     if location is None and not (subject or waiver or demo or document):
         common.print_document([terminal.encode_for_stdout(_explain_control(control)).encode()])
         return 0
@@ -77,10 +82,30 @@ def command(control: str, subject: str, waiver: bool, document: Path | None, sto
     if waiver:
         return _print_waivers(report, results)
 
-    from auditor.reports import text
+    from auditor.reports import services, text
 
+    row = next((row for row in services.rows(report) if [row.result] == results), None) if location is None else None
     with terminal.console() as console:
-        text.show_results(report, results, console)
+        if row is not None:
+            text.show_paths(report, row, console)
+        else:
+            text.show_results(report, results, console)
+    return 0
+
+
+def _list_services(document: Path | None, store: str | None, demo: bool) -> int:
+    """Print the explanation of the control that counts people, and the number of each service."""
+    from auditor.reports import text
+    from auditor.reports.baseline import mark_existing
+
+    common.print_document([terminal.encode_for_stdout(_explain_control(PEOPLE_CONTROL) + "\n").encode()])
+    report, _, _ = _audit(PEOPLE_CONTROL, demo) if document is None else _read_report(document, store, PEOPLE_CONTROL)
+    if not report.services:
+        common.print_note("No repository was found that changes production.")
+        return 0
+    with terminal.console() as console:
+        text.show_services(mark_existing(report), console)
+    common.print_note(f"To list the paths of a service, run `{terminal.explain_command()} {PEOPLE_CONTROL} SERVICE`.")
     return 0
 
 
@@ -147,7 +172,7 @@ def _match_subject(results: list[Result], subject: str) -> list[Result]:
     from auditor.reports.words import one_line
 
     name = one_line(subject)
-    for fits in (str.__eq__, str.endswith, str.__contains__):
+    for fits in (str.__eq__, lambda subject, end: subject.endswith(f"/{end}"), str.endswith, str.__contains__):
         if matching := [result for result in results if fits(one_line(result.subject), name)]:
             return matching
     return []

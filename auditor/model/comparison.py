@@ -86,6 +86,23 @@ class Difference(Record, frozen=True, kw_only=True):
         return self.control, self.aspect, self.subject
 
 
+class FewerPeople(Record, frozen=True, kw_only=True):
+    """A service whose changes need fewer people than before."""
+
+    service: str
+    """ID of the service."""
+    before: int
+    """Number of people that was proven to be enough. 0 if there was none."""
+    after: int
+    """Number of people that is proven to be enough now."""
+    text: str
+    """Both numbers and the reason, such as "from 2 people to 1: `main/deploy` now starts on a push, without a gate"."""
+    at: At
+    """Changed line, if it is known. Otherwise, the line or setting that allows the cheapest path."""
+    regression: bool = False
+    """Whether the service has a new or worse finding because of it."""
+
+
 class SettingChange(Record, frozen=True, kw_only=True):
     """A changed file that affects the evaluation, such as `auditor.yaml` or a policy. The evaluation used its older
     version."""
@@ -124,6 +141,8 @@ class Comparison(Record, frozen=True, kw_only=True):
     """Results that changed."""
     causes: list[Cause] = []
     """Why the results changed, and all changes of the rules. Each difference belongs to one cause."""
+    fewer_people: list[FewerPeople] = []
+    """Services whose changes need fewer people, also if their result did not change."""
     unchanged: dict[str, int] = {}
     """Status -> number of unchanged results, except those that pass or are not applicable."""
     added: list[int] = []

@@ -25,6 +25,8 @@ STATUSES: tuple[Status, ...] = ("fail", "error", "unknown", "waived", "pass", "n
 
 SCHEDULE_CONTROL = "audit.ran_on_schedule"
 """The control whose findings are problems with the runs themselves, such as a missing run."""
+PEOPLE_CONTROL = "duties.two_people_at_least"
+"""The control that counts the people who must act on a change. It summarizes other controls."""
 
 FAMILIES: dict[str, str] = {
     "signatures": "Image signatures",

@@ -13,6 +13,7 @@ Effect = Literal[
     "new store",
     "run missing",
     "rules weakened",
+    "fewer people",
     "findings",
     "evidence lost",
     "resolved",
@@ -46,7 +47,8 @@ class CauseLine(Record, frozen=True, kw_only=True):
 
     effect: Effect
     """Most urgent effect of the cause. `run overdue`: no run was saved in time; `run missing`: runs were skipped before
-    this one; `findings`: findings are new or worse; `evidence lost`: results are unknown or no longer evaluated."""
+    this one; `fewer people`: a change to a service needs fewer people;
+    `findings`: findings are new or worse; `evidence lost`: results are unknown or no longer evaluated."""
     kind: CauseKind | None = None
     """Type of cause, as in the report. null if the line is about the audit itself, or if the cause is unknown."""
     text: str

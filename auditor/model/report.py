@@ -23,6 +23,7 @@ from auditor.model.control import (
 )
 from auditor.model.evidence import AUDIT_KINDS, Assumed, Checkout, Period, Unsupported, World
 from auditor.model.facts.hosting import BYPASS_DAYS
+from auditor.model.facts.services import Service
 from auditor.model.framework import Framework
 from auditor.model.gap import Gap
 from auditor.model.history import Past
@@ -352,6 +353,9 @@ class Report(Record, frozen=True, kw_only=True):
     """Evidence that could not be read."""
     results: list[Result] = []
     """Results of all controls."""
+    services: dict[str, Service] = {}
+    """Repositories that change production, by their IDs, with the number of people that a change needs and all paths.
+    Missing in the JSON if there are none."""
     waivers: list[WaiverLine] = []
     """Waivers with their effect."""
     prerequisites: dict[str, Prerequisite]

@@ -14,8 +14,9 @@ from auditor.analysis.production.declared import matches_any
 from auditor.evidence.compressed import encode
 from auditor.evidence.ledger import CONTEXT
 from auditor.model.configuration import WaiverSpec
-from auditor.model.control import SEVERITIES, STATUSES, Control
+from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, STATUSES, Control
 from auditor.model.evidence import Evidence
+from auditor.model.facts.services import Service
 from auditor.model.place import At, Source, SourceLine
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import (
@@ -48,9 +49,9 @@ from auditor.version import full_version
 
 def _in_stored_order(report: Report) -> Report:
     """Return the report with its keys in the order of the stored file, so that both render in the same way. Gaps,
-    results and sources are already in this order."""
-    many = {"gaps": report.gaps, "results": report.results, "sources": report.sources}
-    few = msgspec.structs.replace(report, gaps=[], results=[], sources={})
+    results, services and sources are already in this order."""
+    many = {"gaps": report.gaps, "results": report.results, "services": report.services, "sources": report.sources}
+    few = msgspec.structs.replace(report, gaps=[], results=[], services={}, sources={})
     return msgspec.structs.replace(msgspec.json.decode(encode(few), type=Report), **many)
 
 
@@ -75,7 +76,8 @@ def report(
     results = generated_files.with_original_files(results, evidence, reported_controls)
     if evidence.observed:
         results = drift.with_drift(results, evidence, controls)
-    results = _sort_results(results, reported_controls)
+    services = _services(evidence, results)
+    results = _sort_results([_with_number(result, services) for result in results], reported_controls)
     summary: dict[str, int] = verdict.counts(results)
     summary["assessed"] = sum(bool(control.assessed) for control in reported_controls.values())
     summary["controls"] = len(reported_controls)
@@ -110,12 +112,29 @@ def report(
             sources={identity: _line(evidence.sources[identity]) for identity in sorted(evidence.sources)},
             gaps=gaps,
             results=results,
+            services=services,
             waivers=[_waiver(*judged) for judged in evaluation.waivers],
             prerequisites=verdict.prerequisites(results, reported_controls, no_production),
             frameworks=frameworks.cited_frameworks(control.frameworks for control in reported_controls.values()),
             summary=summary,
         )
     )
+
+
+def _services(evidence: Evidence, results: list[Result]) -> dict[str, Service]:
+    """Return the services that were evaluated, sorted by ID."""
+    names = sorted({result.subject for result in results if result.control == PEOPLE_CONTROL})
+    return {name: evidence.service[name] for name in names if name in evidence.service}
+
+
+def _with_number(result: Result, services: Mapping[str, Service]) -> Result:
+    """Return a result. If a service passes, its description states the number and what was not evaluated."""
+    if result.control != PEOPLE_CONTROL or result.status != "pass" or result.subject not in services:
+        return result
+    service = services[result.subject]
+    about = f"A change needs at least {service.least} {'person' if service.least == 1 else 'people'}."
+    limits = f" Not evaluated: {'; '.join(service.not_evaluated)}." if service.not_evaluated else ""
+    return msgspec.structs.replace(result, about=about + limits)
 
 
 def _configuration(evidence: Evidence) -> tuple[Any, ...]:

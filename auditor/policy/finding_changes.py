@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from typing import Literal
 
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.report import Result
+
+_NUMBER = re.compile(r"\d{1,3}(?= (?:person|people) )")
 
 
 def changed_findings(previous: Result | None, current: Result | None) -> tuple[list[int], list[str]]:
@@ -26,8 +30,13 @@ def compare_failures(current: Result, new: list[int], fixed: list[str]) -> Liter
     """Compare two failed results of a resource. Return `worse`, `fails otherwise` if it has different findings, or None
     if nothing got worse.
 
-    A finding that replaces another is worse if it contains all words of the other message and more.
+    A finding that replaces another is worse if it contains all words of the other message and more. For the number
+    of people, only a lower number is worse: many paths can prove the same number.
     """
+    if current.control == PEOPLE_CONTROL and len(new) == len(fixed) == 1:
+        now, before = _NUMBER.match(current.findings[new[0]].message), _NUMBER.match(fixed[0])
+        if now and before:
+            return "worse" if int(now[0]) < int(before[0]) else None
     if len(new) > len(fixed):
         return "worse"
     new_messages = [set(current.findings[number].message.split()) for number in new]

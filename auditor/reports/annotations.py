@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from typing import Literal
 
-from auditor.model.comparison import FAILING, REGRESSIONS, Comparison, Difference, SettingChange
+from auditor.model.comparison import FAILING, REGRESSIONS, Comparison, Difference, FewerPeople, SettingChange
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.place import At
 from auditor.model.record import Record
 from auditor.model.report import Report, Result
-from auditor.reports import changes
+from auditor.reports import changes, services
 from auditor.reports.fallback_locations import FileLocation, FileLocator
 from auditor.reports.shared import LEVELS, fixes, headline, short_reasons, shorten
 from auditor.reports.words import escape_workflow_commands, one_line, plural, sentences, shorten_list, split_code
@@ -44,10 +45,12 @@ def annotate(report: Report, comparison: Comparison) -> list[Annotation]:
         _annotate_setting(setting) for setting in comparison.settings if setting.breaks or setting.switches_off
     ]
     locations: dict[tuple[str, int], list[Annotation]] = {}
+    fewer = {entry.service: entry for entry in comparison.fewer_people}
     for group in changes.group_differences(report, comparison):
         difference, result = group[0]
         if difference.change not in REGRESSIONS:
             continue
+        entry = fewer.pop(difference.subject, None) if difference.control == PEOPLE_CONTROL else None
         location = _locate(locator, difference, result)
         path, at = (location.path, location.at) if location else ("", At(source=""))
         annotation = Annotation(
@@ -62,8 +65,12 @@ def annotate(report: Report, comparison: Comparison) -> list[Annotation]:
                 result,
                 [member.subject for member, _ in group],
                 location.real_location if location else "",
+                _describe_fewer(report, entry) if entry is not None else "",
             ),
         )
+        locations.setdefault((annotation.path, annotation.line), []).append(annotation)
+    for entry in fewer.values():
+        annotation = _annotate_fewer(report, locator, entry)
         locations.setdefault((annotation.path, annotation.line), []).append(annotation)
     annotations += [_join(group) for group in locations.values()]
     return sorted(annotations, key=lambda annotation: ORDER.index(annotation.level))
@@ -112,10 +119,16 @@ def _level(report: Report, difference: Difference) -> Level:
 
 
 def _describe(
-    report: Report, difference: Difference, result: Result | None, subjects: list[str], real_location: str
+    report: Report,
+    difference: Difference,
+    result: Result | None,
+    subjects: list[str],
+    real_location: str,
+    own_message: str,
 ) -> str:
     """Return one line each for the risk, the first finding, its resources, its location and the changed fact, followed
-    by the fix. `real_location` is the location of the evidence if the annotation is at another one."""
+    by the fix. `real_location` is the location of the evidence if the annotation is at another one.
+    `own_message` replaces the finding, unless it is empty."""
     name = changes.NAMES[difference.change].capitalize()
     risk, message = name, difference.why
     if result is not None:
@@ -125,7 +138,7 @@ def _describe(
         message = new[0].message if new else " ".join(short_reasons(report, result))
         message = sentences([message, f"And {plural(len(new) - 1, 'more finding')}."]) if len(new) > 1 else message
     label = "Resource" if len(subjects) == 1 else "Resources"
-    lines = [sentences([risk]), message, f"{label}: {shorten_list(subjects, _MOST_NAMES)}"]
+    lines = [sentences([risk]), own_message or message, f"{label}: {shorten_list(subjects, _MOST_NAMES)}"]
     lines += [f"Location: {real_location}"] if real_location else []
     lines += [f"Cause: {changes.describe_fact(fact, ': ')}" for fact in difference.facts[:1]]
     lines = [shorten(one_line(line), LONGEST) for line in lines]
@@ -138,6 +151,23 @@ def _fix_lines(fix: str) -> list[str]:
     """Return the lines of a fix, with text to paste."""
     lines = [shorten(line, LONGEST) for _, text in split_code(f"How to fix it: {fix}") for line in text.split("\n")]
     return [*lines[:_MOST_FIX_LINES], "…"] if len(lines) > _MOST_FIX_LINES else lines
+
+
+def _describe_fewer(report: Report, entry: FewerPeople) -> str:
+    return f"{one_line(entry.service)}: {services.describe_fewer(report, entry)}"
+
+
+def _annotate_fewer(report: Report, locator: FileLocator, entry: FewerPeople) -> Annotation:
+    """Return a notice for a service that needs fewer people, but has no new finding."""
+    location = locator.in_repository(entry.at) or locator.fallback()
+    lines = ["Fewer people are needed to change production. This is no regression.", _describe_fewer(report, entry)]
+    return Annotation(
+        level="notice",
+        path=location.path if location else "",
+        line=max(location.at.line, 1) if location else 1,
+        title=PEOPLE_CONTROL,
+        text=escape_workflow_commands("\n".join(shorten(line, LONGEST) for line in lines)),
+    )
 
 
 def _annotate_setting(setting: SettingChange) -> Annotation:

@@ -19,7 +19,7 @@ from auditor.model.comparison import (
 from auditor.model.control import SEVERITIES, Key
 from auditor.model.report import Report, Result
 from auditor.readers.text.times import seconds_between
-from auditor.reports import no_production
+from auditor.reports import no_production, services
 from auditor.reports.causes import changes_rules
 from auditor.reports.shared import Cause, control_headline, explain_gap, name_severities, short_reasons, unknown_reasons
 from auditor.reports.shared import headline as headline_of
@@ -55,6 +55,8 @@ def headlines(comparison: Comparison) -> tuple[str, str]:
     """Return what changed, and which findings and unknown results did not change. The second text is empty if there are
     none."""
     differences = count_differences(comparison.differences)
+    if comparison.fewer_people:
+        differences.append(services.count_fewer(comparison.fewer_people))
     if not comparison.of_change and (rules := sum(map(changes_rules, comparison.causes))):
         differences.append(plural(rules, "change of the rules", "changes of the rules"))
     broken = [one_line(setting.file) for setting in comparison.settings if setting.breaks]

@@ -21,7 +21,7 @@ from auditor.reports.words import COMMAND
 
 suffix = ".json"
 
-OPTIONAL = frozenset({"comparison", "history", "imported", "known", "no_production", "shown_step", "world"})
+OPTIONAL = frozenset({"comparison", "history", "imported", "known", "no_production", "services", "shown_step", "world"})
 """Fields that are left out if they are empty."""
 MAX_BYTES = 512 * 1024 * 1024
 """Maximum size of a report that can be read."""
@@ -167,6 +167,11 @@ def _inconsistencies(report: Report) -> list[str]:
     for number, waiver in enumerate(report.waivers):
         if waiver.at is not None and waiver.at.source not in report.sources:
             problems.append(f"waivers[{number}].at: there is no source {waiver.at.source}")
+    problems += [
+        f"services: {name} refers to source {source}, which does not exist"
+        for name, service in report.services.items()
+        for source in sorted({step.at.source for path in service.paths for step in path.steps} - report.sources.keys())
+    ]
     existing = [entry for entry in report.known if entry.state == "known"]
     failed = {result.key for result in report.results if result.status == "fail"}
     problems += [

@@ -10,8 +10,9 @@ from __future__ import annotations
 from dataclasses import replace
 from textwrap import indent
 
+from auditor.model.control import Status
 from auditor.model.report import Report, Result
-from auditor.reports import changes, first_steps, markdown_changes, no_production, view
+from auditor.reports import changes, first_steps, markdown_changes, markdown_services, no_production, view
 from auditor.reports.markdown_page import (
     LONGEST,
     MOST_NAMES,
@@ -47,7 +48,7 @@ suffix = ".md"
 
 _MOST_FINDINGS = 10
 """Maximum number of findings of one resource."""
-SIGNS = {
+SIGNS: dict[Status, str] = {
     "fail": "❌",
     "error": "💥",
     "unknown": "❓",
@@ -63,13 +64,19 @@ _VERDICTS = {0: "✅", 1: "❌", 3: "❓", 4: "➖"}
 def render(report: Report) -> str:
     """Return the page, with at most 65,000 bytes."""
     if (new := changes.since_previous_run(report)) is not None:
-        head = "\n\n".join([_head(report), _family_table(report)])
+        head = "\n\n".join(
+            filter(None, [_head(report), _family_table(report), markdown_services.overview(report, SIGNS)])
+        )
         return fit_sections(head, [*markdown_changes.since_previous_run(report, new), *_sections(report)])
     if report.comparison is not None:
         sections = [replace(section, folded=True) for section in _sections(report)] if report.comparison.whole else []
         return markdown_changes.page(report, report.comparison, sections)
-    parts = [_head(report), *([] if report.shown_step else [_family_table(report)])]
-    return fit_sections("\n\n".join(parts), _sections(report))
+    parts = [
+        _head(report),
+        *([] if report.shown_step else [_family_table(report)]),
+        markdown_services.overview(report, SIGNS),
+    ]
+    return fit_sections("\n\n".join(filter(None, parts)), _sections(report))
 
 
 def _sections(report: Report) -> list[Section]:
@@ -213,6 +220,7 @@ def _failure(report: Report, result: Result, risk: str) -> str:
     messages[:1] = [f"{text(own_risk)}. {message}" if own_risk != risk else message for message in messages[:1]]
     details = [text(result.about)] * bool(result.about) + messages[1:]
     lines = [f"- {resource}" + (f": {messages[0]}" if messages else ""), *(f"  - {detail}" for detail in details)]
+    lines += markdown_services.steps(report, result)
     return "\n".join([*lines, *([f"  - and {remaining} more"] if remaining else [])])
 
 

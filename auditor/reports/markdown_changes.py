@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from auditor.model.comparison import REGRESSIONS, Comparison, Difference, FactChange, SettingChange
 from auditor.model.control import Key
 from auditor.model.report import Report, Result
-from auditor.reports import causes, changes
+from auditor.reports import causes, changes, markdown_services
 from auditor.reports.markdown_page import (
     LONGEST,
     MOST_NAMES,
@@ -55,6 +55,7 @@ def page(report: Report, comparison: Comparison, audit_sections: list[Section]) 
     listed = [*(one for entry in entries if not entry.cause.fix for one in entry.differences), *ungrouped.differences]
     others = [difference for difference in listed if difference.change not in REGRESSIONS | {"fixed"}]
     sections = [
+        Section("Fewer people are needed to change production", markdown_services.fewer_people(report, comparison)),
         Section(
             "Regressions",
             [f"\n{regression}" if number else regression for number, regression in enumerate(regressions)],
@@ -79,7 +80,7 @@ def since_previous_run(report: Report, comparison: Comparison) -> list[Section]:
         return _line(replace(difference, why=shorten(reason, LONGEST)))
 
     entries, others = causes.split(comparison)
-    lines = []
+    lines = markdown_services.fewer_people(report, comparison)
     for entry in entries:
         listed = [] if entry.is_summarized else entry.differences
         more = [f"  - and {len(listed) - _MOST_RESULTS} more"] if len(listed) > _MOST_RESULTS else []
@@ -139,6 +140,7 @@ def _regression(report: Report, group: list[tuple[Difference, Result | None]]) -
     lines = [
         f"{title}{code(difference.control)} ({changes.NAMES[difference.change]}{advice})\n",
         *_finding_lines(report, difference, result),
+        *(markdown_services.steps(report, result) if result is not None else []),
         f"  - {'Resource' if len(group) == 1 else 'Resources'}: {subjects}",
         *(f"  - Cause: {_fact(fact)}" for fact in difference.facts),
     ]

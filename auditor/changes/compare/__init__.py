@@ -19,6 +19,7 @@ from auditor.changes.compare.causes import Audits, Case, FindPath, find_causes
 from auditor.changes.compare.causes.checkouts import Checkouts
 from auditor.changes.compare.causes.context import Policies
 from auditor.changes.compare.facts import Changes, rename_id
+from auditor.changes.compare.fewer_people import find_fewer_people
 from auditor.changes.compare.removed_results import ExplainSource, RemovedResults
 from auditor.changes.compare.still_unknown import REASON, may_have_changed
 from auditor.model.comparison import CHANGES, FAILING, REGRESSIONS, Change, Comparison, Difference, Side
@@ -128,7 +129,13 @@ def compare(sides: Sides) -> Comparison:
         audits = Audits(old, new, renamed, sides.changes, sides.policies, checkouts)
         causes, differences = find_causes(audits, cases, sides.find_path)
     return Comparison(
-        old=side, differences=differences, causes=causes, unchanged=dict(unchanged), added=added, exit_code=code
+        old=side,
+        differences=differences,
+        causes=causes,
+        fewer_people=find_fewer_people(old, new, renamed, differences),
+        unchanged=dict(unchanged),
+        added=added,
+        exit_code=code,
     )
 
 

@@ -8,8 +8,11 @@ from difflib import SequenceMatcher
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.model.comparison import SHOWN_WITH_FINDINGS, Comparison, Difference
+from auditor.changes.compare.fewer_people import cheapest_paths
+from auditor.model.comparison import SHOWN_WITH_FINDINGS, Comparison, Difference, FactChange, FewerPeople
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.place import At
+from auditor.model.record import is_within
 from auditor.model.report import Report
 
 MAX_LINES = 3000
@@ -63,14 +66,30 @@ def add_locations(comparison: Comparison, report: Report, file: Callable[[str], 
             else []
         )
         locations += [At(source=gap.source, line=gap.line) for gap in gaps if gap.source]
-        located.append(replace(difference, at=_locate(locations, difference, file)))
-    return replace(comparison, differences=located)
+        located.append(replace(difference, at=_locate(locations, difference.facts, file)))
+    fewer = {entry.service: _locate_fewer(entry, report, located, file) for entry in comparison.fewer_people}
+    located = [
+        replace(entry, at=fewer[entry.subject].at)
+        if entry.control == PEOPLE_CONTROL and entry.subject in fewer
+        else entry
+        for entry in located
+    ]
+    return replace(comparison, differences=located, fewer_people=list(fewer.values()))
 
 
-def _locate(locations: list[At], difference: Difference, file: Callable[[str], EditedFile | None]) -> At | None:
+def _locate_fewer(
+    entry: FewerPeople, report: Report, differences: list[Difference], file: Callable[[str], EditedFile | None]
+) -> FewerPeople:
+    """Return a lower number with the edited line on its path, or else that of another regression of the service."""
+    steps = [step.at for path in cheapest_paths(report.services[entry.service]) for step in path.steps]
+    others = [other.at for other in differences if other.at is not None and is_within(other.subject, entry.service)]
+    return replace(entry, at=_locate([entry.at, *steps, *others], [], file) or entry.at)
+
+
+def _locate(locations: list[At], changes: list[FactChange], file: Callable[[str], EditedFile | None]) -> At | None:
     """Return the edited line of a finding or changed fact. If its lines did not change, return the nearest edited
     line."""
-    facts = [fact.at for fact in difference.facts if fact.at is not None]
+    facts = [fact.at for fact in changes if fact.at is not None]
     edited_files: list[tuple[At, list[int]]] = []
     for at in [*locations, *facts]:
         edits = file(at.source)

@@ -74,8 +74,8 @@ class Changes:
 
     @cached_property
     def all_changes(self) -> list[FactChange]:
-        """All changed fields, by fact type."""
-        return [change for kind in KINDS for change in self._compare_kind(kind)]
+        """All changed fields, by fact type. Services are omitted, because they only repeat changes of other facts."""
+        return [change for kind in KINDS if kind != "service" for change in self._compare_kind(kind)]
 
     def _compare_kind(self, kind: str) -> Iterator[FactChange]:
         for old, new in ((getattr(self.old, kind), getattr(self.new, kind)), self._live_facts(kind)):

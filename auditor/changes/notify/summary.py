@@ -11,10 +11,12 @@ from msgspec.structs import replace
 from auditor.changes.notify.causes import Changes, Earlier
 from auditor.changes.notify.cleaning import MAX_SENTENCE, clean_text, valid_link
 from auditor.changes.notify.wording import may_weaken
-from auditor.model.comparison import FAILING
+from auditor.model.comparison import FAILING, FewerPeople
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.notification import EFFECTS, CauseLine, Effect, Notification
 from auditor.model.report import Report
 from auditor.readers import ci_environment
+from auditor.reports import services, shared
 from auditor.reports.words import plural
 
 MAX_LINES = 10
@@ -37,7 +39,8 @@ def summarize(
 ) -> Notification | None:
     """Return the notification for a run, or None if nothing needs attention."""
     changes = Changes(report, earlier)
-    lines = list(changes.lines())
+    fewer = _find_fewer_people(report)
+    lines = [*(_fewer_people_line(report, entry) for entry in fewer), *changes.lines()]
     if not lines and not events:
         return None
     uncertain = sum(map(may_weaken, lines))
@@ -47,6 +50,7 @@ def summarize(
         plural(weakened, "change weakens the rules", "changes weaken the rules") if weakened else "",
         f"{plural(uncertain, 'change')} may weaken the rules" if uncertain else "",
         changes.describe_totals(),
+        services.count_fewer(fewer),
         plural(restored, "rule is stricter again", "rules are stricter again") if restored else "",
         "new build of auditor" if any(line.effect == "new build" for line in lines) else "",
     ]
@@ -58,6 +62,24 @@ def summarize(
         worse=counts["worse"],
         fixed=counts["fixed"],
         results=[changes.result_line(difference) for difference in findings[:MAX_LINES]],
+    )
+
+
+def _find_fewer_people(report: Report) -> list[FewerPeople]:
+    """Return the services that need fewer people, unless the control only gives advice."""
+    control = report.controls.get(PEOPLE_CONTROL)
+    return report.comparison.fewer_people if report.comparison and control and control.enforced else []
+
+
+def _fewer_people_line(report: Report, entry: FewerPeople) -> CauseLine:
+    source = report.sources.get(entry.at.source)
+    file = source.uri if source is not None and source.kind in {"file", "configuration"} else ""
+    return CauseLine(
+        effect="fewer people",
+        text=f"`{entry.service}`: {entry.text}",
+        file=file,
+        line=entry.at.line if file else 0,
+        link=shared.page_url(report, entry.at),
     )
 
 

@@ -16,6 +16,7 @@ LABELS: dict[Effect, str] = {
     "new store": "First run",
     "run missing": "Run missing",
     "rules weakened": "Rules weakened",
+    "fewer people": "Fewer people needed",
     "findings": "Regression",
     "evidence lost": "Evidence lost",
     "resolved": "Resolved",

@@ -26,7 +26,9 @@ def send(server: Server, target: Target, report: Report) -> str:
         server.send("PATCH", f"/repos/{target.repository}/issues/comments/{existing['id']}", {"body": text})
         return "Updated the pull request comment."
     comparison = report.comparison
-    if comparison is not None and not (comparison.exit_code or comparison.differences or comparison.settings):
+    if comparison is not None and not (
+        comparison.exit_code or comparison.differences or comparison.settings or comparison.fewer_people
+    ):
         return "No comment was posted, because the results did not change."
     server.send("POST", f"{issue}/comments", {"body": text})
     return "Posted a comment on the pull request."

@@ -16,7 +16,7 @@ from markupsafe import Markup
 
 from auditor.model.report import Report
 from auditor.readers.text.images import shorten_digests
-from auditor.reports import changes, imported, no_production, shared, view
+from auditor.reports import changes, imported, no_production, services, shared, view
 from auditor.reports.html import comparison, history_chart, matrix, pages, tables, templates
 from auditor.reports.html.lazy_rows import LazyLists
 from auditor.reports.register import months
@@ -40,6 +40,8 @@ from auditor.reports.words import (
 suffix = ".html"
 BATCH = 100
 """Number of template parts that are written at a time."""
+SERVICE_ROWS = 10
+"""Number of services that the page shows at first."""
 
 
 def render(report: Report) -> str:
@@ -71,6 +73,9 @@ def pieces(report: Report) -> Iterator[str]:
         runs=history_chart.describe_runs(report.history) if report.history is not None else "",
         register=[months.cells(month) for month in report.history.register or []] if report.history else [],
         sections=view.sections(report),
+        services=services.rows(report),
+        unread_evidence=services.unread(report),
+        linked_controls={page.control.id for page in controls},
         groups=pages.chapters(report, controls),
         worst=pages.first_findings(report, controls),
         matrix=matrix.by_control(report, {page.control.id: page.title for page in controls})
@@ -111,7 +116,9 @@ def _environment(report: Report) -> jinja2.Environment:
         weakens=changes.weakens,
         outcome=view.explain_exit_code(report),
         looked_at=view.describe_containers(report),
+        people=services,
         ROWS=pages.ROWS,
+        SERVICE_ROWS=SERVICE_ROWS,
         STATUSES=[status for status in ALL_STATUSES if status != KNOWN or report.known],
         SIGNS=SIGNS,
         ORIGIN_SIGNS=ORIGIN_SIGNS,

@@ -8,15 +8,16 @@ from __future__ import annotations
 
 import base64
 import zlib
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 from markupsafe import Markup
 
 from auditor.reports.html.pages import ResultRow, subject
+from auditor.reports.services import Row
 from auditor.reports.words import one_line
 
-MOST_CHARACTERS = {"results": 2_300_000, "names": 1_000_000, "sources": 400_000}
+MOST_CHARACTERS = {"results": 2_300_000, "names": 1_000_000, "sources": 400_000, "services": 200_000}
 """Type of list -> maximum number of characters on the page that are not compressed."""
 
 
@@ -48,6 +49,14 @@ class LazyLists:
         """Return the same for sources. Compressed sources are not shown without JavaScript."""
         text = Markup().join(map(row, entries))
         return (text, Markup()) if self.fits("sources", text) else (Markup(), self.compress(text))
+
+    def services(self, rows: Sequence[Row], entry: Callable[[Row], Markup]) -> tuple[Markup, Markup]:
+        """Return the same for services. Without JavaScript, compressed services have only their number."""
+        text = Markup().join(map(entry, rows))
+        if self.fits("services", text):
+            return text, Markup()
+        lines = (Markup("<li>{}: {}</li>").format(one_line(row.name), row.number) for row in rows)
+        return Markup().join(lines), self.compress(text)
 
     def fits(self, list_type: str, text: str) -> bool:
         """Return whether the text can be on the page without compression. If it can, its length is deducted from the

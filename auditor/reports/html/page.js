@@ -281,7 +281,7 @@
     const link = event.target.closest('a[href^="#"]');
     if (link && link.hash === location.hash) follow(); // the browser sends no event if the address does not change
   });
-  const printed = lists.filter((list) => list.root.closest(".sheet"));
+  const printed = lists.filter((list) => list.root.closest(".sheet, #services"));
   addEventListener("beforeprint", () => { for (const list of printed) { list.limit = Infinity; draw(list); } });
   addEventListener("afterprint", () => { for (const list of printed) { list.limit = list.start; draw(list); } });
   if (location.hash.length > 1) follow();

@@ -1,5 +1,5 @@
 """Results for both SARIF profiles. The first finding is the location of a result, and the others are related
-locations."""
+locations, as are the steps of a path to production."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ from auditor.reports.fallback_locations import FileLocator
 from auditor.reports.sarif_model import baseline, locations, messages, upload_check
 from auditor.reports.sarif_model.identity import fingerprints
 from auditor.reports.sarif_model.rules import rule_indices
+from auditor.reports.services import describe_step, proof
 from auditor.reports.shared import LEVELS, describe_waiver, reasons, severity, waiver_of, worst_first
 from auditor.reports.words import KNOWN
 
@@ -123,6 +124,16 @@ def _result(
                 id=number,
                 physical_location=where,
                 message=sarif_om.Message(text=messages.plain_text(finding.message, limit)),
+            )
+        )
+    path = proof(report, result)
+    for number, step in enumerate(path.steps if path is not None else (), 1):
+        text = f"Step {number}: {describe_step(step)}"
+        related.append(
+            sarif_om.Location(
+                id=len(related) + 1,
+                physical_location=physical(Finding(message=text, at=step.at)),
+                message=sarif_om.Message(text=messages.plain_text(text, limit)),
             )
         )
     return sarif_om.Result(

@@ -9,7 +9,8 @@ from rich.console import Console
 
 from auditor.model.report import Report, Result
 from auditor.reports import changes
-from auditor.reports.text import differences, finding, full, lines, summary
+from auditor.reports.services import Row
+from auditor.reports.text import differences, finding, full, lines, services, summary
 
 suffix = ".txt"
 
@@ -35,7 +36,7 @@ def show(report: Report, console: Console, *, verbose: bool = False, explain: st
     """Print the summary to the console. `verbose` prints all details. `explain` is the command that shows one finding,
     without the control and the subject."""
     width = lines.width_of(console)
-    output = full.lines(report, width) if verbose else summary.lines(report, width, explain)
+    output = full.lines(report, width, explain) if verbose else summary.lines(report, width, explain)
     if (new := changes.since_previous_run(report)) is not None:
         output = chain(differences.since_previous_run(report, new, verbose=verbose), [lines.EMPTY], output)
     elif report.comparison is not None:
@@ -47,14 +48,14 @@ def show(report: Report, console: Console, *, verbose: bool = False, explain: st
 def _all_lines(report: Report, width: int) -> Iterator[lines.Line]:
     """Yield all details. For a comparison, yield only the differences, unless all results were requested."""
     if report.comparison is None:
-        return full.lines(report, width)
+        return full.lines(report, width, EXPLAIN)
     if (new := changes.since_previous_run(report)) is not None:
         return chain(
-            differences.since_previous_run(report, new, verbose=True), [lines.EMPTY], full.lines(report, width)
+            differences.since_previous_run(report, new, verbose=True), [lines.EMPTY], full.lines(report, width, EXPLAIN)
         )
     comparison_lines = differences.lines(report, report.comparison, width)
     return (
-        chain(comparison_lines, [lines.EMPTY], full.lines(report, width))
+        chain(comparison_lines, [lines.EMPTY], full.lines(report, width, EXPLAIN))
         if report.comparison.whole
         else comparison_lines
     )
@@ -71,3 +72,13 @@ def show_results(report: Report, results: list[Result], console: Console) -> Non
         groups.setdefault((*key, tuple(result.reasons)), []).append(result)
     for number, alike in enumerate(groups.values()):
         lines.show([*([lines.EMPTY] if number else []), *finding.details(report, alike, width)], console, width)
+
+
+def show_paths(report: Report, row: Row, console: Console) -> None:
+    """Print all paths of a service to production."""
+    lines.show(services.all_paths(report, row), console, lines.width_of(console))
+
+
+def show_services(report: Report, console: Console) -> None:
+    """Print the number of people for each service."""
+    lines.show(services.listing(report), console, lines.width_of(console))

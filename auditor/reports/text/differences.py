@@ -11,7 +11,7 @@ from rich.text import Text
 from auditor.model.comparison import REGRESSIONS, SHOWN_WITH_FINDINGS, Comparison, Difference
 from auditor.model.report import Report, Result
 from auditor.reports import causes, changes, shared
-from auditor.reports.text import finding
+from auditor.reports.text import finding, services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
 from auditor.reports.words import one_line, plural
 
@@ -25,6 +25,9 @@ def lines(report: Report, comparison: Comparison, width: int, *, verbose: bool =
     """Yield the comparison. Without `verbose`, each improvement has only one line."""
     yield Line(Text(changes.headline(comparison), "bold"), 0, 2)
     yield Line(Text(changes.basis(report, comparison), "dim"), 0, 2)
+    if comparison.fewer_people:
+        yield EMPTY
+        yield from services.fewer_people(report, comparison, len(comparison.fewer_people) if verbose else MOST_RESULTS)
     for setting in comparison.settings:
         yield EMPTY
         yield Line(Text.assemble((f"{one_line(setting.file)}  ", "bold"), changes.describe_setting(setting)), 0, 2)
@@ -104,10 +107,11 @@ def _groups(
 def since_previous_run(report: Report, comparison: Comparison, *, verbose: bool) -> Iterator[Line]:
     """Yield the differences from the previous run by cause, one line each. Without `verbose`, only the first ones are shown."""
     since = changes.previous_run(comparison)
-    if not comparison.differences and not comparison.causes:
+    if not (comparison.differences or comparison.causes or comparison.fewer_people):
         yield Line(Text(f"Nothing is new since {since}.", "dim"), 0, 2)
         return
     yield Line(Text.assemble((f"New since {since}: ", "bold"), f"{changes.headlines(comparison)[0]}."), 0, 2)
+    yield from services.fewer_people(report, comparison, len(comparison.fewer_people) if verbose else FEW_RESULTS)
     current = changes.results_by_key(report)
     entries, others = causes.split(comparison)
     shown = entries if verbose else entries[:FEW_RESULTS]

@@ -10,6 +10,8 @@ from rich.text import Text
 from auditor.model.control import Status
 from auditor.model.report import Finding, Report, Result
 from auditor.reports import shared, view
+from auditor.reports.services import proof
+from auditor.reports.text import services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, cut, unbroken
 from auditor.reports.words import (
     AFTER_NUMBER,
@@ -62,6 +64,8 @@ def findings(
         previous_messages = messages
         yield from location(report, group[0])
         yield from excerpt(group[0], width, shown_excerpts)
+    if (path := proof(report, result)) is not None:
+        yield from services.steps(report, path)
     yield from unknown_reasons(report, result)
 
 

@@ -11,14 +11,15 @@ from rich.text import Text
 from auditor.model.control import SEVERITIES, Aspect, Status
 from auditor.model.report import Report, Result
 from auditor.reports import shared, view
-from auditor.reports.text import finding, heading, imported
+from auditor.reports.text import finding, heading, imported, services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
 from auditor.reports.words import ASPECT_NAMES, KNOWN, one_line, plural, tally
 
 
-def lines(report: Report, width: int) -> Iterator[Line]:
-    """Yield the complete report."""
+def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
+    """Yield the complete report. `explain` is the command that shows one result, without its control and subject."""
     yield from heading.lines(report, width)
+    yield from services.overview(report, width, explain)
     controls = view.evaluated_controls(report)
     shown_excerpts: finding.ShownExcerpts = set()
     for statuses in (("fail", "error"), ("unknown",)):

@@ -11,7 +11,7 @@ from rich.text import Text
 
 from auditor.model.report import Report, Result
 from auditor.reports import first_steps, view
-from auditor.reports.text import by_location, critical, heading, imported, other_results
+from auditor.reports.text import by_location, critical, heading, imported, other_results, services
 from auditor.reports.text.lines import EMPTY, Line, lay_out, unbroken
 from auditor.reports.words import one_line
 
@@ -41,7 +41,7 @@ def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
         more = "more "
         worst = view.fix_first(high, FEWEST)
         high = [control for control in high if control not in worst]
-    top = list(heading.lines(report, width))
+    top = [*heading.lines(report, width), *services.overview(report, width, explain)]
     bottom = [
         *_lower_severity_lines(others),
         *other_results.lines(report),

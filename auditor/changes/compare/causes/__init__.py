@@ -12,6 +12,7 @@ from auditor.changes.compare.causes.context import MAX_VALUE, Audits
 from auditor.changes.compare.causes.controls import parameter_changes, selection_changes
 from auditor.changes.compare.causes.gaps import RESOLVED
 from auditor.changes.compare.causes.moves import FindPath, MovedSources
+from auditor.changes.compare.causes.people import explain_cases
 from auditor.changes.compare.causes.policies import policy_changes
 from auditor.changes.compare.causes.scope import scope_changes
 from auditor.changes.compare.causes.waivers import waiver_changes
@@ -36,8 +37,7 @@ def find_causes(
     attribution = Attribution(audits, rules, MovedSources(audits, find_path))
     groups: dict[object, tuple[Cause, list[tuple[Case, Explanation]]]] = {}
     differences = []
-    for case in cases:
-        explanation = attribution.explain(case)
+    for case, explanation in zip(cases, explain_cases(attribution, cases), strict=True):
         groups.setdefault(_identity(explanation.cause), (explanation.cause, []))[1].append((case, explanation))
         differences.append(replace(case.difference, facts=list(explanation.facts)))
     for cause in [*attribution.moves.causes.values(), *(rule.cause for rule in rules)]:

@@ -63,6 +63,15 @@ class Attribution(Struct, frozen=True, dict=True):
         cause = self._selection(case) or self._waiver(case) or self._schedule(case) or self._move(case)
         return Explanation(cause) if cause is not None else self._evidence(case)
 
+    def only_change_in(self, container: str, case: Case) -> Explanation | None:
+        """Return the file or setting that changed in a repository, if there is exactly one and the rules are the
+        same."""
+        origins = self.origins.in_container(container)
+        if len(origins) != 1 or self._general_rules:
+            return None
+        ((origin, fact),) = origins.items()
+        return self._origin_cause(origin, case, [fact] if fact else []) if fact or origin.kind == "file" else None
+
     @cached_property
     def origins(self) -> Origins:
         return Origins(self.audits)

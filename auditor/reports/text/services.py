@@ -1,0 +1,128 @@
+"""The number of people that a change to production needs: an overview of all services, and the paths of one."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator
+
+from rich.text import Text
+
+from auditor.model.comparison import Comparison
+from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.facts.services import ProductionPath, Service
+from auditor.model.place import At
+from auditor.model.report import Report
+from auditor.reports import services, shared
+from auditor.reports.text.lines import COLORS, EMPTY, Line, cut, unbroken
+from auditor.reports.words import SIGNS, one_line, plural, shorten_list
+
+MOST_NAMES = 3
+"""Maximum number of services that a row of the overview names."""
+
+
+def overview(report: Report, width: int, explain: str) -> Iterator[Line]:
+    """Yield the services by number. The length does not depend on the number of services. `explain` is the command
+    that shows the paths, without the control and the service."""
+    rows = services.overview(report)
+    if not rows:
+        return
+    yield EMPTY
+    yield Line(Text.assemble((services.TITLE, "bold"), (f" (required: {services.minimum(report)})", "dim")), 0, 2)
+    groups = services.groups(rows)
+    shown = groups[: services.MOST_GROUPS]
+    size = max(len(group[0].number) for group in shown)
+    for group in shown:
+        first = group[0]
+        line = Text.assemble((f"{SIGNS[first.result.status]} {first.number:<{size}}  ", COLORS[first.result.status]))
+        line.append(shorten_list([one_line(row.name) for row in group], MOST_NAMES))
+        path = services.proof(report, first.result) if len(group) == 1 else None
+        if path is not None:
+            yield Line(cut(line.append(f"  {one_line(path.summary)}", "dim"), 2 * width - size - 20), 2, size + 4)
+        else:
+            yield Line(line, 2, size + 4 if width >= 60 else 2)
+    if others := sum(map(len, groups[len(shown) :])):
+        yield Line(Text(f"and {plural(others, 'other service')}", "dim"), 2, 2)
+    if sentence := services.describe_not_evaluated([row for row in rows if row.result.status == "pass"]):
+        yield Line(Text(sentence, "dim"), 2, 2)
+    yield unbroken(f"All paths: {explain} {PEOPLE_CONTROL} {shlex.quote(one_line(rows[0].name))}", 2, "dim")
+
+
+def listing(report: Report) -> Iterator[Line]:
+    """Yield one line for each service, and what the numbers do not cover."""
+    rows = services.rows(report)
+    yield Line(Text.assemble((services.TITLE, "bold"), (f" (required: {services.minimum(report)})", "dim")), 0, 2)
+    size = max((len(row.number) for row in rows), default=0)
+    for row in rows:
+        status = row.result.status
+        yield Line(Text.assemble((f"{SIGNS[status]} {row.number:<{size}}  ", COLORS[status]), one_line(row.name)), 2, 2)
+    yield from _limits(rows)
+
+
+def steps(report: Report, path: ProductionPath, indent: int = 2) -> Iterator[Line]:
+    """Yield the steps of a path with their locations, and the controls that close it."""
+    for number, step in enumerate(path.steps, 1):
+        yield Line(Text(f"{number}. {services.describe_step(step)}"), indent, 3)
+        yield _location(report, step.at, indent + 3)
+    if path.closed_by:
+        yield Line(Text.assemble(("Closed by: ", "dim"), ", ".join(map(one_line, path.closed_by))), indent, 2)
+
+
+def all_paths(report: Report, row: services.Row) -> Iterator[Line]:
+    """Yield the number of a service, all its paths and its fixes."""
+    status, service = row.result.status, row.service
+    yield Line(
+        Text.assemble(
+            (f"{SIGNS[status]} {one_line(row.name)}: {row.number}", f"bold {COLORS[status]}"),
+            (f"   required: {services.minimum(report)} · {plural(len(service.paths), 'path')}", "dim"),
+        ),
+        0,
+        2,
+    )
+    if waiver := shared.describe_waiver(report, row.result):
+        yield Line(Text.assemble(("Waiver: ", "dim"), waiver), 2, 2)
+    for path in service.paths:
+        yield EMPTY
+        number = services.describe_interval(path.least, path.most)
+        yield Line(Text.assemble((f"{number}: ", "bold"), services.describe_path(path)), 0, 2)
+        yield from steps(report, path)
+    yield from _fixes(report, service)
+    if causes := services.unread(report).get(row.name):
+        yield EMPTY
+        yield Line(Text("The exact number depends on evidence that could not be read:", "bold"), 0, 2)
+        for cause in causes:
+            yield Line(Text(f"- {shared.sentence(cause)}"), 2, 2)
+    yield from _limits([row])
+
+
+def _fixes(report: Report, service: Service) -> Iterator[Line]:
+    if service.fixes:
+        yield EMPTY
+        yield Line(Text("To require more people:", "bold"))
+    for number, fix in enumerate(service.fixes, 1):
+        control = f" ({one_line(fix.control)})" if fix.control else ""
+        yield Line(
+            Text.assemble(f"{number}. {one_line(fix.text)} {services.describe_effect(fix)}", (control, "dim")), 2, 3
+        )
+        yield _location(report, fix.at, 5)
+
+
+def _limits(rows: list[services.Row]) -> Iterator[Line]:
+    """Yield what was not evaluated, and who can change the rules."""
+    yield EMPTY
+    if sentence := services.describe_not_evaluated(rows):
+        yield Line(Text(sentence), 0, 2)
+    yield Line(Text(" ".join([services.NOT_MODELED, *services.describe_administrators(rows)]), "dim"), 0, 2)
+
+
+def _location(report: Report, at: At, indent: int) -> Line:
+    return unbroken(shared.evidence_location(report, at), indent, "cyan")
+
+
+def fewer_people(report: Report, comparison: Comparison, most: int) -> Iterator[Line]:
+    """Yield at most `most` services that need fewer people than before."""
+    for entry in comparison.fewer_people[:most]:
+        label = (f"{one_line(entry.service)}: ", "bold red" if entry.regression else "bold yellow")
+        note = "" if entry.regression else "   no regression"
+        yield Line(Text.assemble(label, services.describe_fewer(report, entry), (note, "dim")), 0, 2)
+    if (others := len(comparison.fewer_people) - most) > 0:
+        yield Line(Text(f"and {plural(others, 'other service')}. To list them, add -v.", "dim"), 0, 2)

@@ -1,0 +1,121 @@
+# METADATA
+# title: A change to production needs at least {minimum} people
+# description: |
+#   - The control counts the different people who must act on a change after its last edit, including the edit.
+#     Machine accounts do not count. A person who holds the key of one does (`scope.people`).
+#   - All paths count: a reviewed change or a bypass of the branch rules, followed by a deployment job or an edit
+#     of its pipeline file; a pipeline that is sent to the CI server; a direct change in the cluster.
+#   - The finding is the path that needs the fewest people. Other controls report its causes separately.
+#   - Evidence that could not be read gives an interval, such as "1 or 2 people". The result is unknown if the
+#     interval contains numbers below and at the minimum.
+#   - Changes of the rules themselves, by administrators of GitHub, the CI server or the identity provider, are
+#     not modeled.
+# related_resources:
+#   - ref: https://slsa.dev/spec/v1.2/source-requirements
+#     description: SLSA source requirements, two-party review
+# custom:
+#   risk: Too few people can bring unreviewed code to production
+#   summary: >-
+#     Every path to production must need at least {minimum} different people after the last edit of a change.
+#     The path with the fewest people counts.
+#   severity: high
+#   step: 2
+#   aspects: [design]
+#   sources: [job, kubernetes]
+#   subjects: [service.least]
+#   subjects_description: repositories that change production
+#   reads: [service.most, service.paths, service.fixes, absent service.exact]
+#   follows: []
+#   per: repository
+#   parameters:
+#     minimum:
+#       default: 2
+#       schema: {type: integer, minimum: 1, maximum: 6}
+#       description: Minimum number of people, including the person who makes the last edit.
+#   frameworks:
+#     soc2-tsc-2017-2022: [CC6.3, CC8.1]
+#     pci-4.0.1: [6.5.4]
+#     nist-800-53-r5: [AC-5, CM-3]
+#     iso27001-2022: [A.5.3, A.8.32]
+#     dora-2024-1774: [17(1)(b)]
+#     nis2-2024-2690: [6.4.1, 11.2.2(a)]
+#   remediation: |
+#     Close each path that needs fewer than {minimum} people. To list the paths with the controls that close them,
+#     run `auditor explain duties.two_people_at_least SERVICE`.
+#   examples:
+#     passes: |
+#       # Ruleset of main, without a bypass list. Only main can deploy.
+#       required_approving_review_count: 1
+#       require_last_push_approval: true
+#     fails: |
+#       # A reviewer can push to the pull request of another person and approve it.
+#       required_approving_review_count: 1
+#       require_last_push_approval: false
+#   added_in: "0.1.0"
+package controls.duties.two_people_at_least
+
+subjects contains id if {
+	some id, _ in input.service
+}
+
+# The message starts with the number, because comparisons with a baseline read it there.
+failures contains {
+	"subject": id, "message": message, "at": path.at,
+	"risk": _risk(service.most), "fix": _fix(service.fixes),
+} if {
+	some id, service in input.service
+	_too_few(service)
+	path := service.paths[0]
+	message := sprintf("%v to change production, but %v are required. %v", [
+		_enough(service.most), _minimum, path.summary,
+	])
+}
+
+# No source reads a "proven path", so this failure always gives an unknown result.
+failures contains {
+	"subject": id, "message": message, "at": service.at,
+	"absent": ["service.exact", "proven path"],
+} if {
+	some id, service in input.service
+	service.least < _minimum
+	not _too_few(service)
+	message := sprintf("A change to production needs %v people, and %v are required.", [_interval(service), _minimum])
+}
+
+_minimum := data.parameters["duties.two_people_at_least"].minimum
+
+_too_few(number) if {
+	number.most > 0
+	number.most < _minimum
+}
+
+_risk(most) := "One person can bring unreviewed code to production" if most == 1
+
+_risk(most) := "" if most != 1
+
+_enough(most) := "1 person is enough" if most == 1
+
+_enough(most) := sprintf("%v people are enough", [most]) if most != 1
+
+_interval(number) := sprintf("%v or more", [number.least]) if {
+	number.most == 0
+} else := sprintf("%v or %v", [number.least, number.most]) if {
+	number.most == number.least + 1
+} else := sprintf("between %v and %v", [number.least, number.most])
+
+_fix(fixes) := concat(" ", array.concat([fix.text | some fix in fixes], [outcome])) if {
+	count(fixes) > 0
+	outcome := sprintf("After %v, %v.", [_these(count(fixes)), _outcome(fixes[count(fixes) - 1])])
+} else := ""
+
+_these(number) := "this fix" if number == 1
+
+_these(number) := sprintf("these %v fixes", [number]) if number != 1
+
+_outcome(fix) := sprintf("%v, which is still fewer than %v", [_enough(fix.most), _minimum]) if {
+	_too_few(fix)
+} else := sprintf("a change needs %v people", [fix.least]) if {
+	fix.least == fix.most
+} else := sprintf("a change needs at least %v people", [fix.least]) if {
+	fix.least >= _minimum
+} else := sprintf("a change needs %v people, depending on evidence that could not be read", [_interval(fix)])
