@@ -1,18 +1,18 @@
 # METADATA
 # title: A change to production needs at least {minimum} people
 # description: |
-#   - The control counts the different people who must act on a change after its last edit, including the edit.
-#     Machine accounts do not count. A person who holds the key of one does (`scope.people`).
-#   - All paths count: a reviewed change or a bypass of the branch rules, followed by a deployment job or an edit
-#     of its pipeline file; a pipeline that is sent to the CI server; a direct change in the cluster.
+#   - The control counts the different people who must act on a change after its last edit, including the
+#     edit. Machine accounts do not count. A person who holds the key of one does (`scope.people`).
+#   - All paths count: a reviewed change or a bypass of the branch rules, followed by a deployment job or an
+#     edit of its pipeline file; a pipeline that is sent to the CI server; a direct change in the cluster.
 #   - The finding is the path that needs the fewest people. Other controls report its causes separately.
 #   - Evidence that could not be read gives an interval, such as "1 or 2 people". The result is unknown if the
 #     interval contains numbers below and at the minimum.
-#   - Changes of the rules themselves, by administrators of GitHub, the CI server or the identity provider, are
-#     not modeled.
+#   - Changes of the rules themselves, by administrators of GitHub, the CI server or the identity provider,
+#     are not modeled.
 # related_resources:
-#   - ref: https://slsa.dev/spec/v1.2/source-requirements
-#     description: SLSA source requirements, two-party review
+#   - ref: https://docs.github.com/actions/reference/workflows-and-actions/deployments-and-environments
+#     description: Deployments and environments
 # custom:
 #   risk: Too few people can bring unreviewed code to production
 #   summary: >-
@@ -40,8 +40,8 @@
 #     dora-2024-1774: [17(1)(b)]
 #     nis2-2024-2690: [6.4.1, 11.2.2(a)]
 #   remediation: |
-#     Close each path that needs fewer than {minimum} people. To list the paths with the controls that close them,
-#     run `auditor explain duties.two_people_at_least SERVICE`.
+#     Close each path that needs fewer than {minimum} people. To list the paths with the controls that close
+#     them, run `auditor explain duties.two_people_at_least SERVICE`.
 #   examples:
 #     passes: |
 #       # Ruleset of main, without a bypass list. Only main can deploy.
@@ -53,6 +53,8 @@
 #       require_last_push_approval: false
 #   added_in: "0.1.0"
 package controls.duties.two_people_at_least
+
+import future.keywords.not
 
 subjects contains id if {
 	some id, _ in input.service
@@ -79,7 +81,9 @@ failures contains {
 	some id, service in input.service
 	service.least < _minimum
 	not _too_few(service)
-	message := sprintf("A change to production needs %v people, and %v are required.", [_interval(service), _minimum])
+	message := sprintf("A change to production needs %v people, and %v are required.", [
+		_interval(service), _minimum,
+	])
 }
 
 _minimum := data.parameters["duties.two_people_at_least"].minimum

@@ -8,12 +8,12 @@ _fix(least, most) := {"text": "Remove the bypass.", "least": least, "most": most
 
 _document(least, most, fixes) := {"service": {"o/r": {
 	"at": _at, "least": least, "most": most, "fixes": fixes,
-	"paths": [{"at": _job, "summary": "An administrator pushes to `main`."}, {"at": _at, "summary": "Another path."}],
+	"paths": [{"at": _job, "summary": "An administrator pushes."}, {"at": _at, "summary": "Another path."}],
 }}}
 
 _failures(doc, minimum) := [failure | some failure in found] if {
-	parameters := {"duties.two_people_at_least": {"minimum": minimum}}
-	found := data.controls.duties.two_people_at_least.failures with input as doc with data.parameters as parameters
+	values := {"duties.two_people_at_least": {"minimum": minimum}}
+	found := data.controls.duties.two_people_at_least.failures with input as doc with data.parameters as values
 }
 
 test_pass_two_people if {
@@ -29,7 +29,7 @@ test_pass_at_least_two_people_without_a_proven_path if {
 test_fail_one_person_at_the_cheapest_path if {
 	_failures(_document(1, 1, [_fix(2, 2)]), 2) == [{
 		"subject": "o/r", "at": _job,
-		"message": "1 person is enough to change production, but 2 are required. An administrator pushes to `main`.",
+		"message": "1 person is enough to change production, but 2 are required. An administrator pushes.",
 		"risk": "One person can bring unreviewed code to production",
 		"fix": "Remove the bypass. After this fix, a change needs 2 people.",
 	}]
