@@ -9,6 +9,8 @@ from pathlib import Path
 import msgspec
 import pytest
 
+from auditor.model import Report
+from auditor.model.control import PEOPLE_CONTROL
 from tests import auditing, real
 from tests.losing import greened, rows
 
@@ -32,6 +34,19 @@ def base_report(base: Path):
         return auditing.audit(base_folder(base, Path(folder)))
 
 
+def unexplained_services(report: Report) -> list[str]:
+    """Return the services that need too few people although no control that closes their cheapest path objects."""
+    objecting = auditing.controls_with(report, "fail") | auditing.controls_with(report, "unknown")
+    objecting |= auditing.controls_with(report, "waived")
+    unexplained = []
+    for result in report.results:
+        if result.control == PEOPLE_CONTROL and result.status == "fail":
+            service = report.services[result.subject]
+            if objecting.isdisjoint([*service.paths[0].closed_by, *(fix.control for fix in service.fixes)]):
+                unexplained.append(f"{result.subject}: {service.paths[0].summary} {service.paths[0].closed_by}")
+    return unexplained
+
+
 @pytest.mark.parametrize("base", BASES, ids=name)
 def test_a_base_fails_nothing(base):
     """A base is compliant: nothing fails and nothing is an error."""
@@ -49,7 +64,8 @@ def test_a_base_fails_nothing(base):
 @pytest.mark.parametrize("trap", TRAPS, ids=name)
 def test_a_trap_turns_exactly_what_it_names(trap, tmp_path):
     """The one change of a trap makes the controls that it names fail, no other, and those it says so of unknown; where
-    a file of it cannot be read, nothing passes for that."""
+    a file of it cannot be read, nothing passes for that. The control that counts people summarizes others, so a trap
+    does not have to name it."""
     if trap.parent.name == "helm":
         real.needs_helm()
     about = msgspec.yaml.decode((trap / "trap.yaml").read_bytes())
@@ -60,6 +76,8 @@ def test_a_trap_turns_exactly_what_it_names(trap, tmp_path):
     report = auditing.judge(evidence)
     turned = auditing.controls_with(report, "fail") - auditing.controls_with(before, "fail")
     wanted = set(about["fails"])
+    turned -= {PEOPLE_CONTROL} - wanted
+    assert not unexplained_services(report)
     assert turned == wanted, f"{about['title']}\n{auditing.describe(report, turned ^ wanted)}"
     assert set(about.get("unknown", ())) <= auditing.controls_with(report, "unknown")
     assert not auditing.controls_with(report, "error")

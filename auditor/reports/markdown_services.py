@@ -40,7 +40,7 @@ def steps(report: Report, result: Result) -> list[str]:
     if path is None:
         return []
     lines = [
-        f"  {number}. {text(shorten(services.describe_step(step), LONGEST))} {linked_location(report, step.at)}"
+        f"  {number}. {text(shorten(step.text, LONGEST))} {linked_location(report, step.at)}"
         for number, step in enumerate(path.steps, 1)
     ]
     return [*lines, *([f"  - Closed by: {', '.join(map(code, path.closed_by))}"] if path.closed_by else [])]

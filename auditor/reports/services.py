@@ -8,7 +8,7 @@ from msgspec import Struct
 
 from auditor.model.comparison import FewerPeople
 from auditor.model.control import PEOPLE_CONTROL, Status
-from auditor.model.facts.services import PathStep, ProductionPath, ProvenFix, Service
+from auditor.model.facts.services import ProductionPath, ProvenFix, Service
 from auditor.model.report import Report, Result
 from auditor.reports.shared import FAILED, Cause, evidence_location
 from auditor.reports.words import one_line, plural, shorten_list
@@ -127,13 +127,6 @@ def describe_path(path: ProductionPath) -> str:
     """Return the title of a path: "Through `main/deploy`, with a bypass"."""
     parts = [_PATH_TYPES[path.type].format(one_line(path.name)), _ENTRIES[path.entry]]
     return ", ".join(filter(None, parts)) + ("" if path.most else " (not proven)")
-
-
-def describe_step(step: PathStep) -> str:
-    """Return a step with examples of people who can take it."""
-    text = one_line(step.text)
-    unnamed = [one_line(name) for name in step.people if name not in text]
-    return f"{text} Example: {', '.join(unnamed)}." if unnamed else text
 
 
 def describe_effect(fix: ProvenFix) -> str:

@@ -24,7 +24,7 @@ def path(least: int, most: int, **fields: Any) -> ProductionPath:
         "trigger": "on a push",
         "summary": "An administrator pushes to `main`, and `main/deploy` deploys the change.",
         "steps": [
-            PathStep(type="edit", text="An administrator pushes to `main`.", people=["ana"], at=RULE),
+            PathStep(type="edit", text="`ana` (an administrator) pushes to `main`.", people=["ana"], at=RULE),
             PathStep(type="apply", text="`main/deploy` deploys the change.", at=JOB),
         ],
         "closed_by": ["branches.no_bypass"],

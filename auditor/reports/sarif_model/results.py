@@ -14,7 +14,7 @@ from auditor.reports.fallback_locations import FileLocator
 from auditor.reports.sarif_model import baseline, locations, messages, upload_check
 from auditor.reports.sarif_model.identity import fingerprints
 from auditor.reports.sarif_model.rules import rule_indices
-from auditor.reports.services import describe_step, proof
+from auditor.reports.services import proof
 from auditor.reports.shared import LEVELS, describe_waiver, reasons, severity, waiver_of, worst_first
 from auditor.reports.words import KNOWN
 
@@ -128,7 +128,7 @@ def _result(
         )
     path = proof(report, result)
     for number, step in enumerate(path.steps if path is not None else (), 1):
-        text = f"Step {number}: {describe_step(step)}"
+        text = f"Step {number}: {step.text}"
         related.append(
             sarif_om.Location(
                 id=len(related) + 1,

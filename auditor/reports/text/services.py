@@ -61,7 +61,7 @@ def listing(report: Report) -> Iterator[Line]:
 def steps(report: Report, path: ProductionPath, indent: int = 2) -> Iterator[Line]:
     """Yield the steps of a path with their locations, and the controls that close it."""
     for number, step in enumerate(path.steps, 1):
-        yield Line(Text(f"{number}. {services.describe_step(step)}"), indent, 3)
+        yield Line(Text(f"{number}. {one_line(step.text)}"), indent, 3)
         yield _location(report, step.at, indent + 3)
     if path.closed_by:
         yield Line(Text.assemble(("Closed by: ", "dim"), ", ".join(map(one_line, path.closed_by))), indent, 2)

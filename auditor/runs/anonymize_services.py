@@ -1,0 +1,46 @@
+"""Remove the names of people from the paths and fixes of a service."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+
+from msgspec.structs import replace
+
+from auditor.model.facts.services import ProductionPath, Service
+
+_UNNAMED = re.compile(r"person [A-Z]")
+_NAME = re.compile(r"((?:account|user|deploy key|Role|[Bb]inding) )?`([^`]+)`")
+"""A name in a sentence, with the word before it if that word shows that the name can be that of a person."""
+
+
+def anonymize_service(
+    service: Service, replace_person: Callable[[str], str], replace_names: Callable[[str], str]
+) -> Service:
+    """Return a service without names. `replace_person` returns the pseudonym for a name, and `replace_names` replaces
+    the names of other facts in a sentence."""
+    people = {name for path in service.paths for step in path.steps for name in step.people}
+
+    def anonymize_people(names: list[str]) -> list[str]:
+        return [name if _UNNAMED.fullmatch(name) else replace_person(name) for name in names]
+
+    def anonymize_name(match: re.Match[str]) -> str:
+        word, name = match[1] or "", match[2]
+        if word in {"account ", "user "} or (not word and name in people):
+            return f"{word}`{replace_person(name)}`"
+        return word.rstrip() or match[0]
+
+    def anonymize_text(text: str) -> str:
+        return replace_names(_NAME.sub(anonymize_name, text))
+
+    def anonymize_path(path: ProductionPath) -> ProductionPath:
+        steps = [replace(step, text=anonymize_text(step.text), people=anonymize_people(step.people)) for step in path.steps]
+        return replace(path, summary=anonymize_text(path.summary), steps=steps)
+
+    return replace(
+        service,
+        paths=[*map(anonymize_path, service.paths)],
+        fixes=[replace(fix, text=anonymize_text(fix.text)) for fix in service.fixes],
+        not_evaluated=[*map(anonymize_text, service.not_evaluated)],
+        administrators=[replace(entry, people=anonymize_people(entry.people)) for entry in service.administrators],
+    )
