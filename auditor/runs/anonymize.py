@@ -22,10 +22,12 @@ from auditor.evidence.compressed import PackedRecords, encode
 from auditor.model.cause import Cause
 from auditor.model.configuration import Scope, WaiverSpec
 from auditor.model.evidence import KINDS, Evidence, Facts
+from auditor.model.facts.services import Service
 from auditor.model.gap import Gap
 from auditor.model.place import Source, source_id
 from auditor.model.run import Provenance
 from auditor.policy import waivers
+from auditor.runs.anonymize_services import anonymize_service
 
 NAME_FIELDS = frozenset(
     {
@@ -234,6 +236,10 @@ class _Anonymizer:
         suffix = self._replace_domain(login, domain) if at else ""
         return f"{prefix}{'user ' if text != name else ''}{mark}{self.pseudonym(login)}{suffix}"
 
+    def _replace_person(self, name: str) -> str:
+        """Replace a name that is known to be that of a person, even if it looks like a team."""
+        return self.pseudonym(name) if "/" in name else self.replace_actor(name)
+
     def _replace_domain(self, login: str, domain: str) -> str:
         domains = self._domains.setdefault(login.lower(), [])
         if domain.lower() not in domains:
@@ -279,6 +285,8 @@ class _Anonymizer:
         facts: PackedRecords[Any] = PackedRecords(KINDS[kind])
         for identity, fact in originals.items():
             changed = msgspec.convert(self._replace_values(msgspec.to_builtins(fact), kind), KINDS[kind])
+            if isinstance(changed, Service):
+                changed = anonymize_service(changed, self._replace_person, self.replace_names)
             facts.add(self._replace_in_id(kind, identity), self._update_source_ids(changed))
         return facts
 
