@@ -93,7 +93,7 @@ def _missing_option(control: Control, sources: list[str], readable: Collection[s
     for source in map(collectors.load, sources):
         for kind in sorted(kinds.intersection(source.KINDS)):
             return source.ELSEWHERE.get(kind, f"sources.{source.name}")
-    return ""
+    return "evidence from a newer version: run `auditor collect` again" if kinds == {"service"} and sources else ""
 
 
 def is_required(identity: str, reasons: Iterable[str], selection: Selection) -> bool:

@@ -35,11 +35,10 @@ def overview(report: Report, width: int, explain: str) -> Iterator[Line]:
         first = group[0]
         line = Text.assemble((f"{SIGNS[first.result.status]} {first.number:<{size}}  ", COLORS[first.result.status]))
         line.append(shorten_list([one_line(row.name) for row in group], MOST_NAMES))
-        path = services.proof(report, first.result) if len(group) == 1 else None
-        if path is not None:
-            yield Line(cut(line.append(f"  {one_line(path.summary)}", "dim"), 2 * width - size - 20), 2, size + 4)
-        else:
-            yield Line(line, 2, size + 4 if width >= 60 else 2)
+        yield Line(line, 2, size + 4 if width >= 60 else 2)
+        if group is shown[0] and (path := services.proof(report, first.result)) is not None:
+            example = f"{one_line(first.name)}: " if len(group) > 1 else ""
+            yield Line(cut(Text(example + one_line(path.summary)), 3 * (width - 10)), 4)
     if others := sum(map(len, groups[len(shown) :])):
         yield Line(Text(f"and {plural(others, 'other service')}", "dim"), 2, 2)
     if sentence := services.describe_not_evaluated([row for row in rows if row.result.status == "pass"]):

@@ -21,7 +21,7 @@
 #   severity: high
 #   step: 2
 #   aspects: [design]
-#   sources: [job, kubernetes]
+#   sources: [job, deployed_branch]
 #   subjects: [service.least]
 #   subjects_description: repositories that change production
 #   reads: [service.most, service.paths, service.fixes, absent service.exact]

@@ -1,0 +1,61 @@
+"""`auditor check` reports a change that lowers the number of people, at the changed line."""
+
+import pytest
+
+from auditor.cli import run
+from tests.checking.test_check import commit, edit, git
+from tests.checking.test_evidence import check, pay  # noqa: F401
+
+WORKFLOW = """\
+on:
+  push:
+    branches: [main]
+jobs:
+  deploy:
+    runs-on: ubuntu-24.04
+    environment: production
+    steps:
+      - run: kubectl apply -f app.yaml --namespace prod
+        env: {KUBECONFIG_DATA: "${{ secrets.PROD_KUBECONFIG }}"}
+"""
+PIPELINE = """\
+name: hotfix
+when: {event: [push], branch: [hotfix]}
+stages: [deploy]
+jobs:
+  deploy:
+    stage: deploy
+    image: alpine
+    secrets: [PROD_KUBECONFIG]
+    script: [kubectl apply -f app.yaml --namespace prod]
+"""
+
+
+def test_files_alone_prove_that_one_person_is_enough(tmp_path, monkeypatch, capfd):
+    """Without GitHub, the number before the change is unknown."""
+    path = tmp_path / ".github/workflows/main.yml"
+    path.parent.mkdir(parents=True)
+    path.write_text(WORKFLOW)
+    git(tmp_path, "init", "-q", "-b", "main")
+    git(tmp_path, "remote", "add", "origin", "https://github.com/my-org/app.git")
+    commit(tmp_path, "begin")
+    git(tmp_path, "switch", "-q", "-c", "work")
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.delenv("GITHUB_BASE_REF", raising=False)
+    assert run(["audit", "--offline", "--control", "duties.two_people_at_least"]) not in {1, 2, 3}
+    edit(path, "    environment: production\n", "")
+    capfd.readouterr()
+    assert run(["check", "--offline", "--format", "github", "--format", "text=/tmp/pr-1.txt", "--format", "markdown=/tmp/pr-1.md"]) == 1
+    (annotation,) = (line for line in capfd.readouterr().out.splitlines() if "number of people to 1" in line)
+    print(annotation)
+    assert annotation.startswith("::error file=.github/workflows/main.yml,line=6,")
+    assert "my-org/app: from an unknown number of people to 1: `main.yml/deploy` now starts on a push" in annotation
+
+
+@pytest.mark.slow
+def test_earlier_evidence_provides_the_number_before_the_change(pay, capfd):  # noqa: F811
+    (pay / ".gocdnext/hotfix.yaml").write_text(PIPELINE)
+    code, output = check(capfd)
+    print(output[:1500])
+    assert code == 1
+    assert "my-org/pay: from 2 people to 1: `hotfix/deploy` now starts on a push, without a gate (.gocdnext/hotfix.yaml:5)" in output
