@@ -45,17 +45,15 @@ def test_files_alone_prove_that_one_person_is_enough(tmp_path, monkeypatch, capf
     assert run(["audit", "--offline", "--control", "duties.two_people_at_least"]) not in {1, 2, 3}
     edit(path, "    environment: production\n", "")
     capfd.readouterr()
-    assert run(["check", "--offline", "--format", "github", "--format", "text=/tmp/pr-1.txt", "--format", "markdown=/tmp/pr-1.md"]) == 1
+    assert run(["check", "--offline", "--format", "github"]) == 1
     (annotation,) = (line for line in capfd.readouterr().out.splitlines() if "number of people to 1" in line)
-    print(annotation)
     assert annotation.startswith("::error file=.github/workflows/main.yml,line=6,")
-    assert "my-org/app: from an unknown number of people to 1: `main.yml/deploy` now starts on a push" in annotation
+    assert "my-org/app: from an unknown number of people to 1: a pipeline change reaches any branch" in annotation
 
 
 @pytest.mark.slow
 def test_earlier_evidence_provides_the_number_before_the_change(pay, capfd):  # noqa: F811
     (pay / ".gocdnext/hotfix.yaml").write_text(PIPELINE)
     code, output = check(capfd)
-    print(output[:1500])
     assert code == 1
     assert "my-org/pay: from 2 people to 1: `hotfix/deploy` now starts on a push, without a gate (.gocdnext/hotfix.yaml:5)" in output

@@ -9,6 +9,7 @@ from auditor.model.facts.services import Administrators, PathStep, ProductionPat
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.report import Reason, Report, Result
+from auditor.policy.verdict import prerequisites
 from tests.reports import minimal
 
 JOB, RULE = At(source="prod", line=41), At(source="rules", line=3)
@@ -72,4 +73,5 @@ def report(services: dict[str, Service], minimum: int = 2) -> Report:
         sources=SOURCES,
         gaps=gaps,
         waivers=[],
+        prerequisites=prerequisites(results, {PEOPLE_CONTROL: control}),
     )
