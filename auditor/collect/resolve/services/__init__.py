@@ -31,7 +31,13 @@ MAX_GAPS = 10
 
 
 def resolve_services(audit: Audit) -> Iterator[tuple[str, Service] | Gap]:
-    """Yield a fact for each repository that changes production, and a gap for each one that may do so."""
+    """Yield a fact for each repository that changes production, and a gap for each one that may do so. Without
+    GitHub, no other evidence could prove that a service passes, so the gaps do not affect the exit code."""
+    for item in _count_services(audit):
+        yield replace(item, unconfigured=True) if isinstance(item, Gap) and not audit.hosting.hosted else item
+
+
+def _count_services(audit: Audit) -> Iterator[tuple[str, Service] | Gap]:
     finder = PathFinder(audit)
     services = [finder.find(repository) for repository in audit.repositories_in_scope()]
     people = finder.accounts.people()  # it is complete only after all groups were created
