@@ -11,6 +11,7 @@ import pytest
 
 from auditor.model import Report
 from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.report import needs_unconfigured_source
 from tests import auditing, real
 from tests.losing import greened, rows
 
@@ -58,6 +59,13 @@ def test_a_base_fails_nothing(base):
         else set()
     )
     assert bad == allowed, auditing.describe(report, bad)
+
+
+@pytest.mark.parametrize("base", ["flow", "gocdnext-documented"])
+def test_an_unknown_number_of_people_does_not_affect_the_exit_code_without_github(base):
+    report = base_report(auditing.FIXTURES / "base" / base)
+    (result,) = (result for result in report.results if result.control == PEOPLE_CONTROL)
+    assert needs_unconfigured_source(result, report.gaps)
 
 
 @pytest.mark.sampled
