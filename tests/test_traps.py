@@ -68,6 +68,15 @@ def test_an_unknown_number_of_people_does_not_affect_the_exit_code_without_githu
     assert needs_unconfigured_source(result, report.gaps)
 
 
+def test_an_unknown_number_of_people_affects_the_exit_code_if_github_does_not_respond(tmp_path):
+    folder = base_folder(auditing.FIXTURES / "base" / "github-actions", tmp_path)
+    (folder / "answers.yaml").write_text("GET /repos/my-org/pay: {status: 500, body: {}}\n")
+    report = auditing.audit(folder)
+    (result,) = (result for result in report.results if result.control == PEOPLE_CONTROL)
+    assert result.status == "unknown"
+    assert not needs_unconfigured_source(result, report.gaps)
+
+
 @pytest.mark.sampled
 @pytest.mark.parametrize("trap", TRAPS, ids=name)
 def test_a_trap_turns_exactly_what_it_names(trap, tmp_path):

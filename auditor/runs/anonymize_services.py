@@ -34,7 +34,9 @@ def anonymize_service(
         return replace_names(_NAME.sub(anonymize_name, text))
 
     def anonymize_path(path: ProductionPath) -> ProductionPath:
-        steps = [replace(step, text=anonymize_text(step.text), people=anonymize_people(step.people)) for step in path.steps]
+        steps = [
+            replace(step, text=anonymize_text(step.text), people=anonymize_people(step.people)) for step in path.steps
+        ]
         return replace(path, summary=anonymize_text(path.summary), steps=steps)
 
     return replace(

@@ -18,17 +18,6 @@ jobs:
       - run: kubectl apply -f app.yaml --namespace prod
         env: {KUBECONFIG_DATA: "${{ secrets.PROD_KUBECONFIG }}"}
 """
-PIPELINE = """\
-name: hotfix
-when: {event: [push], branch: [hotfix]}
-stages: [deploy]
-jobs:
-  deploy:
-    stage: deploy
-    image: alpine
-    secrets: [PROD_KUBECONFIG]
-    script: [kubectl apply -f app.yaml --namespace prod]
-"""
 
 
 def test_files_alone_prove_that_one_person_is_enough(tmp_path, monkeypatch, capfd):
@@ -53,7 +42,13 @@ def test_files_alone_prove_that_one_person_is_enough(tmp_path, monkeypatch, capf
 
 @pytest.mark.slow
 def test_earlier_evidence_provides_the_number_before_the_change(pay, capfd):  # noqa: F811
-    (pay / ".gocdnext/hotfix.yaml").write_text(PIPELINE)
-    code, output = check(capfd)
+    path = pay / ".github/workflows/main.yml"
+    path.parent.mkdir()
+    path.write_text("on: push\njobs:\n  test:\n    runs-on: ubuntu-24.04\n    steps: [{run: make test}]\n")
+    edit(pay / "auditor.yaml", "  terraform:", "  github_actions: {path: .github/workflows}\n  terraform:")
+    commit(pay, "Add a workflow")
+    path.write_text(WORKFLOW.replace("    environment: production\n", ""))
+    code, output = check(capfd, "--base", "HEAD")
     assert code == 1
-    assert "my-org/pay: from 2 people to 1: `hotfix/deploy` now starts on a push, without a gate (.gocdnext/hotfix.yaml:5)" in output
+    assert "my-org/pay: from 2 people to 1: " in output
+    assert "without an approval gate (.github/workflows/main.yml:9)" in output

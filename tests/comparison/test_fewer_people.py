@@ -2,15 +2,17 @@
 
 import pytest
 
-from auditor.changes.compare import Sides, compare
+from auditor.changes.compare import Changes, Sides, compare
 from auditor.changes.compare.edits import EditedFile, add_locations
 from auditor.changes.notify import wording
 from auditor.changes.notify.summary import summarize
 from auditor.model.configuration import Known
 from auditor.policy.baseline import with_baseline
 from auditor.reports import annotations, html, markdown, text
+from tests import auditing, patching
 from tests.reports import minimal, people
 
+RULESET = "GET /repos/my-org/pay/rulesets/42?includes_parents=true"
 GATED = {"trigger": "manually", "approvals": 2}
 REASON = "`main/deploy` now starts on a push, without a gate"
 
@@ -91,3 +93,18 @@ def test_a_finding_is_worse_only_with_a_lower_number(number, state, changes):
     known = Known(control=old.control, aspect=old.aspect, subject=old.subject, since="2026-11-01", findings=messages)
     assert [difference.change for difference in report.comparison.differences] == changes
     assert with_baseline(report, [known]).known[0].state == state
+
+
+@pytest.mark.slow
+def test_the_number_shares_the_cause_of_the_control_that_it_repeats(tmp_path):
+    """Here, a setting on GitHub changes."""
+    base, traps = auditing.FIXTURES / "base/github-actions", auditing.FIXTURES / "traps/github_actions"
+    before = auditing.collect(auditing.lay(base, traps / "85-administrator", tmp_path / "before"))
+    folder = auditing.lay(base, traps / "85-administrator", tmp_path / "after")
+    patching.patch_folder(folder, {"answers.yaml": {RULESET: {"bypass_actors": []}}})
+    fixed = auditing.collect(folder)
+    sides = Sides(auditing.judge(fixed), auditing.judge(before), "run 1", changes=Changes(fixed, before, {}))
+    comparison = compare(sides)
+    (cause,) = comparison.causes
+    assert {control for control, _, _ in cause.results} == {"branches.no_bypass", "duties.two_people_at_least"}
+    assert "to 1: an administrator bypasses the rules of `main`" in comparison.fewer_people[0].text

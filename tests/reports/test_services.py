@@ -49,9 +49,16 @@ def test_services_are_sorted_by_number():
 @pytest.mark.parametrize("render", [text.render, markdown.render, html.render])
 def test_formats_for_people_show_the_numbers_and_the_cheapest_path(render):
     page = render(THREE)
-    for part in ("1 person is enough", "1 or 2 people", "at least 2 people", "(an administrator) pushes", people.SETTINGS):
+    for part in (
+        "1 person is enough",
+        "1 or 2 people",
+        "at least 2 people",
+        "(an administrator) pushes",
+        people.SETTINGS,
+    ):
         assert part in page
     assert "Not evaluated: permissions on the CI server." in page
+    assert "Not modeled: changes of the rules themselves" in page
 
 
 def test_the_overview_stays_short_for_a_thousand_services():

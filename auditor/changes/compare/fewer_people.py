@@ -72,7 +72,11 @@ def _explain(was: Service, now: Service) -> tuple[str, At]:
 
 
 def _explain_job(path: ProductionPath, earlier: list[ProductionPath]) -> str:
-    """Return how the trigger or the approval gates of a job changed. Empty if they are the same."""
+    """Return how the trigger or the approval gates of a job changed. Empty if they are the same, or if the reason
+    is a bypass or another entry to the branch."""
+    bypasses_gates = not path.approvals and any(step.type == "gate" for step in path.steps)
+    if bypasses_gates or (earlier and all(other.entry != path.entry for other in earlier)):
+        return ""
     gate = f"with {plural(path.approvals, 'approval')}" if path.approvals else "without a gate"
     approvals = [other.approvals for other in earlier if other.trigger == path.trigger]
     if not approvals:

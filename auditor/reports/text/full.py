@@ -19,7 +19,7 @@ from auditor.reports.words import ASPECT_NAMES, KNOWN, one_line, plural, tally
 def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
     """Yield the complete report. `explain` is the command that shows one result, without its control and subject."""
     yield from heading.lines(report, width)
-    yield from services.overview(report, width, explain)
+    yield from services.overview(report, width, explain, verbose=True)
     controls = view.evaluated_controls(report)
     shown_excerpts: finding.ShownExcerpts = set()
     for statuses in (("fail", "error"), ("unknown",)):

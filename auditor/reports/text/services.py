@@ -20,9 +20,9 @@ MOST_NAMES = 3
 """Maximum number of services that a row of the overview names."""
 
 
-def overview(report: Report, width: int, explain: str) -> Iterator[Line]:
+def overview(report: Report, width: int, explain: str, *, verbose: bool = False) -> Iterator[Line]:
     """Yield the services by number. The length does not depend on the number of services. `explain` is the command
-    that shows the paths, without the control and the service."""
+    that shows the paths, without the control and the service. `verbose` adds what is not modeled."""
     rows = services.overview(report)
     if not rows:
         return
@@ -43,6 +43,8 @@ def overview(report: Report, width: int, explain: str) -> Iterator[Line]:
         yield Line(Text(f"and {plural(others, 'other service')}", "dim"), 2, 2)
     if sentence := services.describe_not_evaluated([row for row in rows if row.result.status == "pass"]):
         yield Line(Text(sentence, "dim"), 2, 2)
+    if verbose:
+        yield _not_modeled(rows, 2)
     yield unbroken(f"All paths: {explain} {PEOPLE_CONTROL} {shlex.quote(one_line(rows[0].name))}", 2, "dim")
 
 
@@ -110,7 +112,11 @@ def _limits(rows: list[services.Row]) -> Iterator[Line]:
     yield EMPTY
     if sentence := services.describe_not_evaluated(rows):
         yield Line(Text(sentence), 0, 2)
-    yield Line(Text(" ".join([services.NOT_MODELED, *services.describe_administrators(rows)]), "dim"), 0, 2)
+    yield _not_modeled(rows, 0)
+
+
+def _not_modeled(rows: list[services.Row], indent: int) -> Line:
+    return Line(Text(" ".join([services.NOT_MODELED, *services.describe_administrators(rows)]), "dim"), indent, 2)
 
 
 def _location(report: Report, at: At, indent: int) -> Line:
