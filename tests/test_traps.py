@@ -9,6 +9,9 @@ from pathlib import Path
 import msgspec
 import pytest
 
+from auditor.model import Report
+from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.report import needs_unconfigured_source
 from tests import auditing, real
 from tests.losing import greened, rows
 
@@ -32,6 +35,19 @@ def base_report(base: Path):
         return auditing.audit(base_folder(base, Path(folder)))
 
 
+def unexplained_services(report: Report) -> list[str]:
+    """Return the services that need too few people although no control that closes their cheapest path objects."""
+    objecting = auditing.controls_with(report, "fail") | auditing.controls_with(report, "unknown")
+    objecting |= auditing.controls_with(report, "waived")
+    unexplained = []
+    for result in report.results:
+        if result.control == PEOPLE_CONTROL and result.status == "fail":
+            service = report.services[result.subject]
+            if objecting.isdisjoint([*service.paths[0].closed_by, *(fix.control for fix in service.fixes)]):
+                unexplained.append(f"{result.subject}: {service.paths[0].summary} {service.paths[0].closed_by}")
+    return unexplained
+
+
 @pytest.mark.parametrize("base", BASES, ids=name)
 def test_a_base_fails_nothing(base):
     """A base is compliant: nothing fails and nothing is an error."""
@@ -45,11 +61,28 @@ def test_a_base_fails_nothing(base):
     assert bad == allowed, auditing.describe(report, bad)
 
 
+@pytest.mark.parametrize("base", ["flow", "gocdnext-documented"])
+def test_an_unknown_number_of_people_does_not_affect_the_exit_code_without_github(base):
+    report = base_report(auditing.FIXTURES / "base" / base)
+    (result,) = (result for result in report.results if result.control == PEOPLE_CONTROL)
+    assert needs_unconfigured_source(result, report.gaps)
+
+
+def test_an_unknown_number_of_people_affects_the_exit_code_if_github_does_not_respond(tmp_path):
+    folder = base_folder(auditing.FIXTURES / "base" / "github-actions", tmp_path)
+    (folder / "answers.yaml").write_text("GET /repos/my-org/pay: {status: 500, body: {}}\n")
+    report = auditing.audit(folder)
+    (result,) = (result for result in report.results if result.control == PEOPLE_CONTROL)
+    assert result.status == "unknown"
+    assert not needs_unconfigured_source(result, report.gaps)
+
+
 @pytest.mark.sampled
 @pytest.mark.parametrize("trap", TRAPS, ids=name)
 def test_a_trap_turns_exactly_what_it_names(trap, tmp_path):
     """The one change of a trap makes the controls that it names fail, no other, and those it says so of unknown; where
-    a file of it cannot be read, nothing passes for that."""
+    a file of it cannot be read, nothing passes for that. The control that counts people summarizes others, so a trap
+    does not have to name it."""
     if trap.parent.name == "helm":
         real.needs_helm()
     about = msgspec.yaml.decode((trap / "trap.yaml").read_bytes())
@@ -60,6 +93,8 @@ def test_a_trap_turns_exactly_what_it_names(trap, tmp_path):
     report = auditing.judge(evidence)
     turned = auditing.controls_with(report, "fail") - auditing.controls_with(before, "fail")
     wanted = set(about["fails"])
+    turned -= {PEOPLE_CONTROL} - wanted
+    assert not unexplained_services(report)
     assert turned == wanted, f"{about['title']}\n{auditing.describe(report, turned ^ wanted)}"
     assert set(about.get("unknown", ())) <= auditing.controls_with(report, "unknown")
     assert not auditing.controls_with(report, "error")
