@@ -46,7 +46,7 @@ class GitOps:
             paths.namespaces.update(fact.namespaces or [SOME_NAMESPACE])
         found += self._list_image_deployments(jobs, own)
         for item in selected:
-            for touch, commit in [(touch, commit) for touch in item.changes for commit in touch.commits]:
+            for touch, commit in [(change, commit) for change in item.changes for commit in change.commits]:
                 name = self._audit.repositories.find(commit.repository, item.identity)
                 target = own if name == own.name else self._handovers.other(name, touch.at)
                 branch = target.branches.named(commit.branch) if commit.branch else target.branches.default

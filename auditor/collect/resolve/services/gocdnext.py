@@ -73,9 +73,7 @@ def _list_runs(identity: str, repository: Repository, seen: set[str]) -> Iterato
             yield {"pull_request": ANY_REF, "tag": ANY_TAG}.get(start.cause, default), start, ()
         elif start.cause == "upstream" and (upstream := f"{repository.name}#{start.source}") not in seen:
             seen.add(upstream)
-            reason = (
-                f"It is unknown whether a run of `{start.source}` passes unreviewed code to this pipeline."
-            )
+            reason = f"It is unknown whether a run of `{start.source}` passes unreviewed code to this pipeline."
             possible = doubt(reason, "Start it only after pipelines of the default branch.", start.at)
             for ref, _, unread in _list_runs(upstream, repository, seen):
                 yield ref, start, unread if ref == default else unread or possible

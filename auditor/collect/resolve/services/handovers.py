@@ -110,6 +110,9 @@ class Handovers:
             return branch.writers
         if fact is not None and fact.code_owners:
             return target.owners.find_group([*fact.approvers, *fact.groups], branch.at)
+        content = target.owners.of("")
+        if len(content.owners) == 1 and not content.unread:
+            return content.owners[0] or branch.writers
         reason = f"The code owners of the files that the job changes in {target.name} are unknown."
         unread = self._audit.gaps_around(identity, "gate.code_owners", "gate") or doubt(reason, at=branch.at)
         return replace(branch.writers, accounts=frozenset(), unread=unread)
