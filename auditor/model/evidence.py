@@ -131,6 +131,7 @@ class Facts(Record, frozen=True, kw_only=True):
     namespace: Mapping[str, kubernetes.Namespace] = {}
     workload: Mapping[str, kubernetes.Workload] = {}
     fetched: Mapping[str, kubernetes.Fetched] = {}
+    deployed_branch: Mapping[str, kubernetes.DeployedBranch] = {}
     applied: Mapping[str, kubernetes.Applied] = {}
     admission_policy: Mapping[str, kubernetes.AdmissionPolicy] = {}
     verify_rule: Mapping[str, kubernetes.VerifyRule] = {}
@@ -142,6 +143,7 @@ class Facts(Record, frozen=True, kw_only=True):
     probe: Mapping[str, kubernetes.Probe] = {}
     workload_refusal: Mapping[str, rollouts.WorkloadRefusal] = {}
     deployer: Mapping[str, accounts.Deployer] = {}
+    cluster_access: Mapping[str, accounts.ClusterAccess] = {}
     cluster_user: Mapping[str, accounts.ClusterUser] = {}
     secret: Mapping[str, accounts.ClusterSecret] = {}
     rollout: Mapping[str, rollouts.Rollout] = {}

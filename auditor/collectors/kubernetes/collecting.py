@@ -17,6 +17,7 @@ from auditor.collectors.kubernetes.admission.namespaces import is_production_ass
 from auditor.collectors.kubernetes.admission.requests import DEPLOYMENT
 from auditor.collectors.kubernetes.admission.signers import signers
 from auditor.collectors.kubernetes.cluster_scope import covers_whole_cluster
+from auditor.collectors.kubernetes.deployed_branches import deployed_branch_facts
 from auditor.collectors.kubernetes.gaps import cluster_gaps
 from auditor.collectors.kubernetes.installed_engines import Engines
 from auditor.collectors.kubernetes.kyverno.kinds import GROUPS as KYVERNO_GROUPS
@@ -24,6 +25,7 @@ from auditor.collectors.kubernetes.live import webhooks
 from auditor.collectors.kubernetes.manifests.installing import expand_charts
 from auditor.collectors.kubernetes.manifests.reading import read_manifests
 from auditor.collectors.kubernetes.object_ids import object_ids
+from auditor.collectors.kubernetes.people.facts import people_in_manifests
 from auditor.collectors.kubernetes.production_policies import ProductionPolicies
 from auditor.collectors.kubernetes.unpinned_sources import fetched_facts
 from auditor.collectors.kubernetes.workload_refusals import refusal_facts
@@ -48,6 +50,8 @@ def collect(config: Config, context: CollectContext) -> Iterator[Yielded]:
     without_charts = replace(manifests, objects=list(manifests.objects))
     expand_charts(manifests, context)
     yield from policy_facts(config, context, manifests, without_charts)
+    if is_production(config.cluster, context.scope.production):
+        yield from people_in_manifests(config.cluster, context.scope, manifests)
 
 
 def policy_facts(
@@ -79,6 +83,7 @@ def policy_facts(
     if is_production(config.cluster, context.scope.production):
         if without_charts is not None:
             yield from fetched_facts(config.cluster, without_charts, facts, context)
+            yield from deployed_branch_facts(config.cluster, manifests, facts, context)
         yield from signers(context)
         if admission:
             cluster = ProductionPolicies(config.cluster, context, manifests, engines, identities)
