@@ -6,19 +6,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Bypass, DirectAccess, Gate, Group, Job, People, Permissions
-from tests.people.building import (
-    AT,
-    REQUIREMENTS,
-    any_branch,
-    branch,
-    bypass,
-    direct,
-    gate,
-    group,
-    job,
-    service,
-    unread,
-)
+from tests.people.building import AT, REQUIREMENTS, any_branch, branch, bypass, direct, gate, group, job, service, unread
 
 NAMES = ["ana", "ben", "cho", "dan"]
 PARTS = (Permissions, Job, DirectAccess, Branch, Bypass, Gate, Group)
