@@ -34,6 +34,7 @@ def explain_missing_paths(
     folders = {name: repository.path or "." for name, repository in repositories.items()}
     by_path = found | {new_path: (entry, new_path) for entry, new_path in found.values() if new_path}
     explained = []
+    by_reason: dict[str, Gap] = {}
     for gap in gaps:
         paths = (prefix for path in paths_of_gap(gap, folders) for prefix in prefixes(path))
         moved = next((by_path[path] for path in paths if path in by_path), None)
@@ -43,7 +44,14 @@ def explain_missing_paths(
         entry, new_path = moved
         hint = entry.fix(source.uri, new_path)
         explained.append(replace(gap, reason=_reason(entry, new_path), hint=hint, source=identity, line=entry.line))
-    return list(dict.fromkeys(explained))
+        by_reason[gap.reason] = explained[-1]
+    return list(dict.fromkeys(_update_copy(gap, by_reason) for gap in explained))
+
+
+def _update_copy(gap: Gap, by_reason: Mapping[str, Gap]) -> Gap:
+    """Return a gap. That of a service is a copy of another gap, and gets the same explanation."""
+    original = by_reason.get(gap.reason) if gap.kind.partition(".")[0] == "service" else None
+    return gap if original is None else replace(original, kind=gap.kind, path=gap.path, origin=gap.origin)
 
 
 def _reason(entry: ConfiguredPath, new_path: str) -> str:
