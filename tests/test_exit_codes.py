@@ -7,6 +7,7 @@ from pathlib import Path
 import msgspec
 import pytest
 
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.readers.text import files
 from tests import auditing, real
 from tests.cli.conftest import auditor  # noqa: F401 - a fixture
@@ -31,20 +32,20 @@ def unknown(text: str) -> set[str]:
 
 
 def test_a_sound_repository_as_the_documentation_says(auditor, here):  # noqa: F811
-    """In the dialect of the documentation nothing fails and nothing is unknown: 0."""
+    """In the dialect of the documentation nothing fails, and only the number of people needs GitHub: 0."""
     here(DOCUMENTED)
     got = auditor("audit", "--format", "json")
-    assert (got.code, unknown(got.out), got.err) == (0, set(), "")
+    assert (got.code, unknown(got.out), got.err) == (0, {PEOPLE_CONTROL}, "")
 
 
 @pytest.mark.parametrize("folder", [NEAREST, auditing.FIXTURES / "base/gocdnext-0.93"], ids=lambda path: path.name)
 def test_a_sound_repository_under_0_93(auditor, here, folder):  # noqa: F811
-    """What no file can say there is the only unknown: 3, and 0 once it is allowed."""
+    """What no file can say there is the only unknown that counts: 3, and 0 once it is allowed."""
     if folder is NEAREST:
         real.needs_helm()
     copy = here(folder)
     got = auditor("audit", "--format", "json")
-    assert (got.code, unknown(got.out)) == (3, {"duties.author_excluded"})
+    assert (got.code, unknown(got.out)) == (3, {"duties.author_excluded", PEOPLE_CONTROL})
     assert auditor("audit", "--allow-unknown=duties.author_excluded").code == 0
     with (copy / "auditor.yaml").open("a") as configuration:
         configuration.write("allow_unknown: [duties.author_excluded]\n")

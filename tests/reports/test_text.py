@@ -276,10 +276,11 @@ def test_passed_in_manifest_and_cluster() -> None:
 
 
 def test_summary_of_the_example_organization() -> None:
-    """It has at most 85 lines, lists each critical and high control that fails, and ends with the exit code."""
+    """It has at most 85 lines and 10 for the services, lists each critical and high control that fails, and ends with
+    the exit code."""
     report = json_format.decode(DEMO.read_bytes())
     page = shown(report, 100)
-    assert len(page.splitlines()) <= 85
+    assert len(page.splitlines()) <= 95
     failed = {r.control for r in report.results if r.status == "fail" and r.enforced}
     weighty = {name for name in failed if report.controls[name].severity in ("critical", "high")}
     assert {name for name in weighty if name not in page} == set()

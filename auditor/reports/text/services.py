@@ -45,7 +45,8 @@ def overview(report: Report, width: int, explain: str, *, verbose: bool = False)
         yield Line(Text(sentence, "dim"), 2, 2)
     if verbose:
         yield _not_modeled(rows, 2)
-    yield unbroken(f"All paths: {explain} {PEOPLE_CONTROL} {shlex.quote(one_line(rows[0].name))}", 2, "dim")
+    command = f"{explain} {PEOPLE_CONTROL} {shlex.quote(one_line(rows[0].name))}"
+    yield Line(Text(f"All paths: {command}", "dim"), 2, 2)
 
 
 def listing(report: Report) -> Iterator[Line]:

@@ -16,7 +16,7 @@ from auditor.reports.text.lines import EMPTY, Line, lay_out, unbroken
 from auditor.reports.words import one_line
 
 LENGTH = 85
-"""Maximum number of lines."""
+"""Maximum number of lines, without the overview of the services."""
 FEWEST = 3
 """Number of the most severe findings that always have their fix, even if the summary exceeds `LENGTH`."""
 
@@ -41,7 +41,7 @@ def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
         more = "more "
         worst = view.fix_first(high, FEWEST)
         high = [control for control in high if control not in worst]
-    top = [*heading.lines(report, width), *services.overview(report, width, explain)]
+    top = list(heading.lines(report, width))
     bottom = [
         *_lower_severity_lines(others),
         *other_results.lines(report),
@@ -60,7 +60,7 @@ def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
         if _length(longer, width) > room:
             break
         shown = longer
-    yield from [*top, *shown, *located, *bottom]
+    yield from [*top, *services.overview(report, width, explain), *shown, *located, *bottom]
 
 
 def _length(lines: list[Line], width: int) -> int:
