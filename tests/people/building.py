@@ -36,7 +36,7 @@ def branch(writers="ana ben cho", name="`main`", **rules):
 
 def any_branch(writers="ana ben cho"):
     fix = Fix(control="duties.environments_guarded", text="Allow deployments only from `main`.", at=AT)
-    return branch(writers, "any branch", pull_request=False, fix=fix)
+    return branch(writers, "any branch", type="branches", pull_request=False, fix=fix)
 
 
 def bypass(members, *requirements):

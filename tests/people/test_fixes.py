@@ -69,5 +69,5 @@ def test_a_job_is_limited_to_a_branch_whose_rules_may_be_unread():
 
 
 def test_tags_get_no_review_rules():
-    count = count_people(service(job(branch(name="a tag `v*`"))))
+    count = count_people(service(job(branch(name="a tag `v*`", type="tags", pull_request=False))))
     assert (count.fixes, count.paths[0].closed_by) == ([], ["branches.tags_restricted"])

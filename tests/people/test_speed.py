@@ -6,10 +6,11 @@ from random import Random
 import pytest
 from msgspec.structs import replace
 
-from auditor.analysis.people import count_people
+from auditor.analysis.people import count_people, search
+from auditor.analysis.people.counter import UNFINISHED
 from auditor.analysis.people.permissions import People, Permissions
 from auditor.model.place import At
-from tests.people.building import any_branch, branch, bypass, direct, gate, group, job
+from tests.people.building import STRICT, any_branch, branch, bypass, direct, gate, group, job, service
 
 
 def create_organization(services):
@@ -59,3 +60,34 @@ def test_a_thousand_services_take_less_than_ten_seconds_of_processor_time():
     assert time.process_time() - start < 10
     assert {count.most for count in counts} >= {1, 2, 3}
     assert all(count.fixes for count in counts)
+
+
+def share_accounts(accounts, approvals):
+    """Return a service with unread writers, where three of 200 people hold each machine account."""
+    random = Random(1)
+    names = [f"user{number}" for number in range(200)]
+    holders = {f"github:bot{number}": " ".join(random.sample(names, 3)) for number in range(accounts)}
+    writers = group([*names, *(f"bot{number}" for number in range(accounts))], gap="writers")
+    main = branch(writers, **STRICT | {"approvals": approvals})
+    return service(job(main), holders=holders | {f"github:{name}": name for name in names})
+
+
+def test_many_shared_accounts_take_less_than_two_seconds_of_processor_time():
+    start = time.process_time()
+    count = count_people(share_accounts(100, 10))
+    assert time.process_time() - start < 2
+    assert count.least < count.most
+    assert count.unread == UNFINISHED
+
+
+@pytest.mark.parametrize("steps", [0, 30, 300, 1000])
+def test_an_unfinished_search_gives_an_interval_around_the_number(monkeypatch, steps):
+    permissions = share_accounts(12, 4)
+    exact = count_people(permissions)
+    monkeypatch.setattr(search, "MOST_STEPS", steps)
+
+    count = count_people(permissions)
+
+    assert count.least < exact.least == exact.most
+    assert count.most == 0 or count.most >= exact.most
+    assert UNFINISHED[0] in count.unread

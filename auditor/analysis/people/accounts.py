@@ -27,7 +27,7 @@ class Layer(NamedTuple):
     """0 for the first account of each person in the system, 1 for the second."""
     system: str
     home: str
-    """For undeclared people, the system in which they are known. Empty for declared people."""
+    """For people who can have undeclared accounts, the system in which they are known. Empty for all others."""
 
 
 Accounts = tuple[tuple[Layer, int], ...]
@@ -89,11 +89,12 @@ class Directory:
             system = system_of(account)
             self._places[account] = []
             for person in sorted(holders):
-                home = system_of(person) if ":" in person and person not in people.holders else ""
+                undeclared_in = system_of(person) if ":" in person and person not in people.holders else ""
+                home = undeclared_in or people.only_in.get(person, "")
                 if len(holders) > 1:
                     layer = Layer(account, 0, system, home)
                 else:
-                    layer = Layer("", positions[person, system] + (home == system), system, home)
+                    layer = Layer("", positions[person, system] + (undeclared_in == system), system, home)
                     positions[person, system] += 1
                 self._add(account, person, layer)
 

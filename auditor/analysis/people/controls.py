@@ -20,7 +20,7 @@ ENVIRONMENTS = "duties.environments_guarded"
 
 def is_single_branch(branch: Branch) -> bool:
     """Return whether review rules can protect a reference, unlike "any branch" or tags."""
-    return not branch.fix and branch.name.startswith("`")
+    return not branch.fix and branch.type == "branch"
 
 
 def is_environment(gate: Gate) -> bool:

@@ -11,9 +11,20 @@ from auditor.analysis.people.routes import Route, list_routes
 from auditor.analysis.people.runs import UNDECLARED, Run, list_unread
 from auditor.analysis.people.search import Cast, can_cast, find_cast
 from auditor.model.facts.services import MOST_PEOPLE
+from auditor.model.gap import Gap
 
 TOO_MANY = MOST_PEOPLE + 1
 """The number for a route that does not exist, or needs more people than are searched for."""
+UNFINISHED: Unread = (
+    Gap(
+        kind="service.exact",
+        path="",
+        reason="There are too many combinations of accounts to find the smallest number of people.",
+        hint="Remove the permissions of machine accounts that several people share.",
+        origin="any",
+    ),
+)
+"""A search ended before it ruled out a number."""
 
 
 class Solution(NamedTuple):
@@ -37,6 +48,7 @@ class Counter:
         self._unread: dict[Route, list[Unread]] = {}
         self._solutions: dict[tuple[Route, frozenset[Unread]], Solution] = {}
         self._not_enough: dict[tuple[Route, frozenset[Unread]], int] = {}
+        self._undecided: dict[Route, int] = {}
 
     def proven(self, route: Route, most: int = MOST_PEOPLE) -> Solution | None:
         """Return the solution of the closed run, if it has at most `most` people."""
@@ -47,6 +59,12 @@ class Counter:
         proven = self.proven(route, most)
         opened = frozenset(self._list_unread(route))
         return (self._solve(route, opened, min(most, size_of(proven) - 1)) if opened else None) or proven
+
+    def least(self, route: Route, most: int = MOST_PEOPLE) -> int:
+        """Return the smallest number of people that is not ruled out, or `TOO_MANY` if it exceeds `most`."""
+        found = size_of(self.possible(route, most))
+        undecided = self._undecided.get(route, TOO_MANY)
+        return min(found, undecided) if undecided <= most else found
 
     def exists(self, route: Route) -> bool:
         """Return whether any number of people can take a route in the open run."""
@@ -65,20 +83,22 @@ class Counter:
             most = min(most, size_of(self.proven(route, most - 1)))
         least = most
         for route in routes:
-            least = min(least, size_of(self.possible(route, least - 1)))
+            least = min(least, self.least(route, least - 1))
         return least, 0 if most == TOO_MANY else most
 
     def decisive_unread(self, route: Route, most: int) -> list[Unread]:
         """Return the unread evidence that lets a route need fewer than `most` people, alone or in combination."""
         least = size_of(self.possible(route, most - 1))
+        unfinished = [UNFINISHED] if self.least(route, most - 1) < min(least, most) else []
         if least >= most:
-            return []
+            return unfinished
         parts = self._list_unread(route)
         needed = frozenset(parts)
         for part in reversed(parts):
             if self._solve(route, needed - {part}, least):
                 needed -= {part}
-        return [part for part in parts if part in needed or self._solve(route, frozenset([part]), most - 1)]
+        decisive = [part for part in parts if part in needed or self._solve(route, frozenset([part]), most - 1)]
+        return [*decisive, *unfinished]
 
     def _list_unread(self, route: Route) -> list[Unread]:
         if route not in self._unread:
@@ -91,7 +111,10 @@ class Counter:
         if not best and most > self._not_enough.get(key, 0):
             run = Run(self.directory, opened)
             for plan in list_plans(route, run):
-                if cast := find_cast(plan.roles, run.opens(UNDECLARED), min(most, size_of(best) - 1)):
+                cast, undecided = find_cast(plan.roles, run.opens(UNDECLARED), min(most, size_of(best) - 1))
+                if undecided:
+                    self._undecided[route] = min(undecided[0], self._undecided.get(route, TOO_MANY))
+                if cast:
                     best = self._solutions[key] = Solution(plan, cast, run)
             self._not_enough[key] = min(most, size_of(best) - 1)
         return best if size_of(best) <= most else None

@@ -26,7 +26,8 @@ def describe_paths(permissions: Permissions, counter: Counter) -> list[Productio
         if possible := counter.possible(path.route):
             proven = counter.proven(path.route)
             names = {other.target.name for other in others} - {path.target.name}
-            described.append(_describe(path, len(names), size_of(possible), proven or possible, bool(proven)))
+            least = counter.least(path.route)
+            described.append(_describe(path, len(names), least, proven or possible, bool(proven)))
     return sorted(described, key=lambda path: (path.most or TOO_MANY, path.least))
 
 
@@ -113,7 +114,7 @@ def _list_controls(path: Path, plan: Plan) -> Iterator[str]:
     if branch.fix:
         yield branch.fix.control
     elif not controls.is_single_branch(branch):
-        yield controls.TAGS if branch.name.startswith("a tag") else controls.SCOPED
+        yield controls.TAGS if branch.type == "tags" else controls.SCOPED
     elif not change.bypasses:
         if not branch.pull_request:
             yield controls.PULL_REQUEST

@@ -30,6 +30,9 @@ class People(Struct, frozen=True, eq=False):
     account belongs to one person, who has no other account in the same system. In the open run, this person can also
     have one such account in each other system. To name this person as a holder, such as of a deploy key, use the
     account as the name: `github:ana`."""
+    only_in: Mapping[str, str] = {}
+    """Name of a person -> the only system for which the person's accounts are declared. In the open run, this person
+    can also have one undeclared account in each other system."""
 
 
 class Group(Struct, frozen=True, kw_only=True, cache_hash=True):
@@ -69,8 +72,9 @@ class Branch(Struct, frozen=True, kw_only=True, cache_hash=True):
     """A branch with all its rules combined, or other Git references that a job runs: any branch, or tags."""
 
     name: str
-    """Description, such as "`main`", "any branch" or "a tag `v*`". Only that of a single branch starts with a
-    backtick."""
+    """Description, such as "`main`", "any branch" or "a tag `v*`"."""
+    type: Literal["branch", "branches", "tags"] = "branch"
+    """`branches`: any branch, or those that match a pattern."""
     writers: Group
     """Accounts that can push to the repository and approve pull requests."""
     pushers: Group | None = None
@@ -88,6 +92,8 @@ class Branch(Struct, frozen=True, kw_only=True, cache_hash=True):
     """A bypass list that could not be read is one entry, whose group has `unread` and no accounts."""
     unread: Unread = ()
     """If not empty, there can be more rules: nobody can change the branch in the closed run."""
+    reviews_unread: Unread = ()
+    """If not empty, more reviews can be required: in the closed run, only a bypass of the approvals can change it."""
     fix: Fix | None = None
     """For references other than a production branch: how to limit the job to `Job.protected`."""
     at: At

@@ -38,7 +38,7 @@ class Plan(NamedTuple):
 def list_plans(route: Route, run: Run) -> Iterator[Plan]:
     """Yield all plans for a route. Yield none if the route does not exist in this run."""
     change = route.change
-    if run.closes(route.unread) or (change and run.closes(change.branch.unread)):
+    if run.closes(route.unread) or (change and any(map(run.closes, change.unread))):
         return
     if any(run.closes(gate.unread) for gate in route.gates):
         return

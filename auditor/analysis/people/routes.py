@@ -48,6 +48,12 @@ class Change(Struct, frozen=True, kw_only=True, cache_hash=True):
     """The account that merges has all of these."""
 
     @property
+    def unread(self) -> tuple[Unread, ...]:
+        """Return why more rules can apply to the change."""
+        skips_reviews = any(bypass.requirements & {"pull request", "approvals"} for bypass in self.bypasses)
+        return (self.branch.unread,) if skips_reviews else (self.branch.unread, self.branch.reviews_unread)
+
+    @property
     def entry(self) -> Entry:
         return "bypass" if self.bypasses else "review" if self.rules.requires_review else "push"
 

@@ -48,7 +48,7 @@ def list_unread(route: Route, directory: Directory) -> list[Unread]:
     groups = [group for group in _list_groups(route) if group]
     parts = [route.unread, *(group.unread for group in groups), *(gate.unread for gate in route.gates)]
     if route.change:
-        parts += [route.change.branch.unread, route.change.branch.workflows_unread]
+        parts += [*route.change.unread, route.change.branch.workflows_unread]
     homes = {layer.home for group in groups for layer, _ in directory.known(group.accounts) if layer.home}
     if len(homes.union(group.system for group in groups if group.unread)) > 1:
         parts.append(UNDECLARED)

@@ -1,7 +1,8 @@
 """Find the fewest people who can fill some roles.
 
 The search never tries single people. It gives each role to a seat, and a seat is the class of all people who have
-the permissions for its roles. It tries one seat, then two, and so on.
+the permissions for its roles. It tries one seat, then two, and so on. Each try ends after `MOST_STEPS`, because shared
+accounts can be combined in too many orders. That number of people is then neither proven nor ruled out.
 """
 
 from __future__ import annotations
@@ -9,6 +10,9 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from auditor.analysis.people.accounts import ANYBODY, Accounts, Layer, bits_of, count_accounts
+
+MOST_STEPS = 50_000
+"""Number of account layers that one try examines."""
 
 
 class Role(NamedTuple):
@@ -35,21 +39,22 @@ class Cast(NamedTuple):
     """Name of a role -> the number of the seat and the layer of each account that fills it."""
 
 
-def find_cast(roles: tuple[Role, ...], links_accounts: bool, most: int) -> Cast | None:
-    """Return the smallest cast, or None if `most` people are not enough. With `links_accounts`, one person can have an
-    undeclared account in each system."""
-    ordered = _order_roles(roles)
-    limits = range(_estimate_seats(ordered, links_accounts), most + 1) if ordered else None
-    if limits:
+def find_cast(roles: tuple[Role, ...], links_accounts: bool, most: int) -> tuple[Cast | None, list[int]]:
+    """Return the smallest cast of up to `most` people that was found, and the smaller numbers that were not ruled out.
+    With `links_accounts`, one person can have an undeclared account in each system."""
+    ordered, undecided = _order_roles(roles), list[int]()
+    for limit in range(_estimate_seats(ordered, links_accounts), most + 1) if ordered else ():
         search = _Search(ordered, links_accounts)
-        if any(search.fill(0, limit) for limit in limits):
+        if search.fill(0, limit):
             chosen = iter(_choose_people(search.masks()) or ())
-            return Cast([{home: next(chosen) for home in seat} for seat in search.seats], search.parts)
-    return None
+            return Cast([{home: next(chosen) for home in seat} for seat in search.seats], search.parts), undecided
+        if search.steps > MOST_STEPS:
+            undecided.append(limit)
+    return None, undecided
 
 
 def can_cast(roles: tuple[Role, ...], links_accounts: bool) -> bool:
-    """Return whether any number of people can fill the roles."""
+    """Return whether any number of people can fill the roles. False if the search ends without finding them."""
     ordered = _order_roles(roles)
     return bool(ordered) and _Search(ordered, links_accounts).fill(0, sum(role.number for role in roles))
 
@@ -84,6 +89,7 @@ class _Search:
     def __init__(self, roles: list[Role], links_accounts: bool) -> None:
         self.links_accounts = links_accounts
         self.slots = [role for role in roles for _ in range(role.number)]
+        self.steps = 0
         self.seats: list[Seat] = []
         self.parts: dict[str, list[tuple[int, Layer]]] = {role.name: [] for role in roles}
         self.conflicts = {role.name: [role.name, *role.excludes] for role in roles}
@@ -103,6 +109,9 @@ class _Search:
         taken = {layer.shared or (n, layer) for name in self.conflicts[role.name] for n, layer in self.parts[name]}
         # The order of the accounts within a role does not matter, so only the ascending one is tried.
         for number in range(part[-1][0] if part else 0, min(len(seats) + 1, limit)):
+            self.steps += len(role.accounts)
+            if self.steps > MOST_STEPS:
+                return False
             if number == len(seats):
                 seats.append({})
             seat = seats[number]
