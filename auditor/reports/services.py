@@ -138,7 +138,7 @@ def describe_not_evaluated(found: list[Row]) -> str:
     """Return the paths that no configured source covers, as a sentence. Empty if there are none."""
     counts = Counter(one_line(text) for row in found for text in row.service.not_evaluated)
     texts = [text if count == len(found) else f"{text} ({plural(count, 'service')})" for text, count in counts.items()]
-    return f"Not evaluated: {shorten_list(texts, 4, '; ')}." if texts else ""
+    return f"Not evaluated: {'; '.join(texts)}." if texts else ""
 
 
 def describe_administrators(found: list[Row]) -> list[str]:

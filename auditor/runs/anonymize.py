@@ -31,6 +31,7 @@ from auditor.runs.anonymize_services import anonymize_service
 
 NAME_FIELDS = frozenset(
     {
+        "branch.possible_bypasses.actor",
         "branch_rule.force_pushers",
         "branch_rule.pushers",
         "bypass.actor",

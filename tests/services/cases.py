@@ -13,6 +13,7 @@ from tests.services.organization import (
     WITH_SECRET,
     WRITERS,
     binding,
+    classic,
     environment,
     github,
     pipeline,
@@ -112,6 +113,10 @@ BUILD = [
     {"uses": "docker/build-push-action@v7", "with": {"push": True, "tags": "ghcr.io/my-org/pay:${{ github.sha }}"}}
 ]
 KEYS = REVIEWED | {"bypass": "keys"}
+ANA = {"users": [{"id": 1, "login": "ana"}]}
+BOT = {"apps": [{"id": 7002, "slug": "release-bot"}]}
+NO_ADMIN = {"machine_accounts": ["root"]}
+UNREAD_WRITERS = {f"GET /repos/my-org/pay/collaborators?{PAGE}": FORBIDDEN}
 
 CASES = {
     # Branch rules
@@ -126,10 +131,27 @@ CASES = {
     "an unread team that bypasses": Case((1, 2), MAIN, github(REVIEWED | {"bypass": "sre"}, {"sre": "unread"})),
     "workflows approve": Case((1, 1), MAIN, github(REVIEWED | {"workflows_approve": True})),
     "workflows may approve": Case((2, 3), MAIN, github(TWO) | {"GET /repos/my-org/pay/actions/permissions/workflow": FORBIDDEN}),
-    "unread writers": Case((3, 3), MAIN, github(TWO) | {f"GET /repos/my-org/pay/collaborators?{PAGE}": FORBIDDEN}),
+    "unread writers": Case((3, 3), MAIN, github(TWO) | UNREAD_WRITERS),
     "unread rules": Case((1, 0), MAIN, github() | {f"GET /repos/my-org/pay/rules/branches/main?{PAGE}": FORBIDDEN}),
     "no GitHub": Case((1, 0), MAIN, None),
+    "a team without write access on the bypass list": Case((2, 2), MAIN, github(REVIEWED | {"bypass": "sre"}, OUTSIDE)),
+    "a custom role on the bypass list": Case((1, 2), MAIN, github(REVIEWED | {"bypass": "custom role"}), {"bypass_actors": ["*"]}),
+    "the last push without approvals": Case((1, 0), MAIN, github({"last_push": True})),
+    "a bypass leaves the last push without approvals": Case((1, 2), MAIN, github([{"approvals": 1, "bypass": "admin"}, {"last_push": True}])),
+    "a required team": Case((1, 0), MAIN, github({"approvals": 1, "team_files": ["**"]})),
+    "a required team and enough approvals": Case((2, 0), MAIN, github(REVIEWED | {"team_files": ["src/**"]})),
+    "a bypass of a required team": Case((1, 1), MAIN, github(REVIEWED | {"team_files": ["**"], "bypass": "admin"})),
+    # Classic branch protection
+    "classic protection": Case((2, 2), MAIN, classic(custom_role="ana")),
+    "an accepted user may bypass pull requests": Case((1, 2), MAIN, classic(allowed=ANA), {"bypass_actors": ["ana"]}),
+    "an accepted App of nobody may bypass pull requests": Case((2, 2), MAIN, classic(allowed=BOT), {"bypass_actors": ["release-bot"]}),
+    "only a machine account administers": Case((2, 2), MAIN, classic(admins=False), NO_ADMIN),
+    "a custom role may bypass": Case((1, 2), MAIN, classic(admins=False, custom_role="ana"), NO_ADMIN),
+    "a custom role cannot bypass a ruleset": Case((2, 2), MAIN, classic(admins=False, custom_role="ana", rules=REVIEWED)),
+    "only an App pushes": Case((7, 0), MAIN, classic(pushers=BOT), NO_ADMIN),
+    "a custom role may push": Case((2, 0), MAIN, classic(pushers=BOT, custom_role="ana"), NO_ADMIN),
     # Accounts
+    "an address is no second login": Case((2, 2), MAIN, github() | UNREAD_WRITERS, {"people": {"ana": ["ana", "ana@example.com", "oidc:ana"]}}),
     "a second account": Case((1, 1), MAIN, github(), {"people": {"ana": ["ana", "Ben"]}}),
     "a machine account of nobody": Case((2, 2), MAIN, github(), {"machine_accounts": ["cho"]}),
     "a machine account of two people": Case(

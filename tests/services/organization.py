@@ -151,8 +151,25 @@ def github(rules=REVIEWED, teams=None, environments=None, *, name="pay", keys=()
     return answers
 
 
+def classic(*, admins=True, allowed=None, pushers=None, custom_role="", rules=None) -> dict[str, Any]:
+    """Return the responses for classic branch protection with the reviews of `REVIEWED`. `admins`: whether it applies to
+    administrators. `allowed`: who can bypass pull requests. `custom_role`: the login of a writer with a custom role."""
+    answers = github(rules)
+    reviews = {"required_approving_review_count": 1, "dismiss_stale_reviews": True, "require_last_push_approval": True}
+    answers[f"GET /repos/{PAY}/branches/main/protection"] = {
+        "required_pull_request_reviews": reviews | {"bypass_pull_request_allowances": allowed or {}},
+        "enforce_admins": {"enabled": admins},
+        "restrictions": pushers,
+    }
+    for user in answers[f"GET /repos/{PAY}/collaborators?{PAGE}"]:
+        if user["login"] == custom_role:
+            user["role_name"] = "release manager"
+    return answers
+
+
 def _actor(name: str, slugs: dict[str, int]) -> dict[str, Any]:
     known = {"admin": ("RepositoryRole", 5), "keys": ("DeployKey", None), "app": ("Integration", 7002)}
+    known["custom role"] = ("RepositoryRole", 17)
     actor_type, number = known.get(name) or ("Team", slugs[name])
     return {"actor_type": actor_type, "actor_id": number, "bypass_mode": "always"}
 
@@ -164,6 +181,9 @@ def _add_ruleset(answers: dict[str, Any], name: str, number: int, rules: dict[st
         "dismiss_stale_reviews_on_push": rules.get("dismisses_stale", False),
         "require_last_push_approval": rules.get("last_push", False),
     }
+    if patterns := rules.get("team_files"):
+        reviewer = {"id": 300, "type": "Team"}
+        parameters["required_reviewers"] = [{"file_patterns": patterns, "minimum_approvals": 1, "reviewer": reviewer}]
     source = {"ruleset_id": number, "ruleset_source_type": "Repository", "ruleset_source": f"my-org/{name}"}
     answers[f"GET /repos/my-org/{name}/rules/branches/main?{PAGE}"].append(
         {"type": "pull_request", "parameters": parameters, **source}

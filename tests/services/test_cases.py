@@ -1,9 +1,14 @@
 """The number of people, from files and recorded responses."""
 
+import re
+
+import msgspec
 import pytest
 
-from tests.services.cases import CASES, PRODUCTION, application, guarded, pull_request_pipeline
-from tests.services.organization import PAY, WITH_ROLE, collect, github, interval, pipeline, workflow
+from auditor.model.facts.services import MOST_PEOPLE
+from auditor.runs.anonymize import anonymize
+from tests.services.cases import CASES, KEYS, PRODUCTION, application, guarded, pull_request_pipeline
+from tests.services.organization import PAY, WITH_ROLE, classic, collect, github, interval, pipeline, workflow
 
 
 @pytest.mark.parametrize("name", CASES)
@@ -13,7 +18,7 @@ def test_number_of_people(tmp_path, name):
     evidence = collect(tmp_path, case.files, case.answers, **case.scope)
 
     assert interval(evidence) == case.answer, [path.summary for path in evidence.service[PAY].paths]
-    assert (evidence.service[PAY].exact is None) == (case.answer[0] != case.answer[1])
+    assert (evidence.service[PAY].exact is None) == (case.answer[0] != (case.answer[1] or MOST_PEOPLE + 1))
 
 
 def test_sources_that_are_not_configured_are_named(tmp_path):
@@ -28,6 +33,34 @@ def test_sources_that_are_not_configured_are_named(tmp_path):
         ("GitHub", ["root"]),
         ("gocdnext", []),
     ]
+
+
+@pytest.mark.parametrize(
+    ("name", "is_named"),
+    [("a machine account of nobody", True), ("an App of nobody", True), ("an App of a person", False)],
+)
+def test_machine_accounts_that_no_person_lists_are_named_as_not_evaluated(tmp_path, name, is_named):
+    case = CASES[name]
+
+    service = collect(tmp_path, case.files, case.answers, **case.scope).service[PAY]
+
+    assert any("machine accounts and Apps" in text for text in service.not_evaluated) == is_named
+
+
+@pytest.mark.parametrize(
+    "answers",
+    [github(KEYS, keys=[{"title": "Laptop of Zoe"}]), classic(admins=False, custom_role="ana")],
+    ids=["the title of a deploy key", "a user with a custom role"],
+)
+def test_anonymized_evidence_names_nobody(tmp_path, answers):
+    evidence = collect(tmp_path, pipeline(), answers)
+    names = re.compile(r"\b(?:ana|ben|cho|zoe)\b", re.IGNORECASE)
+
+    def find_names(document):
+        return names.findall(msgspec.json.encode([document.gaps, {**document.branch}, {**document.service}]).decode())
+
+    assert find_names(evidence)
+    assert find_names(anonymize(evidence)) == []
 
 
 def test_gaps_without_github_do_not_affect_the_exit_code(tmp_path):

@@ -3,6 +3,7 @@
 import pytest
 from msgspec.structs import replace
 
+from auditor.collect.resolve.services.ci_server import GATE_LIMITS
 from auditor.model.facts.ci_server import CiServer, ServerGate, ServerGroup, ServerProject
 from tests.gocdnext_server.accounts import VIEWER
 from tests.gocdnext_server.auditing import audit
@@ -63,7 +64,18 @@ def test_number_of_people(evidence, settings, people, path_type):
     service = count_again(complete)[0][PAY]
 
     assert (service.least, service.most, service.paths[0].type) == (people, people, path_type)
+    assert set(GATE_LIMITS).issubset(service.not_evaluated) == ("enforced" in settings and people > 1)
     check_lost_facts(complete)
+
+
+def test_a_person_without_a_declared_login_can_have_one(evidence):
+    people = {name: [f"{name}@example.com"] for name in APPROVERS}
+    complete = with_server(evidence, maintainers=[], enforced=2)
+
+    services, gaps = count_again(replace(complete, scope=replace(evidence.scope, people=people)))
+
+    assert (services[PAY].least, services[PAY].most) == (2, 4)
+    assert any("`scope.people`" in gap.hint for gap in gaps)
 
 
 def test_a_label_lowers_the_approvals_of_a_pull_request(tmp_path):

@@ -11,6 +11,7 @@ from auditor.collectors.github import classic, moment, rulesets
 from auditor.collectors.github.deployments.records import RETENTION_DAYS
 from auditor.collectors.github.granting import is_missing_in_plan
 from auditor.collectors.github.people import bypass_fact, bypass_facts, name_actor
+from auditor.collectors.github.possible_bypasses import list_possible_bypasses, list_possible_pushers
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap, build_gaps
 from auditor.collectors.github.rule_types import AppliedRule, BypassActor
 from auditor.model import Gap
@@ -78,7 +79,8 @@ def _branch_facts(repository: GithubRepository, name: str) -> Iterator[Item]:
             unread = RequestError(doubt.reason, doubt.hint or repository.api.permission_hint(doubt.needs))
             yield build_gap("branch_rule.pushers", applied_rule.identity, unread)
         else:
-            pushers = sorted({name_actor(repository, actor) for actor in actors})
+            names = {name_actor(repository, actor) for actor in actors}
+            pushers = sorted(names.union(list_possible_pushers(repository, applied_rule)))
         rules[applied_rule.identity] = replace(rules[applied_rule.identity], restricts_pushes=True, pushers=pushers)
     reports: list[str] | None = None
     try:
@@ -106,6 +108,7 @@ def _branch_facts(repository: GithubRepository, name: str) -> Iterator[Item]:
             reports=reports,
             team_approvals=None if by_teams else False,
             last_push_approvals=None if by_last_push else False,
+            possible_bypasses=list_possible_bypasses(repository, applied_rules),
         ),
     )
     yield from rules.items()

@@ -42,6 +42,11 @@ class Collaborators:
         rank = _PERMISSIONS.index(permission)
         return {str(user.get("id", user["login"])): str(user["login"]) for user in self.users if _rank(user) >= rank}
 
+    def with_custom_role(self) -> list[dict[str, Any]]:
+        """Return the users who have write access through a custom role."""
+        writers = (user for user in self.users if _rank(user) >= _PERMISSIONS.index(WRITE))
+        return [user for user in writers if user.get("role_name") and user["role_name"] not in _ROLES]
+
 
 def read(api: Api, path: str, page: str) -> Collaborators:
     """Return the collaborators of the repository at `path`. `page` is the web page with the same data. Raises

@@ -127,6 +127,8 @@ def _build_rule_fields(locations: list[tuple[ResponseDocument, int]]) -> dict[st
         match rule.get("type"):
             case "pull_request":
                 fields["reviews"].append(_build_reviews(parameters, page, number))
+                if any(team.get("minimum_approvals") != 0 for team in parameters.get("required_reviewers") or []):
+                    fields["required_teams"] = True
             case "merge_queue":  # only accepts pull requests, and has its own merge method
                 fields["reviews"].append(Reviews(approvals=0, at=page.at(number)))
                 fields["merge_queue"] = str(parameters.get("merge_method") or "merge").lower()

@@ -104,6 +104,16 @@ class HostedCodeOwners(Fact, frozen=True, kw_only=True):
     """Lines that GitHub ignores, and owners without write access."""
 
 
+class PossibleBypass(Record, frozen=True, kw_only=True):
+    """An actor that may be able to bypass classic branch protection. GitHub does not show whether it can."""
+
+    actor: str
+    """The actor, written as in `bypass.actor`."""
+    requirements: list[Requirement]
+    """Requirements that may not apply to the actor. All rules are combined."""
+    at: At
+
+
 class Branch(Fact, frozen=True, kw_only=True):
     """A branch.
 
@@ -127,6 +137,9 @@ class Branch(Fact, frozen=True, kw_only=True):
     last_push_approvals: bool | None = False
     """Whether the last push needs an approval, although no number of approvals is required. `null` if this is possible,
     but not certain."""
+    possible_bypasses: list[PossibleBypass] = []
+    """Users with a custom role if the rule does not apply to administrators, and the actors that can bypass pull
+    requests if it does. Includes those in `scope.bypass_actors`."""
 
 
 class Reviews(Record, frozen=True, kw_only=True):
@@ -169,6 +182,8 @@ class BranchRule(Fact, frozen=True, kw_only=True):
     """`classic protection` or the name of the ruleset."""
     reviews: list[Reviews] = []
     """Requirements for pull requests. Empty if no pull request is required."""
+    required_teams: bool = False
+    """Whether certain teams must approve changes to some or all files."""
     checks: list[RequiredCheck] = []
     """Required status checks."""
     workflows: list[str] = []
@@ -186,8 +201,8 @@ class BranchRule(Fact, frozen=True, kw_only=True):
     restricts_pushes: bool = False
     """Whether only `pushers` can push to the branch or merge into it."""
     pushers: list[str] | None = []
-    """Actors that can push or merge if `restricts_pushes` is `true`, written as in `bypass.actor`. A control that
-    uses this field must name it: `branch_rule` does not include its gaps."""
+    """Actors that can push or merge if `restricts_pushes` is `true`, written as in `bypass.actor`, and custom roles
+    that may allow it. A control that uses this field must name it: `branch_rule` does not include its gaps."""
 
 
 class TagRule(Fact, frozen=True, kw_only=True):

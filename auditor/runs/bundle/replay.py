@@ -53,7 +53,15 @@ SERVER_KINDS = tuple(kind for kind in KINDS if not can_be_in_files(kind))
 _PROJECT_KINDS = ("server_group", "server_project", "server_secret", "server_pipeline", "server_gate")
 LATER_KINDS = frozenset({"deployment", "repository_access", "team"})
 """Fact types that earlier versions did not read."""
-_ACCESS_FIELDS = frozenset({"branch_rule.restricts_pushes", "branch_rule.pushers", "environment.refs"})
+_ACCESS_FIELDS = frozenset(
+    {
+        "branch_rule.restricts_pushes",
+        "branch_rule.pushers",
+        "branch_rule.required_teams",
+        "branch.possible_bypasses",
+        "environment.refs",
+    }
+)
 """Fields that versions without the fact type `repository_access` did not read."""
 LATER_FIELDS = frozenset({("image_signature", "run"), ("image_attestation", "run")})
 """Fields that are empty in the evidence of earlier versions. No built-in control reads them."""

@@ -58,7 +58,7 @@ def _count_services(audit: Audit) -> Iterator[tuple[str, Service] | Gap]:
                 exact=None if count.unread else True,
                 paths=count.paths,
                 fixes=count.fixes,
-                not_evaluated=sorted(paths.not_evaluated),
+                not_evaluated=sorted(paths.not_evaluated.union(paths.gate_limits if count.least > 1 else ())),
                 administrators=paths.administrators,
             ),
         )

@@ -16,6 +16,8 @@ from auditor.model.place import At
 from auditor.model.record import ORGANIZATION
 
 GITHUB, GOCDNEXT, CLUSTER = "github", "gocdnext", "cluster"
+SERVICE_ACCOUNT = "@service-account"
+"""End of the name of a service account in gocdnext."""
 _ROLES = {
     "read": "a person with write access",
     "triage": "a person with write access",
@@ -36,11 +38,9 @@ class Accounts:
             for name in map(str.lower, names):
                 self._declared[name] = self._declared.get(name, frozenset()) | {person}
         self._holders = {
-            f"{system}:{name}": people
-            for name, people in self._declared.items()
-            if not name.startswith(DEPLOY_KEY)
-            for system in (GITHUB, GOCDNEXT, CLUSTER)
+            f"{system}:{name}": people for name, people in self._declared.items() if (system := _guess_system(name))
         }
+        self._unheld = set[Account]()
         self._machines = [pattern.lower() for pattern in audit.scope.machine_accounts]
         self._sets: dict[frozenset[Account], frozenset[Account]] = {}
         self._converted: dict[tuple[str, ...], frozenset[Account]] = {}
@@ -51,7 +51,17 @@ class Accounts:
 
     def people(self) -> People:
         """Return who holds the accounts of all groups that were created."""
-        return People(self._holders)
+        systems: dict[str, set[str]] = {}
+        for account, people in self._holders.items():
+            system, _, name = account.partition(":")
+            if system in {GITHUB, GOCDNEXT} and not self._is_machine(name):
+                for person in people:
+                    systems.setdefault(person, set()).add(system)
+        return People(self._holders, {person: min(own) for person, own in systems.items() if len(own) == 1})
+
+    def has_unheld_account(self, group: Group) -> bool:
+        """Return whether a group contains a machine account or App that no person lists."""
+        return not self._unheld.isdisjoint(group.accounts)
 
     def group(self, name: str, system: str, members: Iterable[str], at: At) -> Group:
         """Return a group with these logins or addresses."""
@@ -121,12 +131,25 @@ class Accounts:
         unread = doubt(f"It is unknown which accounts `{actor}` in {repository} stands for.", hint, at)
         return replace(self.group(f"`{actor}`", GITHUB, [], at), unread=unread)
 
+    def pushing_actor(self, repository: str, actor: str, at: At) -> Group:
+        """Return the accounts behind an actor that can push. A rule can list users and teams without write access."""
+        group = self.actor(repository, actor, at)
+        if actor.startswith(("team ", "user ")):
+            return self.intersection(group, self.role(repository, "write", at))
+        return group
+
     def _find_account(self, system: str, name: str) -> Account:
         name = name.lower()
         account = f"{system}:{name}"
-        if name not in self._declared and (name.endswith("[bot]") or matches_any(self._machines, name)):
+        if name in self._declared:
+            self._holders[account] = self._declared[name]
+        elif self._is_machine(name):
             self._holders[account] = frozenset()
+            self._unheld.add(account)
         return account
+
+    def _is_machine(self, name: str) -> bool:
+        return name.endswith(("[bot]", SERVICE_ACCOUNT)) or matches_any(self._machines, name)
 
     def _read_roles(self, repository: str) -> dict[str, Group] | None:
         identity = f"{repository}#access"
@@ -180,6 +203,14 @@ class Accounts:
                 accounts.add(account)
             else:
                 hint = f"Add `{DEPLOY_KEY}{key.title}` to its holder in `scope.people`."
-                unread += doubt(f"It is unknown who holds the deploy key `{key.title}` of {repository}.", hint, key.at)
+                unread += doubt(f"It is unknown who holds `{DEPLOY_KEY}{key.title}` of {repository}.", hint, key.at)
         name = "a person with a deploy key"
         return Group(name=name, system="key", accounts=self.share(frozenset(accounts)), unread=unread, at=at)
+
+
+def _guess_system(name: str) -> str:
+    """Return the system in which a declared name can be an account that was not read. Empty for deploy keys and for
+    names that only a cluster allows."""
+    if ":" in name or "/" in name:
+        return ""
+    return GOCDNEXT if "@" in name else GITHUB

@@ -16,8 +16,6 @@ from auditor.collect.resolve.services.refs import ANY_REF, ANY_TAG, is_pattern
 from auditor.model.facts import hosting
 from auditor.model.place import At
 
-TAG = "a tag"
-"""Start of the name of a `Branch` that stands for tags."""
 _REQUIREMENTS: frozenset[Requirement] = frozenset(get_args(Requirement))
 _WORKFLOW_PERMISSIONS = "/actions/permissions/workflow"
 _RULE_GAPS = ("branch_rule", "branch.team_approvals", "branch.last_push_approvals")
@@ -54,7 +52,7 @@ class Branches:
         """Return the branches or tags that a reference stands for."""
         ref_type, _, name = ref.partition(" ")
         if ref in {ANY_REF, "branch *", "branch **"}:
-            return [Branch(name=f"any branch{self._label}", writers=self.writers, at=self._at)]
+            return [Branch(name=f"any branch{self._label}", type="branches", writers=self.writers, at=self._at)]
         if ref_type == "tag":
             return [self._tags(name)]
         matching = [other for other in self._production if is_pattern(name) and fnmatchcase(other, name)]
@@ -62,28 +60,32 @@ class Branches:
 
     def _read_branch(self, name: str) -> Branch:
         audit, identity = self._audit, f"{self.repository}@{name}"
-        description = f"a branch `{name}`" if is_pattern(name) else f"`{name}`"
+        description = f"`{name}`{self._label}"
         fact = self._production.get(name)
         if fact is None:
-            return Branch(name=description + self._label, writers=self.writers, unread=self._unread(name), at=self._at)
+            branch = Branch(name=description, writers=self.writers, unread=self._unread(name), at=self._at)
+            return replace(branch, name=f"a branch {description}", type="branches") if is_pattern(name) else branch
         rules: list[hosting.BranchRule] = [rule for _, rule in audit.select("branch_rule", f"{identity}#")]
         reviews = [review for rule in rules for review in rule.reviews]
         strictest = max(reviews, key=lambda review: review.approvals, default=None)
         approvals = strictest.approvals if strictest is not None else 0
         has_owners = self.hosted is None or self.hosted.code_owners_enforced is not False
         branch = Branch(
-            name=description + self._label,
+            name=description,
             writers=self._enough_writers(approvals + 1),
             pushers=self._find_pushers(identity, rules),
             pull_request=bool(reviews),
             approvals=approvals,
             dismisses_stale=any(review.dismisses_stale for review in reviews),
-            last_push=any(review.last_push for review in reviews),
+            last_push=bool(approvals) and any(review.last_push for review in reviews),  # otherwise there is a gap
             code_owner_review=has_owners and any(review.code_owners for review in reviews),
             unread=audit.gaps(identity, *_RULE_GAPS),
             at=strictest.at if strictest is not None else fact.at,
         )
-        return self._with_bypasses(branch, identity, reviews) if reviews else branch
+        if not reviews:
+            return branch
+        branch = self._with_bypasses(_with_required_teams(branch, rules), identity, reviews)
+        return replace(branch, bypasses=(*branch.bypasses, *self._list_possible_bypasses(branch, fact)))
 
     def _unread(self, name: str) -> Unread:
         """Return why the rules of a branch are unknown."""
@@ -110,7 +112,7 @@ class Branches:
             nobody = self._accounts.group("an account that can push", GITHUB, [], rule.at)
             if rule.pushers is None:
                 nobody = replace(nobody, unread=self._audit.gaps(identity, "branch_rule.pushers"))
-            actors = [self._accounts.actor(self.repository, actor, rule.at) for actor in rule.pushers or ()]
+            actors = [self._accounts.pushing_actor(self.repository, actor, rule.at) for actor in rule.pushers or ()]
             groups.append(self._accounts.union(actors or [nobody]))
         return reduce(self._accounts.intersection, groups) if groups else None
 
@@ -120,7 +122,7 @@ class Branches:
             if fact.actor == "workflows":
                 branch = replace(branch, workflows_approve=fact.at)
                 continue
-            group = self._accounts.actor(self.repository, fact.actor, fact.at)
+            group = self._accounts.pushing_actor(self.repository, fact.actor, fact.at)
             if requirements := _REQUIREMENTS.intersection(fact.lets_off):
                 bypasses.append(Bypass(group=group, requirements=requirements, at=fact.at))
             if "further approvals" in fact.lets_off and "approvals" not in fact.lets_off:
@@ -136,10 +138,38 @@ class Branches:
             bypasses.append(Bypass(group=replace(group, unread=unread), requirements=_REQUIREMENTS, at=branch.at))
         return replace(branch, bypasses=tuple(bypasses), workflows_unread=of_workflows)
 
+    def _list_possible_bypasses(self, branch: Branch, fact: hosting.Branch) -> Iterator[Bypass]:
+        """Yield the bypasses that exist only in the open run."""
+        for possible in fact.possible_bypasses:
+            group = self._accounts.pushing_actor(self.repository, possible.actor, possible.at)
+            reason = f"GitHub does not show whether all rules of {branch.name} apply to custom roles and listed actors."
+            hint = 'Turn on "Do not allow bypassing the above settings", and let nobody bypass pull requests.'
+            requirements = _REQUIREMENTS.intersection(possible.requirements)
+            yield self._as_possible(group, requirements, doubt(reason, hint, possible.at), possible.at)
+        for bypass in branch.bypasses:
+            remaining = _REQUIREMENTS - bypass.requirements
+            if (
+                branch.last_push
+                and "approvals" not in remaining
+                and {"pull request", "last push approved"} <= remaining
+            ):
+                reason = (
+                    "GitHub does not document whether the last push needs an approval if no approvals are required."
+                )
+                unread = doubt(reason, "Also require an approval in the rule for the last push.", bypass.at)
+                requirements = bypass.requirements | {"last push approved"}
+                yield self._as_possible(bypass.group, requirements, unread, bypass.at)
+
+    def _as_possible(self, group: Group, requirements: frozenset[Requirement], unread: Unread, at: At) -> Bypass:
+        """Return a bypass that no person has in the closed run. A group without people also has none in the open run."""
+        if group.unread or self._accounts.list_people(group):
+            group = replace(group, accounts=frozenset(), unread=unread)
+        return Bypass(group=group, requirements=requirements, at=at)
+
     def _tags(self, pattern: str) -> Branch:
         """Return the tags that match a pattern. Rules are known only for the formats of existing release tags."""
-        name = TAG if f"tag {pattern}" == ANY_TAG else f"{TAG} `{pattern}`"
-        tags = Branch(name=name + self._label, writers=self.writers, at=self._at)
+        name = "a tag" if f"tag {pattern}" == ANY_TAG else f"a tag `{pattern}`"
+        tags = Branch(name=name + self._label, type="tags", writers=self.writers, at=self._at)
         unread = self.unhosted or self._audit.gaps(self.repository, "tag_rule", "hosted_repository.release_tags")
         examples = [tag for tag in (self.hosted and self.hosted.release_tags) or () if fnmatchcase(tag, pattern)]
         rules: list[hosting.TagRule] = [rule for _, rule in self._audit.select("tag_rule", f"{self.repository}#tags/")]
@@ -158,4 +188,16 @@ class Branches:
     def _list_taggers(self) -> Iterator[Group]:
         for _, fact in self._audit.select("tag_bypass", f"{self.repository}#tags/"):
             if not {"no new tags", "no moved tags"}.isdisjoint(fact.lets_off):
-                yield self._accounts.actor(self.repository, fact.actor, fact.at)
+                yield self._accounts.pushing_actor(self.repository, fact.actor, fact.at)
+
+
+def _with_required_teams(branch: Branch, rules: list[hosting.BranchRule]) -> Branch:
+    """Return a branch whose reviews prove no number if teams must approve, because the count does not include them."""
+    with_teams = [max(rule.reviews, key=lambda review: review.approvals) for rule in rules if rule.required_teams]
+    if not with_teams:
+        return branch
+    reason = f"A ruleset for {branch.name} requires approvals of certain teams, which `auditor` does not count."
+    unread = doubt(reason, "Require enough approvals for every pull request, or use code owners.", with_teams[0].at)
+    if all(review.approvals for review in with_teams):  # a bypass of the approvals then includes these rulesets
+        return replace(branch, reviews_unread=unread)
+    return replace(branch, unread=(*branch.unread, *unread))

@@ -7,14 +7,17 @@ from collections.abc import Iterator, Sequence
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import DirectAccess, Fix, Gate, Group, Unread
-from auditor.collect.resolve.services.accounts import GOCDNEXT
+from auditor.collect.resolve.services.accounts import GOCDNEXT, SERVICE_ACCOUNT
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.repository import Repository
 from auditor.model.facts.ci_server import ServerGate, ServerProject
 from auditor.model.place import At
 
 NOT_EVALUATED = "permissions and settings on the gocdnext server"
-_SERVICE_ACCOUNT = "@service-account"
+GATE_LIMITS = (
+    "notifications of gocdnext, which can receive secrets after a rejected approval gate",
+    "new projects in gocdnext, which the compliance policy of a framework does not cover",
+)
 _HINT = "Set `url` in `sources.gocdnext`, and provide the token of an administrator."
 
 
@@ -43,7 +46,7 @@ class CiServer:
     def find_approvers(self, groups: Sequence[str], users: Sequence[str], at: At) -> Group:
         """Return who can approve a gate. Without lists, every maintainer can."""
         maintainers = self.role("maintainer", at)
-        people = frozenset(account for account in maintainers.accounts if not account.endswith(_SERVICE_ACCOUNT))
+        people = frozenset(account for account in maintainers.accounts if not account.endswith(SERVICE_ACCOUNT))
         maintainers = replace(maintainers, accounts=self._accounts.share(people))
         listed = [self._find_group(f"groups/{name}", f"a member of `{name}`", at) for name in groups if name]
         for user in users:
@@ -69,7 +72,7 @@ class CiServer:
         at = self.projects[0].at if self.projects else self._repository.at
         name = self.identity.rpartition("/")[2] or "gocdnext"
         maintainers = self.role("maintainer", at)
-        text = "Add the approval gate with a compliance policy, and give the role `maintainer` only to approvers."
+        text = "Remove the roles `maintainer` and `admin` in gocdnext from all people. Both allow sending a pipeline."
         fix = Fix(control="pipelines.definition_drift", text=text, at=maintainers.at)
         yield DirectAccess(type="CI server", name=name, group=maintainers, gates=self.enforced, fix=fix)
         server = self._audit.facts["ci_server"].get(self.identity)

@@ -10,7 +10,6 @@ from auditor.analysis.people.permissions import Job
 from auditor.collect.resolve.services import ci_server, clusters
 from auditor.collect.resolve.services.accounts import Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
-from auditor.collect.resolve.services.branches import TAG
 from auditor.collect.resolve.services.gitops import GitOps
 from auditor.collect.resolve.services.gocdnext import add_gocdnext_job
 from auditor.collect.resolve.services.handovers import Handovers
@@ -26,6 +25,7 @@ from auditor.model.facts.services import Administrators
 
 _UNREAD_PIPELINES = ("pipeline", "job", "repository.other_pipelines")
 _IMAGES = "who can publish the images that are deployed"
+_UNHELD = "who can use the machine accounts and Apps that no person lists in `scope.people`"
 
 
 class PathFinder:
@@ -63,6 +63,8 @@ class PathFinder:
         if paths.at is not None and paths.namespaces:
             paths.direct += self._clusters.list_access(paths.namespaces, paths.at)
             paths.not_evaluated.update([] if self._clusters.is_evaluated else [clusters.NOT_EVALUATED])
+        if any(map(self.accounts.has_unheld_account, paths.list_groups())):
+            paths.not_evaluated.add(_UNHELD)
         admins = self.accounts.role(repository.branches.repository, "admin", repository.at)
         paths.administrators.insert(0, Administrators(system="GitHub", people=self.accounts.list_people(admins)))
         return paths
@@ -84,6 +86,7 @@ class PathFinder:
         paths.administrators.append(Administrators(system="gocdnext", people=people))
         if server.is_configured:
             paths.direct += server.list_direct_access()
+            paths.gate_limits.update(ci_server.GATE_LIMITS if any(not gate.unread for gate in server.enforced) else ())
         else:
             paths.not_evaluated.add(ci_server.NOT_EVALUATED)
 
@@ -108,7 +111,7 @@ def _add_tag_creations(paths: ServicePaths, jobs: Mapping[str, pipelines.Job], r
     exposed = [job for job in creators if job.product == "GitHub Actions" and job.secrets and not job.environment]
     source = branches.resolve(ANY_REF)[0] if exposed else branches.default
     creator = next(iter(exposed or creators), None)
-    for job in [job for job in paths.jobs if job.source.name.startswith(TAG) and job.source.pushers is not None]:
+    for job in [job for job in paths.jobs if job.source.type == "tags" and job.source.pushers is not None]:
         who = f"job `{creator.name}`" if creator else "a program"
         reason = f"It is unknown whether {who} can create the tags that deploy."
         hint = "Store its token in an environment that only production branches can use."

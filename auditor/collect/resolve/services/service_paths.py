@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from msgspec import Struct
 
-from auditor.analysis.people.permissions import DirectAccess, Job, Unread
+from auditor.analysis.people.permissions import DirectAccess, Group, Job, Unread
 from auditor.model.facts.services import Administrators
 from auditor.model.place import At
 
@@ -20,10 +22,20 @@ class ServicePaths(Struct):
     namespaces: set[str] = set()
     """Production namespaces that the service deploys to. See also `clusters.SOME_NAMESPACE`."""
     not_evaluated: set[str] = set()
+    gate_limits: set[str] = set()
+    """Paths around the gates that a server keeps. They are not evaluated, and matter only if 1 person is not enough."""
     administrators: list[Administrators] = []
     unread: Unread = ()
     """Why there may be jobs that change production."""
     _keys: set[object] = set()
+
+    def list_groups(self) -> Iterator[Group]:
+        """Yield the groups that can push, bypass rules, start jobs, approve them or change production directly."""
+        for job in self.jobs:
+            for branch in filter(None, (job.source, job.definition)):
+                yield from filter(None, (branch.writers, branch.pushers, *(entry.group for entry in branch.bypasses)))
+            yield from filter(None, (job.starters, *(group for g in job.gates for group in (g.approvers, g.bypass))))
+        yield from (access.group for access in self.direct)
 
     def add(self, job: Job, pipeline: str = "") -> None:
         """Add a job, unless an earlier job of the same pipeline needs the same actions."""
