@@ -219,7 +219,8 @@ class _Anonymizer:
         """Replace an account of a person. In a cluster, its name can be a URL or an ARN. Groups are kept."""
         if name == "*" or name.startswith(("group:", "system:")):
             return name
-        return self.pseudonym(name) if "/" in name and ":" in name else self.replace_actor(name)
+        is_url = "/" in name and ":" in name and not name.startswith(_DEPLOY_KEY)
+        return self.pseudonym(name) if is_url else self.replace_actor(name)
 
     def pseudonym(self, name: str) -> str:
         """Return the pseudonym of a person."""

@@ -78,6 +78,17 @@ def test_a_person_without_a_declared_login_can_have_one(evidence):
     assert any("`scope.people`" in gap.hint for gap in gaps)
 
 
+def test_the_policy_of_one_project_does_not_protect_another(tmp_path):
+    files = pipeline("prod", "manual") | pipeline("other", "manual")
+    complete = with_server(collect(tmp_path, files, github(), people=PEOPLE), enforced=3)
+    project = complete.server_project[f"{PAY}#projects/pay"]
+    projects = {**complete.server_project, f"{PAY}#projects/other": replace(project, name="other")}
+    gates = {**complete.server_gate, f"{PAY}#other/_compliance": complete.server_gate[f"{PAY}#prod/_compliance"]}
+
+    assert count_again(complete, server_project=projects)[0][PAY].least == 1
+    assert count_again(complete, server_project=projects, server_gate=gates)[0][PAY].least == 3
+
+
 def test_a_label_lowers_the_approvals_of_a_pull_request(tmp_path):
     gate = {"approver_groups": ["release", "release"], "required": 2, "quorum_by_label": {"hotfix": 1}}
     evidence = collect(tmp_path, pipeline("prod", "pull_request", gate), github(), people=PEOPLE)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from msgspec.structs import replace
 
@@ -22,9 +22,9 @@ _HINT = "Set `url` in `sources.gocdnext`, and provide the token of an administra
 
 
 class CiServer:
-    """The server of one repository."""
+    """The server of one repository. `pipelines`: the IDs of its pipelines that change production."""
 
-    def __init__(self, repository: Repository) -> None:
+    def __init__(self, repository: Repository, pipelines: Collection[str]) -> None:
         self._repository, self._audit, self._accounts = repository, repository.audit, repository.accounts
         audit, name = self._audit, repository.name
         self.projects: list[ServerProject] = [project for _, project in audit.select("server_project", f"{name}#")]
@@ -35,7 +35,7 @@ class CiServer:
         own = [server for server in servers if len(servers) == 1 or any(server.split("/")[2] in uri for uri in uris)]
         self.identity = own[0] if len(own) == 1 else ""
         """ID of the `ci_server`. Empty if it is unknown."""
-        self.enforced = tuple(self._list_enforced_gates()) if self.is_configured else ()
+        self.enforced = tuple(self._list_enforced_gates(pipelines)) if self.is_configured else ()
         """Gates that the server adds to every pipeline."""
 
     def role(self, name: str, at: At) -> Group:
@@ -94,14 +94,24 @@ class CiServer:
         unread = unread or self._unread or doubt(reason, _HINT, unconfigured=not self.is_configured)
         return replace(self._accounts.group(name, GOCDNEXT, [], at), unread=unread)
 
-    def _list_enforced_gates(self) -> Iterator[Gate]:
+    def _list_enforced_gates(self, pipelines: Collection[str]) -> Iterator[Gate]:
         audit, name, at = self._audit, self._repository.name, self._repository.at
         facts: dict[str, ServerGate] = {
-            gate.name: gate for _, gate in audit.select("server_gate", f"{name}#") if gate.enforced
+            identity: gate for identity, gate in audit.select("server_gate", f"{name}#") if gate.enforced
         }
-        for gate in facts.values():
+        for gate in {gate.name: gate for gate in facts.values()}.values():
+            is_everywhere = len(self.projects) < 2 or all(f"{pipeline}/{gate.name}" in facts for pipeline in pipelines)
+            reason = f"The compliance policy with `{gate.name}` may not cover all projects of {name} in gocdnext."
+            unread = () if is_everywhere else doubt(reason, "Apply the policy to all projects.", gate.at)
             approvers = self.find_approvers(gate.groups, gate.approvers, gate.at)
-            yield Gate(name=gate.name, required=gate.required, approvers=approvers, kept_by_server=True, at=gate.at)
+            yield Gate(
+                name=gate.name,
+                required=gate.required,
+                approvers=approvers,
+                kept_by_server=True,
+                unread=unread,
+                at=gate.at,
+            )
         if unread := audit.gaps(name, "server_gate", "server_gate.enforced"):
             approvers = replace(self._accounts.group("an approver", GOCDNEXT, [], at), unread=unread)
             yield Gate(

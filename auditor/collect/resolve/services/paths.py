@@ -70,8 +70,8 @@ class PathFinder:
         return paths
 
     def _add_jobs(self, paths: ServicePaths, selected: list[SelectedJob], repository: Repository) -> None:
-        has_gocdnext = any(item.job.product == "gocdnext" for item in selected)
-        server = ci_server.CiServer(repository) if has_gocdnext else None
+        in_gocdnext = {item.job.pipeline for item in selected if item.job.product == "gocdnext"}
+        server = ci_server.CiServer(repository, in_gocdnext) if in_gocdnext else None
         for item in selected:
             paths.namespaces.update(clusters.list_namespaces(item.changes, self._audit.scope))
             if any(image.trace.kind in {"tag", "input"} for touch in item.changes for image in touch.images):
