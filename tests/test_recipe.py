@@ -16,6 +16,7 @@ from pathlib import Path
 import pytest
 
 from auditor.model import Report
+from auditor.model.control import PEOPLE_CONTROL
 from tests import auditing, real
 
 RECIPE = auditing.FIXTURES / "recipe"
@@ -173,8 +174,11 @@ def report(form: str, version: str, *edits: tuple[str, str, str]) -> Report:
 
 
 def subjects(found: Report, status: str) -> dict[str, list[str]]:
+    """Return the resources with a status by control. The number of people is unknown without GitHub."""
     out: dict[str, list[str]] = {}
     for result in found.results:
+        if (result.control, result.status) == (PEOPLE_CONTROL, "unknown"):
+            continue
         if result.status == status and result.control.partition(".")[0] in FAMILIES:
             out.setdefault(result.control, []).append(result.subject)
     return {control: sorted(paths) for control, paths in out.items()}
