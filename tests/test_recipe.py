@@ -72,6 +72,7 @@ WRONG_ANYWHERE = {
 }
 # require-sbom-and-slsa has a block in braces: no YAML, so what else it would have held, or changed, is not known.
 UNREAD_POLICY = {
+    "credentials.no_direct_access": ["default"],
     "digests.versions_fixed": ["default"],
     "digests.workloads_by_digest": ["default"],
     "rollouts.analysis_can_fail": ["default"],
@@ -348,6 +349,7 @@ def test_the_nearest_form_that_0_93_honours():
         control: ["*"]
         for control in [
             "audit.waivers_sound",
+            "credentials.no_direct_access",
             "digests.versions_fixed",
             "digests.workloads_by_digest",
             "duties.quorum_overrides",
