@@ -108,7 +108,7 @@ def _with_other_code(run: _Run, start: pipelines.Start, item: SelectedJob) -> It
     if item.job.runs_request_code and (start.cause == "comment" or start.event == "pull_request_target"):
         yield replace(run, other_code=True)
         return
-    reason = f"Job `{item.name}` checks out a reference from its event, which may contain code that nobody reviewed."
+    reason = f"Job `{item.name}` checks out a reference from its event, which may contain unreviewed code."
     unread = doubt(reason, "Remove `ref` from `actions/checkout`, so that the job runs its own commit.", item.job.at)
     yield run
     yield replace(run, other_code=True, unread=(*run.unread, *unread))
@@ -137,7 +137,9 @@ def _gates_of(environment: str, repository: Repository) -> tuple[Gate, ...]:
 
 def _list_allowed_refs(entrance: Entrance, protection: Protection | None) -> Iterator[tuple[str, Unread]]:
     """Yield the references that both the credentials and the environment allow, each with why this is unknown."""
-    allowed: list[tuple[str, Unread]] = [(ref, ()) for ref in (protection.refs if protection is not None else [ANY_REF])]
+    allowed: list[tuple[str, Unread]] = [
+        (ref, ()) for ref in (protection.refs if protection is not None else [ANY_REF])
+    ]
     possible = [(ANY_REF, protection.unread)] if protection is not None and protection.unread else []
     for allowed_ref, unread in (*allowed, *possible):
         if (ref := intersect(allowed_ref, entrance.ref)) is not None:
