@@ -27,7 +27,11 @@ def describe_paths(permissions: Permissions, counter: Counter) -> list[Productio
             proven = counter.proven(path.route)
             names = {other.target.name for other in others} - {path.target.name}
             described.append(_describe(path, len(names), size_of(possible), proven or possible, bool(proven)))
-    return sorted(described, key=lambda path: (path.most or TOO_MANY, path.least))
+    distinct: dict[object, ProductionPath] = {}
+    for entry in sorted(described, key=lambda path: (path.most or TOO_MANY, path.least)):
+        # Paths that are not proven can differ only in the evidence that they depend on.
+        distinct.setdefault(id(entry) if entry.most else (entry.summary, entry.trigger, entry.at), entry)
+    return list(distinct.values())
 
 
 def _trigger(path: Path) -> str:

@@ -138,6 +138,8 @@ class Job(Struct, frozen=True, kw_only=True, cache_hash=True):
     """Branch from which the CI system reads the pipeline file. None if no file can change the job."""
     definition_owners: Owners = (None,)
     """Code owners of the pipeline files."""
+    needs_edit: bool = False
+    """Whether no trigger starts the job for `source`, so that the change must add one to the pipeline file."""
     unread: Unread = ()
     """If not empty, the job exists only in the open run."""
     at: At

@@ -86,10 +86,10 @@ def list_routes(permissions: Permissions) -> list[Route]:
 
 @lru_cache(maxsize=256)
 def paths_through(job: Job) -> tuple[Path, ...]:
-    """Return the paths through a job. The first one is the regular deployment."""
+    """Return the paths through a job. The first one is the regular deployment, if there is one."""
     routes = [
         Route(change=change, starters=(job.starters,), gates=job.gates, unread=job.unread)
-        for change in _list_changes(job.source, job.owners)
+        for change in (() if job.needs_edit else _list_changes(job.source, job.owners))
     ]
     paths = [Path("job", route, job) for route in routes]
     if job.definition:

@@ -18,6 +18,8 @@ from auditor.reports.words import SIGNS, one_line, plural, shorten_list
 
 MOST_NAMES = 3
 """Maximum number of services that a row of the overview names."""
+MOST_DETAILED = 3
+"""If a service has more paths, those that are not proven are listed without their steps."""
 
 
 def overview(report: Report, width: int, explain: str, *, verbose: bool = False) -> Iterator[Line]:
@@ -81,11 +83,14 @@ def all_paths(report: Report, row: services.Row) -> Iterator[Line]:
     )
     if waiver := shared.describe_waiver(report, row.result):
         yield Line(Text.assemble(("Waiver: ", "dim"), waiver), 2, 2)
-    for path in service.paths:
+    detailed = max(sum(1 for path in service.paths if path.most), 1)
+    detailed = len(service.paths) if len(service.paths) <= MOST_DETAILED else detailed
+    for path in service.paths[:detailed]:
         yield EMPTY
         number = services.describe_interval(path.least, path.most)
         yield Line(Text.assemble((f"{number}: ", "bold"), services.describe_path(path)), 0, 2)
         yield from steps(report, path)
+    yield from _possible_paths(report, service.paths[detailed:])
     yield from _fixes(report, service)
     if causes := services.unread(report).get(row.name):
         yield EMPTY
@@ -93,6 +98,21 @@ def all_paths(report: Report, row: services.Row) -> Iterator[Line]:
         for cause in causes:
             yield Line(Text(f"- {shared.sentence(cause)}"), 2, 2)
     yield from _limits([row])
+
+
+def _possible_paths(report: Report, paths: list[ProductionPath]) -> Iterator[Line]:
+    """Yield paths that are not proven, without their steps. Paths through the same job share one location."""
+    by_job: dict[tuple[str, At], list[ProductionPath]] = {}
+    for path in paths:
+        by_job.setdefault((path.name, path.at), []).append(path)
+    if paths:
+        yield EMPTY
+        yield Line(Text("Other paths, which depend on evidence that could not be read:", "bold"), 0, 2)
+    for (_, at), group in by_job.items():
+        yield _location(report, at, 2)
+        for path in group:
+            summary = one_line(path.summary).removeprefix("Not proven: ")
+            yield Line(Text(f"- {services.describe_interval(path.least, path.most)}: {summary}"), 2, 2)
 
 
 def _fixes(report: Report, service: Service) -> Iterator[Line]:

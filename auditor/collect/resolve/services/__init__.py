@@ -22,8 +22,9 @@ from auditor.analysis.people import count_people
 from auditor.analysis.people.permissions import Permissions, Unread
 from auditor.collect.resolve.services.audit import Audit
 from auditor.collect.resolve.services.paths import PathFinder
-from auditor.model.facts.services import Service
+from auditor.model.facts.services import ProductionPath, Service
 from auditor.model.gap import Gap
+from auditor.model.place import At
 
 __all__ = ["Audit", "resolve_services"]
 
@@ -43,12 +44,15 @@ def _count_services(audit: Audit) -> Iterator[tuple[str, Service] | Gap]:
     services = [finder.find(repository) for repository in audit.repositories_in_scope()]
     people = finder.accounts.people()  # it is complete only after all groups were created
     for paths in services:
-        lacks_github = any(gap.unconfigured for gap in audit.explain_unhosted(paths.repository))
+        unhosted = audit.explain_unhosted(paths.repository)
+        lacks_github = any(gap.unconfigured for gap in unhosted)
         if paths.at is None:
             yield from _copy_gaps(paths.unread, "service", paths.repository, lacks_github=lacks_github)
             continue
         count = count_people(Permissions(people=people, jobs=tuple(paths.jobs), direct=tuple(paths.direct)))
-        yield from _copy_gaps(count.unread, "service.exact", paths.repository, lacks_github=lacks_github)
+        # Without GitHub, reading it is the next step: no other evidence can prove that the service passes.
+        unread = unhosted if count.unread and lacks_github else count.unread
+        yield from _copy_gaps(unread, "service.exact", paths.repository, lacks_github=lacks_github)
         yield (
             paths.repository,
             Service(
@@ -56,7 +60,7 @@ def _count_services(audit: Audit) -> Iterator[tuple[str, Service] | Gap]:
                 least=count.least,
                 most=count.most,
                 exact=None if count.unread else True,
-                paths=count.paths,
+                paths=[_locate_steps(path, paths.at) for path in count.paths],
                 fixes=count.fixes,
                 not_evaluated=sorted(paths.not_evaluated),
                 administrators=paths.administrators,
@@ -64,6 +68,13 @@ def _count_services(audit: Audit) -> Iterator[tuple[str, Service] | Gap]:
         )
     for gap in audit.gaps_outside_repositories("job"):
         yield from _copy_gaps((gap,), "service", gap.path)
+
+
+def _locate_steps(path: ProductionPath, service: At) -> ProductionPath:
+    """Return a path without steps that point to another job. A step without a setting of its own, such as a push to a
+    branch whose rules were not read, has the location of the service."""
+    steps = [replace(step, at=path.at) if step.at == service else step for step in path.steps]
+    return replace(path, steps=steps)
 
 
 def _copy_gaps(gaps: Unread, kind: str, path: str, *, lacks_github: bool = False) -> list[Gap]:

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Job
+from auditor.analysis.people.permissions import Job, Unread
 from auditor.collect.resolve.services import ci_server, clusters
 from auditor.collect.resolve.services.accounts import Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
@@ -14,7 +14,7 @@ from auditor.collect.resolve.services.branches import TAG
 from auditor.collect.resolve.services.gitops import GitOps
 from auditor.collect.resolve.services.gocdnext import add_gocdnext_job
 from auditor.collect.resolve.services.handovers import Handovers
-from auditor.collect.resolve.services.production_jobs import SelectedJob, select_jobs
+from auditor.collect.resolve.services.production_jobs import SelectedJob, rate_as_deployment, select_jobs
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
@@ -48,24 +48,33 @@ class PathFinder:
         senders = {identity: job for identity, job in jobs.items() if job.dispatches}
         locations = [*(item.job.at for item in selected if item.changes), *(fact.at for fact in deployed)]
         if not locations and not senders:
-            paths.unread = (*(gap for item in selected for gap in item.unread), *unread)
+            paths.unread = self._explain_possible(name, selected, unread)
             return paths
         paths.at = locations[0] if locations else None
         repository = Repository(audit, self.accounts, name, paths.at or next(iter(senders.values())).at)
         self._add_jobs(paths, selected, repository)
-        self._add_dispatches(paths, senders, repository)
+        dispatches = self._add_dispatches(paths, senders, repository)
         self._gitops.add_paths(paths, selected, jobs, repository)
         if unread := (*unread, *self._gitops.unread.get("", ())):
             source = repository.branches.resolve(ANY_REF)[0]
             paths.add(Job(name="(unread files)", source=source, trigger=ON_PUSH, unread=unread, at=repository.at))
         _add_tag_creations(paths, jobs, repository)
-        paths.unread = tuple(gap for job in paths.jobs for gap in job.unread)
+        paths.unread = self._explain_possible(name, [*selected, *dispatches], unread)
         if paths.at is not None and paths.namespaces:
             paths.direct += self._clusters.list_access(paths.namespaces, paths.at)
             paths.not_evaluated.update([] if self._clusters.is_evaluated else [clusters.NOT_EVALUATED])
         admins = self.accounts.role(repository.branches.repository, "admin", repository.at)
         paths.administrators.insert(0, Administrators(system="GitHub", people=self.accounts.list_people(admins)))
         return paths
+
+    def _explain_possible(self, name: str, selected: list[SelectedJob], unread: Unread) -> Unread:
+        """Return why a repository may be a service. Without GitHub, the gaps do not affect the exit code, so those of
+        the most likely deployments are enough."""
+        possible = [item for item in selected if item.unread]
+        if possible and any(gap.unconfigured for gap in self._audit.explain_unhosted(name)):
+            best = max(rate_as_deployment(item.name) for item in possible)
+            possible = [item for item in possible if rate_as_deployment(item.name) == best]
+        return (*(gap for item in possible for gap in item.unread), *unread)
 
     def _add_jobs(self, paths: ServicePaths, selected: list[SelectedJob], repository: Repository) -> None:
         has_gocdnext = any(item.job.product == "gocdnext" for item in selected)
@@ -89,8 +98,9 @@ class PathFinder:
 
     def _add_dispatches(
         self, paths: ServicePaths, senders: Mapping[str, pipelines.Job], repository: Repository
-    ) -> None:
-        """Add the jobs that start a deployment in another repository."""
+    ) -> list[SelectedJob]:
+        """Add the jobs that start a deployment in another repository, and return them."""
+        added = []
         for identity, job in senders.items():
             for dispatch in job.dispatches:
                 for gates, unread, changes in self._handovers.follow(identity, dispatch):
@@ -98,6 +108,8 @@ class PathFinder:
                     add_workflow_job(paths, sender, repository, self._credentials, gates)
                     paths.namespaces.update(clusters.list_namespaces(changes, self._audit.scope))
                     paths.at = paths.at or (None if unread else job.at)
+                    added.append(sender)
+        return added
 
 
 def _add_tag_creations(paths: ServicePaths, jobs: Mapping[str, pipelines.Job], repository: Repository) -> None:

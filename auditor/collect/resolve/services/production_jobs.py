@@ -8,7 +8,7 @@ from msgspec import Struct
 
 from auditor.analysis.people.permissions import Unread
 from auditor.analysis.production.declared import matches_any, on_production
-from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.model.configuration import Scope
@@ -16,6 +16,7 @@ from auditor.model.facts.actions import Secret, Touch
 from auditor.model.facts.pipelines import Job
 
 _SIGNING_PREFIX = "COSIGN_"
+_DEPLOYS, _PRODUCTION = 1, 2
 _HINT = "Remove the secret from the job, or give it another name if it has no access to production."
 
 
@@ -71,7 +72,22 @@ def _find_unknown_target(identity: str, job: Job, audit: Audit) -> Unread:
         touch.namespace is None and touch.verb != "observe" and not names_other_environment(touch.environment)
         for touch in job.touches
     )
-    return audit.gaps_around(identity, "job.touches.namespace") if is_unknown else ()
+    return audit.gaps_around(identity, "job.touches.namespace") if is_unknown else _find_unread_deployment(job)
+
+
+def _find_unread_deployment(job: Job) -> Unread:
+    """Return a reason if a job with credentials runs an unknown command such as `./deploy.py prod`."""
+    has_credentials = job.id_tokens or any(not is_public_name(secret.name) for secret in job.secrets)
+    for remark in job.unread if has_credentials and not names_other_environment(job.environment) else ():
+        if rate_as_deployment(remark.message) == _DEPLOYS + _PRODUCTION:
+            reason = f"Job `{job.name}` may deploy to production: {remark.message.rstrip('.')}."
+            return doubt(reason, "Run the deployment tool directly in the job, or in a shell script.", remark.at)
+    return ()
+
+
+def rate_as_deployment(text: str) -> int:
+    """Return how strongly the words of a name or command indicate a deployment to production."""
+    return _DEPLOYS * ("deploy" in text.lower()) + _PRODUCTION * names_production(text)
 
 
 def _select_holders(
@@ -94,6 +110,8 @@ def _select_holders(
             reason = f"It is unknown whether the secret `{secret.name}` of job `{job.name}` can change production."
             is_proven = is_used and (is_declared or not is_workflow)
             unread = _find_rejection(job, audit) if is_proven else doubt(reason, _HINT, secret.at)
+            if not is_proven and job.unknown_environment:  # the secret may belong to this environment
+                unread = audit.gaps_around(identity, "job.gates") or unread
             found.append(SelectedJob(identity, job, secret=secret, unread=unread))
         if found:
             yield min(found, key=lambda item: bool(item.unread))

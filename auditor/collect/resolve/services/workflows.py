@@ -35,6 +35,8 @@ class _Run(Struct, frozen=True):
     """Whether no person counts as the starter, so that "Prevent self-review" excludes nobody."""
     other_code: bool = False
     """Whether the job checks out the code of any branch or pull request."""
+    needs_edit: bool = False
+    """Whether the change must add the trigger."""
     unread: Unread = ()
 
 
@@ -169,7 +171,7 @@ def _build_jobs(
     matching = [(run, ref) for run, ref in matching if run.ref != ANY_REF or allowed == ANY_REF]
     # without a matching trigger, the change adds one
     fallback = [] if any(ref == allowed for _, ref in matching) or (matching and allowed == ANY_REF) else [allowed]
-    for run, ref in (*matching, *((_Run(ref, ON_PUSH), ref) for ref in fallback)):
+    for run, ref in (*matching, *((_Run(ref, ON_PUSH, needs_edit=True), ref) for ref in fallback)):
         gates = tuple(replace(gate, excludes="") if run.by_machine else gate for gate in template.gates)
         for branch in resolve(ref):
             source = branches.resolve(ANY_REF)[0] if run.other_code else branch
@@ -180,6 +182,7 @@ def _build_jobs(
                 definition=definition,
                 protected=branches.default if definition.fix is not None else None,
                 trigger=run.trigger,
+                needs_edit=run.needs_edit,
                 starters=source.writers if run.needs_starter or run.trigger == MANUALLY else None,
                 gates=gates,
                 unread=(*template.unread, *run.unread),

@@ -1,0 +1,77 @@
+"""What is reported if the files do not prove a number: the reasons, and the paths that may exist."""
+
+from tests.services.cases import DISPATCH, OWNED, PRODUCTION, guarded, owners
+from tests.services.organization import PAY, WITH_SECRET, collect, interval, workflow
+
+SCRIPT = [
+    {"run": 'echo "$KEY" > key', "env": {"KEY": "${{ secrets.VAULT_KEY }}"}},
+    {"run": "python ./deploy.py prod"},
+]
+ON_LIVE = {"push": {"branches": ["live"]}}
+
+
+def reasons(evidence, kind):
+    return [gap.reason for gap in evidence.gaps if gap.kind == kind]
+
+
+def call(name):
+    job = {"uses": f"other-org/shared/.github/workflows/{name}.yml@v1", "secrets": "inherit"}
+    return {f"pay/.github/workflows/{name}.yml": {"on": {"push": {}}, "jobs": {"run": job}}}
+
+
+def test_an_unknown_command_that_names_production_may_deploy(tmp_path):
+    evidence = collect(tmp_path, workflow(SCRIPT))
+
+    [reason] = reasons(evidence, "service")
+    assert "`python ./deploy.py prod`" in reason
+
+
+def test_an_unknown_command_for_staging_does_not_deploy(tmp_path):
+    assert not reasons(collect(tmp_path, workflow([SCRIPT[0], {"run": "python ./deploy.py staging"}])), "service")
+
+
+def test_an_unknown_deployment_prevents_a_pass(tmp_path):
+    assert interval(collect(tmp_path, PRODUCTION | workflow(SCRIPT, name="other.yml"), guarded())) == (1, 2)
+
+
+def test_without_github_the_only_reason_is_github(tmp_path):
+    [reason] = reasons(collect(tmp_path, PRODUCTION | call("lint")), "service.exact")
+
+    assert "on GitHub were not read" in reason
+
+
+def test_the_most_likely_deployment_is_the_reason(tmp_path):
+    [reason] = reasons(collect(tmp_path, call("lint") | call("deploy") | call("scan")), "service")
+
+    assert "deploy.yml" in reason
+
+
+def test_the_reason_for_a_dispatch_is_its_receiver(tmp_path):
+    [reason] = reasons(collect(tmp_path, workflow(DISPATCH, environment="production")), "service")
+
+    assert "my-org/gitops" in reason
+
+
+def test_a_job_does_not_start_for_a_branch_that_its_triggers_exclude(tmp_path):
+    paths = collect(tmp_path, workflow(on=ON_LIVE, environment="production")).service[PAY].paths
+
+    assert {path.type for path in paths if "`main`" in path.summary} == {"job file"}
+
+
+def test_a_new_trigger_needs_the_owners_of_the_workflow(tmp_path):
+    files = workflow(on=ON_LIVE, environment="production") | owners("/.github/ @my-org/sre")
+
+    assert interval(collect(tmp_path, files, guarded(rules=OWNED))) == (2, 2)
+
+
+def test_steps_point_to_the_workflow_of_their_path(tmp_path):
+    paths = collect(tmp_path, PRODUCTION | workflow(name="other.yml", environment="production")).service[PAY].paths
+
+    assert len({path.at.source for path in paths}) == 2
+    assert all(step.at.source == path.at.source for path in paths for step in path.steps)
+
+
+def test_a_path_that_is_not_proven_is_listed_once(tmp_path):
+    paths = collect(tmp_path, workflow(WITH_SECRET, environment="production")).service[PAY].paths
+
+    assert len({path.summary for path in paths}) == len(paths) > 1
