@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="auditor my-org: 93 of 104 controls evaluated" tests="478" failures="88" errors="29">
+<testsuites name="auditor my-org: 95 of 106 controls evaluated" tests="483" failures="89" errors="29">
   <testsuite name="Image signatures" tests="41" failures="7" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
     <testcase classname="signatures.admission_policy" name="production/prod|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
 kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod`.
@@ -848,7 +848,7 @@ How to fix it: Build and attest the image in a workflow of another repository, a
     <testcase classname="attestations.isolated_builder" name="my-org/pay#release/attest-slsa (design)"/>
     <testcase classname="attestations.isolated_builder" name="my-org/shop#release/attest-slsa (design)"/>
   </testsuite>
-  <testsuite name="Separation of duties" tests="78" failures="15" errors="11" skipped="5" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Separation of duties" tests="81" failures="16" errors="11" skipped="5" timestamp="2026-11-24T14:30:00">
     <testcase classname="duties.gate_quorum" name="my-org/shop#prod/deploy-prod (design)"><failure message="Too few people are needed to approve changes to production. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`." type="critical">Too few people are needed to approve changes to production
 my-org/shop/.gocdnext/prod.yaml:14: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
 my-org/shop/.gocdnext/prod.yaml:22: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
@@ -954,6 +954,9 @@ How to fix it: Have commit 60908a6 reviewed now, and record the result as a waiv
         requested_by: REQUESTER
         approved_by: APPROVER
         expires: 2027-06-30</failure></testcase>
+    <testcase classname="duties.two_people_at_least" name="my-org/shop (design)"><failure message="One person can bring unreviewed code to production. 1 person is enough to change production, but 2 are required. An administrator bypasses the rules of `main` to add a change without a review, and `main/deploy-preview` runs without an approval gate." type="high">One person can bring unreviewed code to production
+my-org/shop/.gocdnext/main.yaml:33: 1 person is enough to change production, but 2 are required. An administrator bypasses the rules of `main` to add a change without a review, and `main/deploy-preview` runs without an approval gate.
+How to fix it: Do not allow an administrator to bypass the rules of `main`. After this fix, a change needs 1 or 2 people, depending on evidence that could not be read.</failure></testcase>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Only dedicated production pipelines change production
 pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/shop#prod/smoke-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Only dedicated production pipelines change production
@@ -1020,6 +1023,8 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="duties.no_direct_pushes" name="my-org/shop@main/09c1b67427ec (operation)"/>
     <testcase classname="duties.no_gate_bypass" name="my-org/mail#deployments/802 (operation)"/>
     <testcase classname="duties.no_gate_bypass" name="my-org/mail#deployments/803 (operation)"/>
+    <testcase classname="duties.two_people_at_least" name="my-org/mail (design)"/>
+    <testcase classname="duties.two_people_at_least" name="my-org/pay (design)"/>
     <testcase classname="duties.dismissal_restricted" name="my-org/mail@main (implementation)"/>
     <testcase classname="duties.dismissal_restricted" name="my-org/pay@main (implementation)"/>
     <testcase classname="duties.dismissal_restricted" name="my-org/shop@main (implementation)"/>
@@ -1203,7 +1208,7 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="pipelines.production_manual_only" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url or the run history on GitHub, which is not supported">not evaluated: requires sources.gocdnext.url or the run history on GitHub, which is not supported</skipped></testcase>
     <testcase classname="pipelines.reviewed_definition_only" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
   </testsuite>
-  <testsuite name="Credentials" tests="73" failures="5" errors="9" skipped="3" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Credentials" tests="75" failures="5" errors="9" skipped="4" timestamp="2026-11-24T14:30:00">
     <testcase classname="credentials.not_on_argv" name="my-org/shop#prod/smoke-prod (design)"><failure message="Secrets can leak through process lists, logs or image history. Job `smoke-prod` passes secret `PROD_SMOKE_TOKEN` as a command-line argument: `curl -fsS --retry 5 -H Authorization: Bearer ${PROD_SMOKE_TOKEN} https://shop.example.com/healthz`." type="high">Secrets can leak through process lists, logs or image history
 my-org/shop/.gocdnext/prod.yaml:91: Job `smoke-prod` passes secret `PROD_SMOKE_TOKEN` as a command-line argument: `curl -fsS --retry 5 -H Authorization: Bearer ${PROD_SMOKE_TOKEN} https://shop.example.com/healthz`.
 How to fix it: Pass the secret through standard input, a file or an environment variable.
@@ -1290,6 +1295,7 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
 pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="credentials.least_privilege" name="production/User/prod-deployer@my-prod.iam.gserviceaccount.com (implementation)"/>
     <testcase classname="credentials.least_privilege" name="production/prod-shop/ServiceAccount/deployer (implementation)"/>
+    <testcase classname="credentials.no_direct_access" name="production (implementation)"/>
     <testcase classname="credentials.not_on_argv" name="my-org/mail#deploy.yml/deploy (design)"/>
     <testcase classname="credentials.not_on_argv" name="my-org/pay#main/_notify_0 (design)"/>
     <testcase classname="credentials.not_on_argv" name="my-org/pay#main/build (design)"/>
@@ -1344,6 +1350,7 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="credentials.trust_condition" name="my-org/pay/infra/trust.tf#google_service_account_iam_member.deployer (design)"/>
     <testcase classname="credentials.workload_identity" name="my-org/mail#deploy.yml/deploy (design)"/>
     <testcase classname="credentials.workload_identity" name="my-org/pay#prod/deploy-prod (design)"/>
+    <testcase classname="credentials.no_direct_access" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
     <testcase classname="credentials.auth_enabled" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
     <testcase classname="credentials.rotated" name="* (implementation)"><skipped message="not evaluated: requires `secrets: true` under sources.kubernetes">not evaluated: requires `secrets: true` under sources.kubernetes</skipped></testcase>
     <testcase classname="credentials.server_secrets_rotated" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
