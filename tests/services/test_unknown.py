@@ -75,3 +75,12 @@ def test_a_path_that_is_not_proven_is_listed_once(tmp_path):
     paths = collect(tmp_path, workflow(WITH_SECRET, environment="production")).service[PAY].paths
 
     assert len({path.summary for path in paths}) == len(paths) > 1
+
+
+def test_a_job_does_not_start_for_a_branch_that_its_condition_excludes(tmp_path):
+    files = workflow(on={"push": {"branches": ["next", "live"]}}, **{"if": "github.ref == 'refs/heads/live'"})
+
+    summaries = " ".join(path.summary for path in collect(tmp_path, files).service[PAY].paths)
+
+    assert "`live`" in summaries
+    assert "`next`" not in summaries

@@ -33,7 +33,7 @@ from auditor.collectors.github_actions.legs import EnvironmentLegs, divide_by_en
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.other_repositories import OtherRepositories
 from auditor.collectors.github_actions.permissions import list_token_writes, permissions_of
-from auditor.collectors.github_actions.pipelines import Pipeline, running_jobs
+from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_branches, running_jobs
 from auditor.collectors.github_actions.possible_deployment import PossibleDeployment
 from auditor.collectors.github_actions.references import TAG_VARIABLES, reference_finder
 from auditor.collectors.github_actions.secrets import list_secrets
@@ -332,6 +332,7 @@ def _build_job(
             runs_request_code=_runs_request_code(job, pipeline),
             excludes_forks=node.id
             not in running_jobs(pipeline.graph.nodes, msgspec.structs.replace(pipeline.graph.run, by_outsider=True)),
+            excluded_branches=list_excluded_branches(pipeline, node.id),
             token_writes=list_token_writes(node),
             stage="",
             needs=[f"{identity}/{name}" for name in node.needs if name in by_node],

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.collectors.github_actions.events import Event, list_events
 from auditor.collectors.github_actions.expand import FindWorkflow, JobNode, expand_jobs
@@ -79,6 +80,21 @@ def running_jobs(nodes: Mapping[str, JobNode], run: RunContext) -> dict[str, Job
         if is_called and name not in excluded and graph.can_start(name, forced):
             running[name] = node
     return running
+
+
+def list_excluded_branches(pipeline: Pipeline, job: str) -> list[str]:
+    """Return the branches that a `push` trigger names, but for which a job is skipped."""
+    graph = pipeline.graph
+    if all(node.job.condition is None for node in graph.nodes.values()):
+        return []
+    runs = {
+        name: replace(graph.run, events=(replace(event, refs=known(f"refs/heads/{name}")),))
+        for event in pipeline.events
+        if event.name == event.cause == "push" and len(event.trigger.branches) > 1
+        for name in event.trigger.branches
+        if set(name).isdisjoint("*?+[!")
+    }
+    return [name for name, run in runs.items() if job not in running_jobs(graph.nodes, run)]
 
 
 def _signature(nodes: Mapping[str, JobNode], run: RunContext) -> object:

@@ -139,6 +139,8 @@ class Job(Fact, frozen=True, kw_only=True):
     unknown."""
     excludes_forks: bool = False
     """Whether its condition excludes pull requests from forks and comments by people without write access."""
+    excluded_branches: list[str] = []
+    """Branches that a `push` trigger of the pipeline names, but for which a condition skips the job."""
     token_writes: list[str] = []
     """Permissions with write access that the `GITHUB_TOKEN` of the job has, such as `contents`. `*`: all permissions;
     `default`: the workflow does not define `permissions`. Empty for gocdnext."""

@@ -72,8 +72,9 @@ class PathFinder:
         the most likely deployments are enough."""
         possible = [item for item in selected if item.unread]
         if possible and any(gap.unconfigured for gap in self._audit.explain_unhosted(name)):
-            best = max(rate_as_deployment(item.name) for item in possible)
-            possible = [item for item in possible if rate_as_deployment(item.name) == best]
+            ratings = [(rate_as_deployment(item.name), rate_as_deployment(item.job.name)) for item in possible]
+            best = max(ratings)
+            possible = [item for item, rating in zip(possible, ratings, strict=True) if rating == best]
         return (*(gap for item in possible for gap in item.unread), *unread)
 
     def _add_jobs(self, paths: ServicePaths, selected: list[SelectedJob], repository: Repository) -> None:

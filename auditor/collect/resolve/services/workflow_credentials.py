@@ -61,7 +61,7 @@ class Credentials:
         )
         if secret is not None or job.authentication == "secret" or (job.dispatches and job.secrets):
             name = f"`{secret.name}`" if secret is not None else f"the secrets of `{item.name}`"
-            text = f"Store {name} in an environment that only production branches can use, and use it in the job."
+            text = f"Store {name} in an environment that only production branches can use, and use it in `{item.name}`."
             return [Entrance(ANY_REF, fix=Fix(control="credentials.scoped", text=text, at=(secret or job).at))], ""
         if item.changes and all(touch.commits and not touch.commits[0].repository for touch in item.changes):
             return own, ""  # the rules of the branch also apply to `GITHUB_TOKEN`

@@ -85,7 +85,8 @@ def _list_runs(item: SelectedJob, repository: Repository) -> Iterator[_Run]:
             run = replace(run, unread=repository.audit.gaps_around(job.pipeline, "pipeline.starts.cause"))
         if start.cause == "push":
             names = [name for name in start.branches if not name.startswith("!") and name not in {"*", "**"}]
-            yield from [replace(run, ref=f"branch {name}") for name in names] or [run]
+            running = [name for name in names if name not in job.excluded_branches]
+            yield from [replace(run, ref=f"branch {name}") for name in running] or [run]
         elif start.cause == "tag":
             yield replace(run, ref=ANY_TAG)
         elif start.event == "pull_request":
