@@ -16,6 +16,7 @@ from pathlib import Path
 import pytest
 
 from auditor.model import Report
+from auditor.model.control import PEOPLE_CONTROL
 from tests import auditing, real
 
 RECIPE = auditing.FIXTURES / "recipe"
@@ -71,6 +72,7 @@ WRONG_ANYWHERE = {
 }
 # require-sbom-and-slsa has a block in braces: no YAML, so what else it would have held, or changed, is not known.
 UNREAD_POLICY = {
+    "credentials.no_direct_access": ["default"],
     "digests.versions_fixed": ["default"],
     "digests.workloads_by_digest": ["default"],
     "rollouts.analysis_can_fail": ["default"],
@@ -173,8 +175,11 @@ def report(form: str, version: str, *edits: tuple[str, str, str]) -> Report:
 
 
 def subjects(found: Report, status: str) -> dict[str, list[str]]:
+    """Return the resources with a status by control. The number of people is unknown without GitHub."""
     out: dict[str, list[str]] = {}
     for result in found.results:
+        if (result.control, result.status) == (PEOPLE_CONTROL, "unknown"):
+            continue
         if result.status == status and result.control.partition(".")[0] in FAMILIES:
             out.setdefault(result.control, []).append(result.subject)
     return {control: sorted(paths) for control, paths in out.items()}
@@ -344,6 +349,7 @@ def test_the_nearest_form_that_0_93_honours():
         control: ["*"]
         for control in [
             "audit.waivers_sound",
+            "credentials.no_direct_access",
             "digests.versions_fixed",
             "digests.workloads_by_digest",
             "duties.quorum_overrides",
