@@ -8,7 +8,7 @@ from msgspec import Struct
 
 from auditor.model.comparison import FewerPeople
 from auditor.model.control import PEOPLE_CONTROL, Status
-from auditor.model.facts.services import ProductionPath, ProvenFix, Service
+from auditor.model.facts.services import MOST_PEOPLE, UNREAD_FILES, ProductionPath, ProvenFix, Service
 from auditor.model.report import Report, Result
 from auditor.reports.shared import FAILED, Cause, evidence_location
 from auditor.reports.words import one_line, plural, shorten_list
@@ -16,6 +16,10 @@ from auditor.reports.words import one_line, plural, shorten_list
 TITLE = "People needed to change production"
 NOT_MODELED = (
     "Not modeled: changes of the rules themselves, by administrators of GitHub, the CI server or the identity provider."
+)
+NO_PATH = (
+    f"No group of up to {MOST_PEOPLE} people can change this service on an evaluated path. Check that the branch rules "
+    "and each approval gate have enough approvers."
 )
 MOST_GROUPS = 5
 """Maximum number of groups in the overview of a text or Markdown report."""
@@ -125,13 +129,21 @@ def describe_interval(least: int, most: int) -> str:
 
 def describe_path(path: ProductionPath) -> str:
     """Return the title of a path: "Through `main/deploy`, with a bypass"."""
+    if path.name == UNREAD_FILES:
+        return "Through a file that was not read (not proven)"
     parts = [_PATH_TYPES[path.type].format(one_line(path.name)), _ENTRIES[path.entry]]
     return ", ".join(filter(None, parts)) + ("" if path.most else " (not proven)")
 
 
-def describe_effect(fix: ProvenFix) -> str:
-    """Return the number of people after a fix and the previous ones."""
-    return f"Then a change needs {describe_interval(fix.least, fix.most)}."
+def describe_fixes(service: Service) -> list[tuple[ProvenFix, str]]:
+    """Return each fix with its text. A fix that changes the number of people states the new one."""
+    described, before = [], (service.least, service.most)
+    for fix in service.fixes:
+        after = fix.least, fix.most
+        effect = f" Then a change needs {describe_interval(*after)}." if after != before else ""
+        described.append((fix, one_line(fix.text) + effect))
+        before = after
+    return described
 
 
 def describe_not_evaluated(found: list[Row]) -> str:

@@ -1,8 +1,9 @@
 """The texts of paths, and which paths are merged."""
 
 from auditor.analysis.people import count_people
+from auditor.model.facts.services import UNREAD_FILES
 from auditor.model.place import At
-from tests.people.building import STRICT, branch, bypass, gate, group, job, service
+from tests.people.building import STRICT, any_branch, branch, bypass, direct, gate, group, job, service, unread
 
 MAIN = branch(**STRICT)
 
@@ -76,3 +77,42 @@ def test_jobs_in_other_files_or_behind_other_gates_keep_their_paths():
 
 def test_editing_the_pipeline_is_no_path_of_its_own_if_it_gains_nothing():
     assert [path.type for path in count_people(service(job(MAIN, definition=MAIN))).paths] == ["job"]
+
+
+def test_a_person_who_is_listed_by_name_is_named_once():
+    main = branch(**STRICT, code_owner_review=True)
+    texts = steps(job(main, owners=(group("ben cho", name="`ben` or `cho`"),)))
+    assert texts[1] == ("review", "`ben` approves the pull request as a code owner.")
+
+
+def test_nothing_is_claimed_about_a_file_that_was_not_read():
+    [path] = count_people(service(job(any_branch(), name=UNREAD_FILES, unread=unread("x.yaml")))).paths
+    assert path.summary == "Not proven: a file that was not read may define another deployment."
+    assert [step.text for step in path.steps] == ["`ana` may be able to deploy with a file that was not read."]
+    assert path.closed_by == []
+
+
+def test_a_job_that_does_not_deploy_is_shown_with_its_credential():
+    [path] = count_people(service(job(MAIN, name="main/test", credential="the secret `PROD_KEY`"))).paths
+    assert "`main/test` runs with the secret `PROD_KEY`" in path.summary
+    assert path.steps[-1].text == "`main/test` starts on a push. The job receives the secret `PROD_KEY`."
+    assert "credentials.scoped" in path.closed_by
+
+
+def test_a_bypass_is_preferred_to_a_review_with_a_second_account():
+    main = branch(**STRICT, bypasses=(bypass("bot"),))
+    first, second = count_people(service(job(main), holders={"github:ana": "ana", "github:bot": "ana"})).paths
+    assert (first.entry, first.most, second.most) == ("bypass", 1, 1)
+    assert second.summary.endswith("(one person uses two accounts).")
+
+
+def test_a_workflow_approval_is_omitted_if_it_saves_nobody():
+    main = branch(**STRICT, code_owner_review=True, workflows_approve=At(source="actions"))
+    assert not any("workflow" in text for _, text in steps(job(main, owners=(group("ben"),))))
+
+
+def test_a_second_account_is_removed_from_a_gate_of_the_server():
+    approvers = group("ben ben2 dan", "gocdnext")
+    access = direct("CI server", approvers, gate(approvers, 2, kept_by_server=True))
+    [fix] = count_people(service(access, holders={"gocdnext:ben": "ben", "gocdnext:ben2": "ben"})).fixes
+    assert fix.text.startswith("Remove the permission to approve `approve` from `ben2`")

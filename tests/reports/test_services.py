@@ -126,3 +126,16 @@ def test_a_step_without_a_source_is_rejected():
     sources = {name: source for name, source in THREE.sources.items() if name != "rules"}
     with pytest.raises(EvidenceError, match="refers to source rules"):
         json.decode(json.render(minimal.changed(THREE, sources=sources)).encode())
+
+
+def test_only_a_fix_that_changes_the_number_states_it():
+    entry = people.service(1, 1)
+    preparation = msgspec.structs.replace(entry.fixes[0], text="Add an approver.", least=1, most=1)
+    described = services.describe_fixes(msgspec.structs.replace(entry, fixes=[preparation, *entry.fixes]))
+    assert [text for _, text in described] == ["Add an approver.", "Remove the bypass. Then a change needs 2 people."]
+
+
+def test_a_service_that_nobody_can_change_is_explained():
+    report = people.report({"my-org/pay": msgspec.structs.replace(people.service(7, 7), most=0, paths=[], fixes=[])})
+    assert "No group of up to 6 people" in plain(text_services.all_paths(report, services.rows(report)[0]))
+    assert services.NO_PATH in html.render(report)

@@ -9,13 +9,14 @@ from auditor.analysis.people.counter import TOO_MANY, Counter, Solution, size_of
 from auditor.analysis.people.permissions import DirectAccess, Job, Permissions
 from auditor.analysis.people.plans import Plan
 from auditor.analysis.people.routes import Change, Path, list_paths
-from auditor.analysis.people.steps import list_steps
+from auditor.analysis.people.steps import list_actors, list_steps, name_target
 from auditor.analysis.people.words import capitalize, count_noun, join_words, quote
-from auditor.model.facts.services import ProductionPath
+from auditor.model.facts.services import UNREAD_FILES, ProductionPath
 
 
 def describe_paths(permissions: Permissions, counter: Counter) -> list[ProductionPath]:
-    """Return the paths that can exist: the proven ones by `most`, then the others by `least`."""
+    """Return the paths that can exist: the proven ones by `most`, then the others by `least`. Among equals, a
+    bypass is first, because it is the shorter proof."""
     alike: dict[object, list[Path]] = {}
     for path in list_paths(permissions):
         target = path.target
@@ -27,7 +28,7 @@ def describe_paths(permissions: Permissions, counter: Counter) -> list[Productio
             proven = counter.proven(path.route)
             names = {other.target.name for other in others} - {path.target.name}
             described.append(_describe(path, len(names), size_of(possible), proven or possible, bool(proven)))
-    return sorted(described, key=lambda path: (path.most or TOO_MANY, path.least))
+    return sorted(described, key=lambda path: (path.most or TOO_MANY, path.least, path.entry != "bypass"))
 
 
 def _trigger(path: Path) -> str:
@@ -38,19 +39,28 @@ def _trigger(path: Path) -> str:
 
 def _describe(path: Path, other_jobs: int, least: int, solution: Solution, proven: bool) -> ProductionPath:
     target, change, plan = path.target, path.route.change, solution.plan
+    summary = _summarize(path, plan, other_jobs)
+    if _uses_second_account(solution):
+        summary = f"{summary.removesuffix('.')} (one person uses two accounts)."
     return ProductionPath(
         type=path.type,
         entry=change.entry if change else "",
         name=target.name,
         trigger="manually" if path.type == "job file" and plan.starters else _trigger(path),
         approvals=sum(passage.gate.required for passage in plan.passages if not passage.bypass),
-        summary=capitalize(("" if proven else "not proven: ") + _summarize(path, plan, other_jobs)),
+        summary=capitalize(("" if proven else "not proven: ") + summary),
         least=least,
         most=size_of(solution) if proven else 0,
         steps=list_steps(path, solution),
         closed_by=list(dict.fromkeys(filter(None, _list_controls(path, plan)))),
         at=target.at if isinstance(target, Job) else target.group.at,
     )
+
+
+def _uses_second_account(solution: Solution) -> bool:
+    """Return whether one person acts with two accounts in the same system."""
+    actors = {actor for actors in list_actors(solution).values() for actor in actors}
+    return len({(actor.person, actor.account.partition(":")[0]) for actor in actors}) < len(actors)
 
 
 def _summarize(path: Path, plan: Plan, other_jobs: int) -> str:
@@ -60,9 +70,13 @@ def _summarize(path: Path, plan: Plan, other_jobs: int) -> str:
         if target.type == "cluster":
             return f"{target.group.name} changes a workload directly in the cluster {name}."
         return f"{target.group.name} sends a pipeline to the CI server {name}, which runs it {gates}."
+    if target.name == UNREAD_FILES:
+        return "a file that was not read may define another deployment."
     assert change
     if other_jobs:
         name += f" (or {count_noun(other_jobs, 'other job')})"
+    if target.credential:
+        gates = f"with {target.credential}, {gates}"
     if path.type == "job file":
         return f"{_summarize_change(change, plan, 'a pipeline change')}, and the edited {name} runs {gates}."
     start = f"{plan.starters.name} starts {name}, which" if plan.starters else name
@@ -85,7 +99,7 @@ def _summarize_change(change: Change, plan: Plan, what: str) -> str:
         return f"{who} bypasses the rules of {branch.name} to add {what} {how}"
     if review.fresh and not change.rules.last_push:
         return f"{what} reaches {branch.name} {how} (the last pusher can approve)"
-    return f"{what} reaches {branch.name} {how}"
+    return f"{what} reaches {name_target(branch)} {how}"
 
 
 def _summarize_gates(path: Path, plan: Plan) -> str:
@@ -106,6 +120,8 @@ def _list_controls(path: Path, plan: Plan) -> Iterator[str]:
     if isinstance(target, DirectAccess):
         yield target.fix.control
         return
+    if target.name == UNREAD_FILES:
+        return
     assert change
     branch = change.branch
     if change.bypasses or plan.review.workflow:
@@ -119,12 +135,14 @@ def _list_controls(path: Path, plan: Plan) -> Iterator[str]:
             yield controls.PULL_REQUEST
         if branch.approvals and not branch.dismisses_stale:
             yield controls.STALE_APPROVALS
-        if branch.approvals and not branch.last_push:
+        if (branch.approvals or plan.review.owner) and not branch.last_push:
             yield controls.LAST_PUSH
         yield controls.APPROVALS
     if path.type == "job file":
         if change.entry == "review":
             yield controls.CODE_OWNERS
+    elif target.credential and not branch.fix:
+        yield controls.SCOPED
     elif not target.gates and target.definition:
         yield controls.GATED
     for gate, bypass, _ in plan.passages:

@@ -122,6 +122,8 @@ class Job(Struct, frozen=True, kw_only=True, cache_hash=True):
 
     name: str
     """Such as `main/deploy`."""
+    credential: str = ""
+    """For a job that does not change production itself, what it receives, such as "the secret `PROD_KEY`"."""
     source: Branch
     """Branch whose content the job runs or deploys."""
     owners: Owners = (None,)

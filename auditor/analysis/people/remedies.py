@@ -29,6 +29,7 @@ def list_remedies(path: Path, solution: Solution, permissions: Permissions) -> I
         for gate in _list_removable_gates(*permissions.jobs):
             if _shares_permission(gate, target):
                 yield (_keep_on_server(gate, target.fix.control),)
+        yield from _remove_second_accounts(None, solution)
         if any(_shares_permission(gate, target) for gate in target.gates):
             yield from _require_gate_approvals(solution)
         yield (_remove_access(target.fix),)
@@ -153,10 +154,10 @@ def _require_approvals(branch: Branch, number: int) -> Edit:
     return set_rules(branch, controls.APPROVALS, text, approvals=number)
 
 
-def _remove_second_accounts(branch: Branch, solution: Solution) -> Iterator[Remedy]:
+def _remove_second_accounts(branch: Branch | None, solution: Solution) -> Iterator[Remedy]:
     """Yield the removal of an account with which one person acts twice in a review or gate."""
     actors = list_actors(solution)
-    holders: list[tuple[Branch | Gate, tuple[str, ...]]] = [(branch, (EDIT, OWNER, REVIEW))]
+    holders: list[tuple[Branch | Gate, tuple[str, ...]]] = [(branch, (EDIT, OWNER, REVIEW))] if branch else []
     holders += [(gate, (role,)) for gate, _, role in solution.plan.passages]
     for holder, roles in holders:
         group = holder.writers if isinstance(holder, Branch) else holder.approvers

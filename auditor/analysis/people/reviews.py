@@ -43,7 +43,7 @@ def list_reviews(change: Change, run: Run) -> Iterator[Review]:
         return
     writers = count_accounts(run.members(branch.writers))
     has_workflow = branch.workflows_approve or run.opens(branch.workflows_unread)
-    workflows: tuple[Workflow, ...] = ("approves", "opens") if has_workflow else ("",)
+    workflows: tuple[Workflow, ...] = ("", "approves", "opens") if has_workflow else ("",)
     for group in change.owners or (None,):
         owner = group if group and _is_enforced(group, branch.writers, run) else None
         if owner and not eligible_owners(owner, branch.writers, run):

@@ -7,12 +7,12 @@ from string import ascii_uppercase
 
 from auditor.analysis.people.accounts import ANYBODY, Accounts, Actor, unnamed
 from auditor.analysis.people.counter import Solution
-from auditor.analysis.people.permissions import DirectAccess, Group, Job
+from auditor.analysis.people.permissions import Branch, DirectAccess, Group, Job
 from auditor.analysis.people.plans import EDIT, MERGE, OWNER, REVIEW, START
 from auditor.analysis.people.reviews import eligible_owners
 from auditor.analysis.people.routes import Change, Path
 from auditor.analysis.people.words import capitalize, join_words, quote
-from auditor.model.facts.services import PathStep, StepType
+from auditor.model.facts.services import UNREAD_FILES, PathStep, StepType
 from auditor.model.place import At
 
 
@@ -33,6 +33,17 @@ def list_steps(path: Path, solution: Solution) -> list[PathStep]:
     return list(_Steps(path, solution).all())
 
 
+def name_target(branch: Branch) -> str:
+    """Return where a change is pushed. If a job runs any branch, a new one is enough."""
+    return "a new branch" if branch.name == "any branch" else branch.name
+
+
+def _is_obvious(actor: Actor, group: Group) -> bool:
+    """Return whether the name of a group only repeats the account: it is a deploy key, or is listed by name."""
+    is_list = group.name.startswith("`")
+    return group.system == "key" or (is_list and f"`{actor.account.partition(':')[2]}`" in group.name.lower())
+
+
 class _Steps:
     def __init__(self, path: Path, solution: Solution) -> None:
         self.path, self.plan, self.run = path, solution.plan, solution.run
@@ -50,6 +61,10 @@ class _Steps:
             )
             yield self.step("apply", self.actors[START], action, target.group.at, target.group)
             yield from self.gates()
+        elif target.name == UNREAD_FILES:
+            yield self.step(
+                "edit", self.actors[MERGE], "may be able to deploy with a file that was not read", target.at
+            )
         elif change:
             earlier = list(self.earlier(change))
             yield from earlier
@@ -101,7 +116,7 @@ class _Steps:
         at = bypass.at if bypass else branch.at
         if not change.rules.pull_request and editor == merger:
             how = ", bypassing the branch rules" if bypass else " without a review"
-            yield self.step("edit", editor, f"push{{es}} {what} to {branch.name}{how}", at, group)
+            yield self.step("edit", editor, f"push{{es}} {what} to {name_target(branch)}{how}", at, group)
             return
         action = f"push{{es}} {what} to the pull request" if is_open else f"open{{s}} a pull request with {what}"
         yield self.step("edit", editor, action, branch.writers.at)
@@ -111,21 +126,24 @@ class _Steps:
         if REVIEW in self.actors:
             yield self.step("review", self.actors[REVIEW], "approve{s} the pull request", branch.at)
         if review.workflow == "approves":
-            yield PathStep(type="review", text="A workflow approves the pull request.", at=self.workflow_at(change))
-        how = ", bypassing branch rules" if bypass else ""
+            yield PathStep(
+                type="review", text="A workflow approves the pull request with its token.", at=self.workflow_at(change)
+            )
+        how = ", bypassing the branch rules" if bypass else ""
         yield self.step("merge", merger, f"merge{{s}} the pull request into {branch.name}{how}", at, group)
 
     def workflow_at(self, change: Change) -> At:
         return change.branch.workflows_approve or change.branch.at
 
     def start(self, job: Job) -> PathStep:
+        name, receives = quote(job.name), f". The job receives {job.credential}" if job.credential else ""
         if starters := self.plan.starters:
-            return self.step("start", self.actors[START], f"start{{s}} {quote(job.name)}", job.at, starters)
+            return self.step("start", self.actors[START], f"start{{s}} {name}{receives}", job.at, starters)
         if self.path.type == "job":
-            return PathStep(type="start", text=f"{quote(job.name)} starts {job.trigger}.", at=job.at)
+            return PathStep(type="start", text=f"{name} starts {job.trigger}{receives}.", at=job.at)
         removed = [quote(gate.name) for gate in job.gates if not gate.kept_by_server]
         without = f", without {join_words(removed)}" if removed else ""
-        return PathStep(type="start", text=f"The edited job {quote(job.name)} starts on the push{without}.", at=job.at)
+        return PathStep(type="start", text=f"The edited job {name} starts on the push{without}{receives}.", at=job.at)
 
     def gates(self) -> Iterator[PathStep]:
         for gate, bypass, role in self.plan.passages:
@@ -140,7 +158,8 @@ class _Steps:
         who = join_words([self.introduce(actor) for actor in actors])
         if group:
             is_known = all(actor.account in group.accounts for actor in actors)
-            who += f" ({'' if one else 'each '}{'' if is_known else 'possibly '}{group.name})"
+            if not (is_known and all(_is_obvious(actor, group) for actor in actors)):
+                who += f" ({'' if one else 'each '}{'' if is_known else 'possibly '}{group.name})"
         people = list(dict.fromkeys(self.name(actor.person) for actor in actors))
         return PathStep(type=kind, text=capitalize(f"{who} {action}."), people=people, at=at)
 

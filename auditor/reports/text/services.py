@@ -80,6 +80,8 @@ def all_paths(report: Report, row: services.Row) -> Iterator[Line]:
         0,
         2,
     )
+    if not service.paths:
+        yield Line(Text(services.NO_PATH), 2, 0)
     if waiver := shared.describe_waiver(report, row.result):
         yield Line(Text.assemble(("Waiver: ", "dim"), waiver), 2, 2)
     for path in service.paths:
@@ -100,11 +102,9 @@ def _fixes(report: Report, service: Service) -> Iterator[Line]:
     if service.fixes:
         yield EMPTY
         yield Line(Text("To require more people:", "bold"))
-    for number, fix in enumerate(service.fixes, 1):
+    for number, (fix, text) in enumerate(services.describe_fixes(service), 1):
         control = f" ({one_line(fix.control)})" if fix.control else ""
-        yield Line(
-            Text.assemble(f"{number}. {one_line(fix.text)} {services.describe_effect(fix)}", (control, "dim")), 2, 3
-        )
+        yield Line(Text.assemble(f"{number}. {text}", (control, "dim")), 2, 3)
         yield _location(report, fix.at, 5)
 
 
