@@ -8,6 +8,7 @@ from functools import cache
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Account, Group, People
+from auditor.analysis.people.words import join_alternatives
 from auditor.analysis.production.declared import matches_any
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.model.configuration import DEPLOY_KEY
@@ -35,11 +36,13 @@ class Accounts:
         for person, names in audit.scope.people.items():
             for name in map(str.lower, names):
                 self._declared[name] = self._declared.get(name, frozenset()) | {person}
+        # A group that was not read can contain each declared name that has the form of an account in its system.
         self._holders = {
             f"{system}:{name}": people
             for name, people in self._declared.items()
             if not name.startswith(DEPLOY_KEY)
-            for system in (GITHUB, GOCDNEXT, CLUSTER)
+            for system in (GOCDNEXT if "@" in name else GITHUB, CLUSTER)
+            if system != GITHUB or ":" not in name
         }
         self._machines = [pattern.lower() for pattern in audit.scope.machine_accounts]
         self._sets: dict[frozenset[Account], frozenset[Account]] = {}
@@ -70,7 +73,7 @@ class Accounts:
             return groups[0]
         return replace(
             groups[0],
-            name=" or ".join(dict.fromkeys(group.name for group in groups)),
+            name=join_alternatives(list(dict.fromkeys(group.name for group in groups))),
             accounts=self.share(frozenset[Account]().union(*(group.accounts for group in groups))),
             unread=tuple(gap for group in groups for gap in group.unread),
         )
@@ -124,7 +127,9 @@ class Accounts:
     def _find_account(self, system: str, name: str) -> Account:
         name = name.lower()
         account = f"{system}:{name}"
-        if name not in self._declared and (name.endswith("[bot]") or matches_any(self._machines, name)):
+        if name in self._declared:
+            self._holders[account] = self._declared[name]
+        elif name.endswith("[bot]") or matches_any(self._machines, name):
             self._holders[account] = frozenset()
         return account
 
@@ -149,8 +154,8 @@ class Accounts:
         if (team := self._team(identity)) is not None:
             return replace(team, name=name)
         reason = f"It is unknown who is {name}."
-        unread = self._audit.gaps_around(identity, "team") or doubt(reason, _MEMBERS_HINT, at)
-        return replace(self.group(name, GITHUB, [], at), unread=unread)
+        gaps = tuple(replace(gap, reason=f"{reason} {gap.reason}") for gap in self._audit.gaps_around(identity, "team"))
+        return replace(self.group(name, GITHUB, [], at), unread=gaps or doubt(reason, _MEMBERS_HINT, at))
 
     def _read_team(self, identity: str) -> Group | None:
         team = self._audit.facts["team"].get(identity)
