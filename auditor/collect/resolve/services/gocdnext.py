@@ -12,11 +12,13 @@ from msgspec.structs import replace
 from auditor.analysis.people.permissions import Fix, Gate, Job, Unread
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.ci_server import CiServer
+from auditor.collect.resolve.services.gocdnext_tokens import list_trusts
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF, ANY_TAG
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.collect.resolve.services.triggers import MANUALLY, describe_trigger
+from auditor.collect.resolve.services.workflow_credentials import TRUST_POLICIES
 from auditor.model.facts import pipelines
 from auditor.model.facts.federation import FederationTrust
 from auditor.model.place import At
@@ -26,8 +28,11 @@ def add_gocdnext_job(paths: ServicePaths, item: SelectedJob, repository: Reposit
     """Add each kind of run of a job."""
     branches, pipeline = repository.branches, repository.pipelines.get(item.job.pipeline)
     folder = pipeline.file.removeprefix(f"{repository.name}/").rpartition("/")[0] if pipeline is not None else ""
+    if item.job.id_tokens and not list_trusts(repository.name, repository.audit):
+        paths.not_evaluated.add(TRUST_POLICIES)
     template = Job(
         name=item.name,
+        credential=item.credential,
         source=branches.default,
         definition=branches.default,
         trigger=MANUALLY,
@@ -47,7 +52,7 @@ def add_gocdnext_job(paths: ServicePaths, item: SelectedJob, repository: Reposit
         fix = None if ref in branches.production_refs else _limit_trigger(item, start)
         protected = branches.default if fix is not None else None
         jobs += [replace(run, source=replace(branch, fix=fix), protected=protected) for branch in branches.resolve(ref)]
-    if (setting := server.find_request_definitions()) is not None and item.secret is None:
+    if (setting := server.find_request_definitions()) is not None and not item.credential:
         jobs += _with_request_definition(template, *setting, item, repository)
     for job in jobs:
         for owned in repository.with_owners(job, folder or "."):
@@ -80,6 +85,9 @@ def _list_runs(identity: str, repository: Repository, seen: set[str]) -> Iterato
 
 
 def _limit_trigger(item: SelectedJob, start: pipelines.Start) -> Fix:
+    if item.trust is not None:
+        text = f"In the trust policy of `{item.trust.resource}`, accept only the production pipeline and branch."
+        return Fix(control="credentials.trust_condition", text=text, at=item.trust.at)
     control = "credentials.scoped" if item.secret is not None else "pipelines.production_manual_only"
     text = f"Run `{item.name}` only for the default branch"
     text += f", or remove `{item.secret.name}` from it." if item.secret is not None else "."
@@ -122,8 +130,7 @@ def _with_request_definition(
 ) -> list[Job]:
     """Return the job as the pipeline file of a pull request defines it, unless the cloud rejects such runs."""
     if item.job.authentication == "identity":
-        trusts = [trust for _, trust in repository.audit.select("federation_trust", f"{repository.name}/")]
-        trusts = [trust for trust in trusts if trust.product == "gocdnext" and trust.serves != "another"]
+        trusts = list_trusts(repository.name, repository.audit)
         if (
             trusts
             and all(map(_rejects_requests, trusts))

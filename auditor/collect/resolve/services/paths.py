@@ -13,6 +13,7 @@ from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.branches import TAG
 from auditor.collect.resolve.services.gitops import GitOps
 from auditor.collect.resolve.services.gocdnext import add_gocdnext_job
+from auditor.collect.resolve.services.gocdnext_tokens import select_token_holders
 from auditor.collect.resolve.services.handovers import Handovers
 from auditor.collect.resolve.services.production_jobs import SelectedJob, select_jobs
 from auditor.collect.resolve.services.refs import ANY_REF
@@ -22,7 +23,7 @@ from auditor.collect.resolve.services.triggers import ON_PUSH
 from auditor.collect.resolve.services.workflow_credentials import Credentials
 from auditor.collect.resolve.services.workflows import add_workflow_job
 from auditor.model.facts import pipelines
-from auditor.model.facts.services import Administrators
+from auditor.model.facts.services import UNREAD_FILES, Administrators
 
 _UNREAD_PIPELINES = ("pipeline", "job", "repository.other_pipelines")
 _IMAGES = "who can publish the images that are deployed"
@@ -44,6 +45,7 @@ class PathFinder:
         audit, paths = self._audit, ServicePaths(name)
         jobs: dict[str, pipelines.Job] = dict(audit.select("job", f"{name}#"))
         selected, deployed = select_jobs(jobs, audit), self._gitops.deployed.get(name, [])
+        selected += select_token_holders(name, selected, jobs, audit)
         unread = (*audit.gaps(name, *_UNREAD_PIPELINES), *self._gitops.unread.get(name, ()))
         senders = {identity: job for identity, job in jobs.items() if job.dispatches}
         locations = [*(item.job.at for item in selected if item.changes), *(fact.at for fact in deployed)]
@@ -57,7 +59,7 @@ class PathFinder:
         self._gitops.add_paths(paths, selected, jobs, repository)
         if unread := (*unread, *self._gitops.unread.get("", ())):
             source = repository.branches.resolve(ANY_REF)[0]
-            paths.add(Job(name="(unread files)", source=source, trigger=ON_PUSH, unread=unread, at=repository.at))
+            paths.add(Job(name=UNREAD_FILES, source=source, trigger=ON_PUSH, unread=unread, at=repository.at))
         _add_tag_creations(paths, jobs, repository)
         paths.unread = tuple(gap for job in paths.jobs for gap in job.unread)
         if paths.at is not None and paths.namespaces:

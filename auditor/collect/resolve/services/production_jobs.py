@@ -13,6 +13,7 @@ from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Secret, Touch
+from auditor.model.facts.federation import FederationTrust
 from auditor.model.facts.pipelines import Job
 
 _SIGNING_PREFIX = "COSIGN_"
@@ -30,6 +31,15 @@ class SelectedJob(Struct, frozen=True):
     """The production secret of a job that does not change production itself."""
     unread: Unread = ()
     """Why it is unknown whether the job can change production."""
+    trust: FederationTrust | None = None
+    """The trust policy that accepts the OIDC token of a job that does not change production itself."""
+
+    @property
+    def credential(self) -> str:
+        """Return what a job receives that does not change production itself."""
+        if self.trust is not None:
+            return f"an OIDC token for `{self.trust.resource}`"
+        return f"the secret `{self.secret.name}`" if self.secret is not None else ""
 
     @property
     def name(self) -> str:

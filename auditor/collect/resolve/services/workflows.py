@@ -59,6 +59,7 @@ def add_workflow_job(
             gates += [replace(gate, kept_by_server=False) for gate in _gates_of(item.job.environment, repository)]
         template = Job(
             name=item.name,
+            credential=item.credential,
             source=repository.branches.default,
             trigger=ON_PUSH,
             gates=(*gates, *later),
