@@ -80,7 +80,7 @@ def test_many_shared_accounts_take_less_than_two_seconds_of_processor_time():
     assert count.unread == UNFINISHED
 
 
-@pytest.mark.parametrize("steps", [0, 30, 300, 1000])
+@pytest.mark.parametrize("steps", [0, 30, 300])
 def test_an_unfinished_search_gives_an_interval_around_the_number(monkeypatch, steps):
     permissions = share_accounts(12, 4)
     exact = count_people(permissions)

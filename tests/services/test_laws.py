@@ -10,7 +10,7 @@ from auditor.collect.resolve.services.production_jobs import list_changes
 from auditor.evidence.compressed import PackedRecords, encode
 from auditor.model.evidence import KINDS
 from tests import auditing
-from tests.services.cases import CASES, PRODUCTION, REVIEWED, SRE, guarded, owners
+from tests.services.cases import CASES, NO_ADMIN, PRODUCTION, REVIEWED, SRE, guarded, owners
 from tests.services.laws import check_lost_facts
 from tests.services.organization import PAY, binding, collect, count_again, pipeline
 
@@ -30,8 +30,9 @@ def test_demo(demo):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", CASES)
+@pytest.mark.parametrize("name", [name for name, case in CASES.items() if case.scope is not NO_ADMIN])
 def test_a_lost_fact_only_widens_the_interval(tmp_path, name):
+    """If the administrators are unread, one is assumed to be a person. Organizations without one are left out."""
     case = CASES[name]
 
     check_lost_facts(collect(tmp_path, case.files, case.answers, **case.scope))
