@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from tests import auditing, bench
+from tests import auditing, bench, bench_page
 from tests.cluster import recording, server
 
 TITLE = "## A running cluster"
@@ -95,7 +95,7 @@ def table(folder: Path) -> str:
 
 def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
-        bench.section(table(Path(folder)))
+        bench_page.write(table(Path(folder)).splitlines())
 
 
 if __name__ == "__main__":

@@ -19,7 +19,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from tests import bench, real
+from tests import bench, bench_page, real
 from tests.registry.test_real import push, running
 from tests.registry.writing import CYCLONEDX, SLSA, Shelf, pem, provenance, sbom
 
@@ -229,7 +229,7 @@ def table(folder: Path, images: int = IMAGES) -> str:
 def main() -> None:
     images = int(sys.argv[1]) if len(sys.argv) > 1 else IMAGES
     with tempfile.TemporaryDirectory() as folder:
-        bench.section(table(Path(folder), images))
+        bench_page.write(table(Path(folder), images).splitlines())
 
 
 if __name__ == "__main__":
