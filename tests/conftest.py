@@ -56,10 +56,14 @@ def pytest_runtest_setup() -> None:
 
 
 @pytest.fixture(autouse=True)
-def _same_evaluation_time(monkeypatch: pytest.MonkeyPatch) -> None:
+def _same_evaluation_time() -> Iterator[None]:
     """Give all audits of a test the same time, so that their outputs are equal even if a minute begins between them."""
     start = times.now()
-    monkeypatch.setattr(times, "now", lambda: start)
+    with (
+        pytest.MonkeyPatch.context() as patch
+    ):  # with the fixture, patches of `os` would last until `tmp_path` is removed
+        patch.setattr(times, "now", lambda: start)
+        yield
 
 
 @pytest.fixture(scope="session")

@@ -36,10 +36,9 @@ def test_a_folder_that_cannot_be_listed_is_said(tmp_path, monkeypatch):
     def refuse(folder):
         raise PermissionError(13, "Permission denied") if folder.name == "workflows" else FileNotFoundError
 
+    monkeypatch.setattr("os.scandir", refuse)
     unread = {}
-    with monkeypatch.context() as patch:  # pytest needs the function to remove the folder
-        patch.setattr("os.scandir", refuse)
-        assert find(tmp_path, unread=unread) == {}
+    assert find(tmp_path, unread=unread) == {}
     assert unread == {".github/workflows/": "permission denied"}
 
 
