@@ -11,6 +11,7 @@ from auditor.cli import common, importing, output, publishing, running, storing
 from auditor.cli.alerting import Alerts
 from auditor.errors import StoreError
 from auditor.model.run import Run
+from auditor.runs.store.cache import StoreCache
 
 
 @click.command("audit")
@@ -20,6 +21,7 @@ from auditor.model.run import Run
 @running.probe_option
 @importing.option
 @storing.option
+@common.option("--no-reuse", is_flag=True, help="Read and evaluate all repositories, also those that did not change.")
 @publishing.option
 @output.all_controls
 @running.report_options
@@ -30,6 +32,7 @@ def command(
     imports: tuple[Path, ...],
     store: str | None,
     no_store: bool,
+    no_reuse: bool,
     publish: tuple[str, ...],
     everything: bool,
     formats: tuple[str, ...],
@@ -53,9 +56,10 @@ def command(
 
             copy_default_register(configuration.root, runs.store, runs.store.organization)
             configuration = runs.with_previous_schedule(configuration)
+        cache = None if runs is None or no_reuse else StoreCache(runs.store)
         with common.Progress() as progress:
-            evidence = running.collect(configuration, library, assumed, progress, probe=probe)
-            report = running.evaluate(evidence, library, progress)
+            evidence = running.collect(configuration, library, assumed, progress, probe=probe, cache=cache)
+            report = running.evaluate(evidence, library, progress, cache=cache)
             if runs is not None:
                 report = runs.with_earlier_runs(report, evidence, library)
                 stored = runs.try_save(report, evidence, library)

@@ -17,6 +17,7 @@ from auditor.collect import settings
 from auditor.collect.runner import create_tasks
 from auditor.config import Configuration
 from auditor.errors import ConfigurationError, UsageError
+from auditor.evidence.reuse import RunCache
 from auditor.model.configuration import Resolved
 from auditor.model.control import SEVERITIES
 from auditor.model.evidence import Assumed, Evidence
@@ -196,6 +197,7 @@ def collect(
     only: Sequence[str] = (),
     *,
     probe: bool = False,
+    cache: RunCache | None = None,
 ) -> Evidence:
     """Collect the evidence with the time and the responses of this run.
 
@@ -212,6 +214,7 @@ def collect(
             assumed=assumed,
             answers=common.response_store(),
             probe=probe,
+            cache=cache,
         )
 
     try:
@@ -232,6 +235,8 @@ def evaluate(
     library: Library,
     progress: Callable[[str], None],
     loaded: evaluation.LoadedPolicies | None = None,
+    *,
+    cache: RunCache | None = None,
 ) -> Report:
     """Evaluate the evidence with the engine of this run."""
     return evaluation.evaluate(
@@ -240,6 +245,7 @@ def evaluate(
         loaded=loaded,
         engine=common.setting("engine"),
         progress=lambda step: progress(f"Evaluating {step}"),
+        cache=cache,
     )
 
 

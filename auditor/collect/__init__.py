@@ -7,7 +7,8 @@ from pathlib import Path
 
 import msgspec
 
-from auditor.collect import archives, baseline_evidence, cache, parallel, settings, steps
+from auditor.collect import archives, baseline_evidence, parallel, settings, steps
+from auditor.collect.cache import CollectorCache
 from auditor.collect.document import build
 from auditor.collect.moved_sources import explain_missing_paths
 from auditor.collect.repositories import find_repositories, repository_at
@@ -15,6 +16,7 @@ from auditor.collect.runner import EvidenceBuilder, Task, create_tasks, find_fil
 from auditor.collectors import chart_renderer
 from auditor.config import Configuration
 from auditor.evidence.context import CollectContext
+from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import Assumed, Evidence, Period
 from auditor.policy.library import Library
 from auditor.readers.http.response_store import ResponseStore, default_folder
@@ -32,14 +34,16 @@ def collect(
     assumed: Sequence[Assumed] = (),
     answers: ResponseStore | None = None,
     earlier_evidence: baseline_evidence.BaselineEvidence | None = None,
-    collector_cache: cache.CollectorCache | None = None,
+    collector_cache: CollectorCache | None = None,
     probe: bool = False,
+    cache: RunCache | None = None,
 ) -> Evidence:
     """Return everything that the configured sources contain. Unreadable sources become gaps.
 
     `only`: names of the sources to read, all if empty. `assumed`: assumptions that the configuration contains.
     `earlier_evidence`: replaces all sources except files. `collector_cache`: reuses what collectors read in a similar
-    folder. `probe`: send test Pods to clusters, if the configuration defines them.
+    folder. `probe`: send test Pods to clusters, if the configuration defines them. `cache`: reuses what an earlier
+    audit read in repositories that did not change.
 
     Raises ConfigurationError, and UsageError for unusable options.
     """
@@ -66,7 +70,7 @@ def collect(
 
 
 def _read_sources(
-    tasks: list[Task], configured: list[Task], context: CollectContext, collector_cache: cache.CollectorCache | None
+    tasks: list[Task], configured: list[Task], context: CollectContext, collector_cache: CollectorCache | None
 ) -> tuple[CollectContext, EvidenceBuilder, list[Task]]:
     """Run the collectors, and add the tasks for repositories without a checkout to `tasks`. Return the context with the
     final scope, the facts, and the tasks that have not run because they need the images in production."""

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Self
 
 import msgspec
 
+from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.policy.library import Library, aliases
@@ -54,6 +55,7 @@ def evaluate(
     timeout: float = 60.0,
     jobs: int = 0,
     progress: Progress = lambda _: None,
+    cache: RunCache | None = None,
 ) -> Report:
     """Return the report of the evidence. Raises PolicyError, EngineError."""
     from auditor.policy import assemble, missing_production
@@ -64,7 +66,9 @@ def evaluate(
 
     if loaded is None:
         with LoadedPolicies() as new:
-            return evaluate(evidence, library, loaded=new, engine=engine, timeout=timeout, jobs=jobs, progress=progress)
+            return evaluate(
+                evidence, library, loaded=new, engine=engine, timeout=timeout, jobs=jobs, progress=progress, cache=cache
+            )
     parameters = resolve(library.controls, evidence.configuration.controls.parameters)
     rego, policies = loaded.load(engine, library, msgspec.json.encode({"parameters": parameters}, order="sorted"))
     evaluation = ask(

@@ -7,6 +7,7 @@
     pruned/2025-11.json          marks a month whose contents were removed
     register/                    the readings for the register of changes (auditor/runs/register/storing.py)
     notifications/               messages to the webhook, and whether they were delivered (auditor/runs/outbox.py)
+    cache/                       intermediate results for the next audit, which no run refers to (cache.py)
 
 A run exists as soon as its record exists. The record is written last and atomically, so an interrupted run leaves only
 unused contents. If two runs are written at the same time, the second one takes the next number. Contents are grouped by

@@ -108,6 +108,13 @@ class Bucket:
             time.sleep(0.1 * 2**attempt)
         raise self._store_error(conflict, "write")
 
+    def replace(self, path: str, data: bytes) -> None:
+        """Create or replace an object atomically."""
+        try:
+            self._api.put(self._store, path, data, use_multipart=False)
+        except (self._api.exceptions.BaseError, FileNotFoundError) as error:
+            raise self._store_error(error, "write") from None
+
     def _exists(self, path: str) -> bool:
         try:
             self._api.head(self._store, path)

@@ -77,6 +77,10 @@ class Folder:
         finally:
             _delete(targets)
 
+    def replace(self, path: str, data: bytes) -> None:
+        """Create or replace an object atomically."""
+        self.create_all([(path, data)])
+
     def _write_temporary(self, target: Path, data: bytes) -> str:
         """Write a file beside the target, under a name that `names` omits. Raises OSError."""
         target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
