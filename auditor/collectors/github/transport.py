@@ -1,150 +1,71 @@
-"""Send requests to GitHub with PyGithub: it provides authentication and connections, with limits for size and time. Its
-objects are not used, because they hide the original response.
-
-This module is only imported to send requests, because importing PyGithub takes half a second.
-"""
+"""Send requests to GitHub. Import this module only to send requests, because importing `requests` is slow."""
 
 from __future__ import annotations
 
-import functools
-import threading
 from collections.abc import Mapping
+from dataclasses import dataclass
 from typing import Any
+from urllib.parse import urljoin, urlsplit
 
-import jwt
-import requests
-from github import Auth, Github, GithubIntegration
-from github.GithubException import GithubException, UnknownObjectException
-from github.Requester import HTTPRequestsConnectionClass, HTTPSRequestsConnectionClass, Requester, RequestsResponse
-
-from auditor import __version__
 from auditor.collectors.github.auth import Credentials
-from auditor.errors import UsageError
-from auditor.readers.http import transport
+from auditor.readers.http.address import path_on_server
 from auditor.readers.http.errors import TransportError
+from auditor.readers.http.redirects import MAX_REDIRECTS
 from auditor.readers.http.response_store import Response
-from auditor.readers.text import redact
+from auditor.readers.http.transport import HttpTransport
 
 API_VERSION = "2022-11-28"
 """Pinned, because version 2026-03-10 omits `merge_commit_sha`."""
 
 
-class _Response(RequestsResponse):
-    """The unchanged body: the hash in the evidence must be that of the original response."""
+@dataclass(frozen=True)
+class _Login:
+    """The authentication with a token, or with the current token of an App's installation."""
 
-    def read(self) -> str:
-        return transport.read_body(self.response, transport.MAX_BYTES, transport.PATIENCE).decode(
-            "utf-8", "surrogateescape"
-        )
+    url: str
+    credentials: Credentials
 
+    @property
+    def name(self) -> str:
+        return self.credentials.name
 
-class _LimitedConnection:
-    """The common part of both types of connections. It does not follow redirects."""
+    @property
+    def audience(self) -> str:
+        return self.credentials.audience
 
-    def __init__(self: Any, *args: Any, **settings: Any) -> None:
-        super().__init__(*args, **settings)
-        self.session.get_redirect_target = lambda _: None
+    def authorization(self, path: str) -> str:
+        token = self.credentials.token
+        if self.credentials.app and not token:
+            from auditor.collectors.github.installation import installation_token
 
-    def getresponse(self: Any) -> RequestsResponse:
-        url = f"{self.protocol}://{self.host}:{self.port}{self.url}"
-        settings = {"headers": self.headers, "data": self.input, "timeout": self.timeout, "verify": self.verify}
-        response = self.session.request(self.verb, url, allow_redirects=False, stream=True, **settings)
-        if response.status_code == 202 and self.verb == "GET":  # PyGithub would repeat the request without end
-            raise transport.ResponseLimitExceeded("the response is not ready yet")
-        return _Response(response)
+            token = installation_token(self.url, self.credentials)
+        return f"token {token}" if token else ""
 
-
-class _Http(_LimitedConnection, HTTPRequestsConnectionClass):
-    pass
-
-
-class _Https(_LimitedConnection, HTTPSRequestsConnectionClass):
-    pass
-
-
-Requester.injectConnectionClasses(_Http, _Https)
-
-
-_CLIENT_SETTINGS: dict[str, Any] = {
-    "seconds_between_requests": None,
-    "seconds_between_writes": None,
-    "retry": 0,
-    "timeout": transport.TIMEOUT,
-}
-"""PyGithub must not repeat requests: the caller coordinates the limits of all threads."""
-_authentication_lock = threading.Lock()
+    def renew(self, path: str, challenge: str) -> bool:
+        return False
 
 
 class GithubTransport:
-    """A connection for one thread, because PyGithub stores the state of a request in it. Raises UsageError for invalid
-    credentials, and TransportError."""
+    """A persistent connection for one thread. Raises UsageError for invalid credentials, and TransportError."""
 
     def __init__(self, url: str, credentials: Credentials) -> None:
-        with _authentication_lock:
-            self._auth = (
-                Auth.Token(credentials.token)
-                if credentials.token
-                else _authenticate_installation(url, credentials)
-                if credentials.app
-                else None
-            )
-        self._requester = Github(
-            auth=self._auth,
-            base_url=url,
-            user_agent=f"auditor/{__version__}",
-            api_version=API_VERSION,
-            **_CLIENT_SETTINGS,
-        ).requester
+        login, address = _Login(url, credentials), urlsplit(url)
+        login.authorization("")  # an App without an installation fails before the first request
+        self._url, self._root = url, address.path
+        self._http = HttpTransport(f"{address.scheme}://{address.netloc}", login)
 
     def send(self, method: str, path: str, headers: Mapping[str, str], body: Any = None) -> Response:
-        """Send a request. Raises TransportError."""
-        url = (
-            self._requester.graphql_url if path == "/graphql" else path
-        )  # on Enterprise Server, GraphQL is not below the root of the REST API
-        try:
-            status, response_headers, text = self._requester.requestJson(method, url, headers=dict(headers), input=body)
-        except requests.RequestException as error:
-            raise transport.to_transport_error(error) from None
-        except (GithubException, RuntimeError, OSError) as error:
-            raise TransportError(redact.remove_secrets(f"{type(error).__name__}: {str(error)[:200]}")) from None
-        response = Response(
-            status,
-            {name: str(value) for name, value in response_headers.items()},
-            text.encode("utf-8", "surrogateescape"),
-        )
-        return transport.reject_echoed_secret(response, self._auth.token if self._auth is not None else "")
-
-
-@functools.cache
-def _authenticate_installation(url: str, credentials: Credentials) -> Auth.AppInstallationAuth:
-    """Return the authentication of an App's installation for an owner. The token is created now, renewed before it
-    expires, and shared by all threads."""
-    try:
-        app = GithubIntegration(auth=Auth.AppAuth(credentials.app, credentials.key), base_url=url, **_CLIENT_SETTINGS)
-        try:
-            installation = app.get_org_installation(credentials.owner)
-        except UnknownObjectException:
-            installation = app.get_user_installation(credentials.owner)
-        auth = Auth.AppInstallationAuth(
-            Auth.AppAuth(credentials.app, credentials.key), installation.id, requester=app.requester
-        )
-        auth.token  # noqa: B018 - creates the token before several threads need it
-    except UnknownObjectException:
-        raise TransportError(f"the GitHub App {credentials.app} is not installed for {credentials.owner}") from None
-    except (jwt.PyJWTError, ValueError):
-        raise UsageError(
-            f"{credentials.name} is not a valid private key in PEM format.",
-            "Create a private key on the settings page of the GitHub App.",
-        ) from None
-    except GithubException as error:
-        if error.status != 401:
-            raise TransportError(
-                f"GitHub returned no token for the GitHub App {credentials.app} (status {error.status})"
-            ) from None
-        raise UsageError(
-            f"GitHub rejected the credentials of the GitHub App {credentials.app}.",
-            "Check that the key belongs to this App, and that the system clock is correct.",
-        ) from None
-    except requests.RequestException as error:
-        raise transport.to_transport_error(error) from None
-    return auth
+        """Send a request, and follow the redirects of a renamed repository. Raises TransportError."""
+        headers = {**headers, "X-GitHub-Api-Version": API_VERSION}
+        for _ in range(MAX_REDIRECTS):
+            # on Enterprise Server, GraphQL is not below the root of the REST API
+            root = self._root.removesuffix("/v3") if path == "/graphql" else self._root
+            response = self._http.send(method, root + path, headers, body)
+            if response.status == 202 and method == "GET":
+                raise TransportError("the response is not ready yet")
+            if response.status != 301 or "location" not in response.headers:
+                return response
+            path = path_on_server(urljoin(self._url + path, response.headers["location"]), self._url)
+            if not path:
+                raise TransportError("the request was redirected to another server")
+        raise TransportError("it redirects too many times")
