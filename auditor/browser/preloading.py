@@ -13,6 +13,8 @@ MODULES = (
     "auditor.browser.session",
     "auditor.collectors.github.changes",
     "auditor.collectors.github.deployments",
+    "auditor.collectors.github.listing",
+    "auditor.collectors.github.scheduling",
     "auditor.collectors.github.steps",
     "auditor.collectors.kubernetes.policy_kinds",
     "auditor.collectors.registry.collecting",

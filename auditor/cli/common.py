@@ -200,8 +200,30 @@ def current_folder() -> Path:
         ) from None
 
 
+_NOTES = logging.getLogger("auditor.notes")
+
+
+class _NoteHandler(logging.Handler):
+    """Prints notes from any thread. `prefix` clears the progress line."""
+
+    def __init__(self, prefix: str, *, is_quiet: bool) -> None:
+        super().__init__(logging.ERROR if is_quiet else logging.NOTSET)
+        self._prefix = prefix
+
+    def emit(self, record: logging.LogRecord) -> None:
+        with contextlib.suppress(OSError):
+            click.echo(self._prefix + _escape(record.getMessage()), err=True)
+
+
+def _terminal_width() -> int:
+    with contextlib.suppress(OSError, ValueError):
+        return os.get_terminal_size(sys.stderr.fileno()).columns or 73
+    return 73
+
+
 class Progress:
-    """A line on stderr with the current step. It is only shown on a terminal."""
+    """A line on stderr with the current step. It is only shown on a terminal. While it is open, the messages of the
+    logger `auditor.notes` are printed as notes."""
 
     def __init__(self) -> None:
         self.on = (
@@ -210,17 +232,22 @@ class Progress:
             and not setting("no_progress")
             and os.environ.get("TERM") != "dumb"
         )
+        self._notes = _NoteHandler("\r\x1b[2K" if self.on else "", is_quiet=bool(setting("quiet")))
 
     def __call__(self, step: str) -> None:
         if self.on:
-            text = "".join(character for character in step if character.isprintable())[:70]
+            text = "".join(character for character in step if character.isprintable())[: _terminal_width() - 3]
             sys.stderr.write(f"\r\x1b[2K{text} …")
             sys.stderr.flush()
 
     def __enter__(self) -> Self:
+        _NOTES.addHandler(self._notes)
+        _NOTES.propagate = False
         return self
 
     def __exit__(self, *_: object) -> None:
+        _NOTES.removeHandler(self._notes)
+        _NOTES.propagate = not _NOTES.handlers
         if self.on:
             sys.stderr.write("\r\x1b[2K")
             sys.stderr.flush()

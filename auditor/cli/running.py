@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 from collections.abc import Callable, Sequence
 from pathlib import Path
@@ -218,7 +219,8 @@ def collect(
         )
 
     try:
-        return read(configuration, assumed)
+        with _keeping_responses(configuration, cache):
+            return read(configuration, assumed)
     except UsageError as error:
         from auditor.collect.defaults import without_servers
 
@@ -228,6 +230,16 @@ def collect(
         evidence = read(*reduced)
         common.print_note(f"{error} The settings of the repository were not read.")
         return evidence
+
+
+def _keeping_responses(configuration: Configuration, cache: RunCache | None) -> contextlib.AbstractContextManager[None]:
+    """Return a context that keeps GitHub's responses in the store, unless a folder for responses is set."""
+    answers = common.response_store()
+    if cache is None or not answers.own or all(task.name != "github" for task in create_tasks(configuration)):
+        return contextlib.nullcontext()
+    from auditor.collect.github_responses import kept
+
+    return kept(cache, answers)
 
 
 def evaluate(

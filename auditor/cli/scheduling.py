@@ -105,9 +105,19 @@ def _setup(configuration: Configuration, top: Path, image: str) -> schedules.Set
         folder=folder,
         image=image,
         github=any(entry.collector == "github" for entry in configuration.sources),
+        wait=_max_wait(configuration),
         gocdnext_tokens=_gocdnext_tokens(configuration),
         in_cluster=any(cluster.get("in_cluster") for cluster in _clusters(configuration)),
     )
+
+
+def _max_wait(configuration: Configuration) -> int:
+    """Return the seconds that an audit may wait for GitHub's rate limit."""
+    from auditor.collect.runner import create_tasks
+
+    if all(entry.collector != "github" for entry in configuration.sources):
+        return 0
+    return sum(task.options.max_wait_seconds for task in create_tasks(configuration) if task.name == "github")
 
 
 def _gocdnext_tokens(configuration: Configuration) -> tuple[str, ...]:

@@ -242,7 +242,7 @@ def test_invalid_response(collect, github, fault, problem):
 def test_exhausted_quota(collect, github, monkeypatch):
     """Everything that was read is kept. The rest is a gap with the time of the reset. The next run continues without
     repeating requests."""
-    monkeypatch.setattr("auditor.collectors.github.steps.AT_ONCE", 1)
+    monkeypatch.setattr("auditor.collectors.github.scheduling.AT_ONCE", 1)
     github.limit = 14
     first = collect("my-org/pay", "my-org/shop").evidence
     assert "my-org/pay" in first["hosted_repository"]

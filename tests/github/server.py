@@ -50,7 +50,7 @@ class GitHub:
 
     - `ghes`: version of GitHub Enterprise Server, which has the paths /api/v3 and /api/graphql.
     - `checked`: whether to validate responses with GitHub's own description.
-    - `limit`: the number of requests and GraphQL points of each token; it is reset after `reset` seconds.
+    - `limit`: the number of requests and GraphQL points of each user and App; it is reset after `reset` seconds.
     - `entries`: queries for more entries are aborted.
     """
 
@@ -321,6 +321,9 @@ class GitHub:
         return token
 
     def _quota(self, secret: str, name: str) -> Quota:
+        """Return the quota of a token. All tokens of a user or of an installation share one."""
+        token = self.world.tokens.get(secret)
+        secret = secret if token is None else f"{token.user} {token.app}"
         with self.lock:
             held = self.quotas.get((secret, name))
             if held is None or time.time() >= held.reset:

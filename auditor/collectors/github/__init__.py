@@ -4,7 +4,6 @@ environments with all bypasses, merged changes and deployments."""
 from __future__ import annotations
 
 import json
-import os
 import re
 from collections.abc import Collection, Iterator, Mapping
 from datetime import UTC, datetime, timedelta
@@ -72,6 +71,14 @@ class Config(Record, frozen=True, kw_only=True):
     """How many days of changes and deployments are read, a year at most."""
     insecure: bool = False
     """Whether to allow plain HTTP to another machine."""
+    max_wait: str = "0m"
+    """How long a run may wait in total for the rate limit to reset, such as `90m` or `3h`."""
+    resume: bool = True
+    """Whether a run reuses the responses of a run that reached the rate limit earlier on the same day (UTC)."""
+
+    @property
+    def max_wait_seconds(self) -> int:
+        return int(self.max_wait[:-1]) * (3600 if self.max_wait.endswith("h") else 60)
 
     def period(self, as_of: str) -> Period:
         """Return the audit period that ends at `as_of`, limited to what GitHub keeps."""
@@ -110,14 +117,20 @@ def check(config: Config, node: Node) -> None:
         raise Mismatch(
             f"sources.github.since: `{config.since}` must be a number of days, such as 90d", node.get("since") or node
         )
+    if not re.fullmatch(r"[0-9]{1,4}[mh]", config.max_wait):
+        raise Mismatch(
+            f"sources.github.max_wait: `{config.max_wait}` must be a number of minutes or hours, such as 90m or 3h",
+            node.get("max_wait") or node,
+        )
 
 
 def collect(config: Config, context: CollectContext) -> Iterator[Yielded | Output]:
     """Yield facts of the types in KINDS for each configured repository."""
-    from auditor.collectors.github.api import Api
-    from auditor.collectors.github.auth import Credentials, read_credentials
-    from auditor.collectors.github.repositories import ConfiguredRepository, group_by_owner, list_repositories
-    from auditor.collectors.github.steps import read_repositories, unread_repository
+    from auditor.collectors.github.listing import list_with_all
+    from auditor.collectors.github.pool import Pool, Run
+    from auditor.collectors.github.repositories import ConfiguredRepository, group_by_owner
+    from auditor.collectors.github.scheduling import read_repositories
+    from auditor.collectors.github.steps import unread_repository
 
     if config.days > MAX_DAYS:
         yield Assumed(
@@ -125,11 +138,11 @@ def collect(config: Config, context: CollectContext) -> Iterator[Yielded | Outpu
             value=f"{MAX_DAYS}d",
             line=f"sources: {{github: {{since: {MAX_DAYS}d}}}}",
         )
-    uses_network = not (context.answers.replay or context.answers.offline)
+    run = Run(config.max_wait_seconds)
     seen: set[str] = set()
     for owner, patterns in group_by_owner(config.repositories):
-        api = Api(config.api_url, read_credentials(owner) if uses_network else Credentials(), context)
-        configured = list(list_repositories(api, patterns, config.without))
+        pool = Pool(config.api_url, owner, context, run)
+        configured = list_with_all(pool, patterns, config.without)
         for item in configured:
             if isinstance(item, Assumed):
                 yield item
@@ -137,11 +150,11 @@ def collect(config: Config, context: CollectContext) -> Iterator[Yielded | Outpu
                 pattern, error = item
                 yield HostedRepository(pattern)
                 yield from unread_repository(
-                    api, ConfiguredRepository(pattern, exactly=False), error, files=config.files
+                    pool.apis[0], ConfiguredRepository(pattern, exactly=False), error, files=config.files
                 )
-        yield from read_repositories(
-            api, [entry for entry in configured if isinstance(entry, ConfiguredRepository)], seen, files=config.files
-        )
+        repositories = [entry for entry in configured if isinstance(entry, ConfiguredRepository)]
+        yield from read_repositories(pool, repositories, seen, config)
+    run.report()
 
 
 def read_changes(config: Config, context: CollectContext, wanted: Wanted) -> Iterator[Reading | Interruption]:
@@ -182,14 +195,14 @@ def template(repositories: str) -> Template:
 def for_checkouts(remotes: Collection[str], answers: ResponseStore) -> Mapping[str, Any] | None:
     """Return the options that read the settings of repositories on github.com. None if no token is set, or if the
     recorded responses contain none of the repositories."""
-    from auditor.collectors.github.auth import TOKENS
+    from auditor.collectors.github.auth import TOKENS, is_set
     from auditor.collectors.github.repositories import find_error
 
     parts = [remote.partition("/") for remote in remotes]
     names = [name for host, _, name in parts if host == "github.com" and not find_error(name)]
     if answers.replay:
         names = [name for name in names if answers.find(f"GET /repos/{name}") is not None]
-    elif answers.offline or not any(os.environ.get(token, "").strip() for token in TOKENS):
+    elif answers.offline or not is_set(*TOKENS):
         return None
     return {"repositories": names} if names else None
 
@@ -209,9 +222,9 @@ def file_server(config: Config, answers: ResponseStore) -> FileServer | None:
 
 def without_credentials() -> str:
     """Return a note if no GitHub credentials are set, else ""."""
-    from auditor.collectors.github.auth import APP, KEY, TOKENS
+    from auditor.collectors.github.auth import APP, KEY, TOKENS, is_set
 
-    if any(os.environ.get(name, "").strip() for name in (*TOKENS, APP, KEY)):
+    if is_set(*TOKENS, APP, KEY):
         return ""
     return f"GitHub: no token is set, so only public data can be read. Set {TOKENS[0]}, or {APP} and {KEY}."
 

@@ -3,17 +3,18 @@ permission."""
 
 from __future__ import annotations
 
-import contextlib
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
 import msgspec
 
-from auditor.collectors.github import limits
+from auditor.collectors.github import attempts, limits
 from auditor.collectors.github.auth import Credentials
 from auditor.collectors.github.granting import is_permission_error, permission_hint
+from auditor.collectors.github.quota import Quota
 from auditor.evidence.context import CollectContext
 from auditor.readers.http.client import RETRY_HINT, Client, Server, Transport
 from auditor.readers.http.errors import RequestError
@@ -22,25 +23,46 @@ from auditor.readers.text import redact
 from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.sentence import sentence
 
+_REPOSITORIES = "/repos/"
+
+
+@dataclass
+class Organization:
+    """What the APIs of all credentials for one owner share."""
+
+    send: Callable[[Callable[[Api], Any]], Any] | None = None
+    """Calls a function with the API that reads everything outside of repositories. None: each API reads it itself."""
+    lists: dict[str, list[ResponseDocument] | RequestError] = field(default_factory=dict)
+    lock: threading.Lock = field(default_factory=threading.Lock)
+    used_permissions: set[str] = field(default_factory=set)
+
 
 class Api:
     """A server, which several threads can use. `url` is the root of its REST API.
 
-    - `remaining_quota`: the number of requests that GitHub still allows; None if unknown.
+    - `quota`: what GitHub still allows.
     - `used_permissions`: the permissions that the requests so far required.
+    - `key_prefix`: separates the stored responses from those that other credentials get for the same requests.
     """
 
-    def __init__(self, url: str, credentials: Credentials, context: CollectContext) -> None:
+    def __init__(
+        self,
+        url: str,
+        credentials: Credentials,
+        context: CollectContext,
+        organization: Organization | None = None,
+        *,
+        key_prefix: str = "",
+    ) -> None:
         self.url = url.rstrip("/")
         self.context = context
-        self.remaining_quota: int | None = None
-        self.used_permissions: set[str] = set()
+        self.credentials = credentials
+        self.quota = Quota()
+        self._organization = organization or Organization()
+        self.used_permissions = self._organization.used_permissions
         headers = {"Accept": "application/vnd.github+json"}
-        server = Server(self.url, "GitHub", option="api_url", headers=headers, delay=self._delay)
-        self.client = Client(server, credentials, context.answers, self._connect)
-        self._credentials = credentials
-        self._lists: dict[str, list[ResponseDocument] | RequestError] = {}
-        self._listing = threading.Lock()
+        server = Server(self.url, "GitHub", option="api_url", headers=headers, delay=self._delay, key_prefix=key_prefix)
+        self.client = Client(server, credentials, context.answers, self._connect, attempts.current)
 
     @property
     def host(self) -> str:
@@ -55,14 +77,29 @@ class Api:
     def get(self, path: str, *, needs: str = "", page: str = "", **parameters: str | int) -> ResponseDocument:
         """Return the response for `path`. `needs` is the required permission, and `page` the web page with the same
         data. Raises RequestError."""
-        answer = self.client.get(f"{path}?{urlencode(parameters)}" if parameters else path)
-        return self._record_response(answer, needs, page)
+        target = f"{path}?{urlencode(parameters)}" if parameters else path
+        response: ResponseDocument = self._send(
+            path, lambda api: api._record_response(api.client.get(target), needs, page)
+        )
+        return response
 
     def pages(
         self, path: str, *, needs: str = "", page: str = "", max_pages: int = 0, **parameters: str | int
     ) -> Iterator[ResponseDocument]:
         """Yield every page of a list. Its value is a list, or a mapping with `total_count` and a list. `max_pages`
         replaces the default limit. Raises RequestError."""
+        if self._organization.send is None or path.startswith(_REPOSITORIES):
+            yield from self._pages(path, needs, page, max_pages, parameters)
+        else:
+            yield from self._send(path, lambda api: list(api._pages(path, needs, page, max_pages, parameters)))
+
+    def _send(self, path: str, request: Callable[[Api], Any]) -> Any:
+        send = self._organization.send
+        return request(self) if send is None or path.startswith(_REPOSITORIES) else send(request)
+
+    def _pages(
+        self, path: str, needs: str, page: str, max_pages: int, parameters: dict[str, str | int]
+    ) -> Iterator[ResponseDocument]:
         total, seen = 0, 0
         recorded = None
         for answer in self.client.pages(f"{path}?{urlencode({**parameters, 'per_page': 100})}", max_pages=max_pages):
@@ -79,13 +116,16 @@ class Api:
     def shared_pages(self, path: str, *, needs: str = "", **parameters: str) -> list[ResponseDocument]:
         """Return every page of a list that several repositories use. It is requested only once. Raises RequestError."""
         key = f"{path}?{urlencode(parameters)}"
-        with self._listing:
-            if key not in self._lists:
+        lists = self._organization.lists
+        with self._organization.lock:
+            if key not in lists:
                 try:
-                    self._lists[key] = list(self.pages(path, needs=needs, max_pages=0, **parameters))
+                    lists[key] = list(self.pages(path, needs=needs, max_pages=0, **parameters))
                 except RequestError as error:
-                    self._lists[key] = error
-            pages = self._lists[key]
+                    if error.is_stopped:  # the list can be read after the rate limit has ended
+                        raise
+                    lists[key] = error
+            pages = lists[key]
         if isinstance(pages, RequestError):
             raise pages
         return pages
@@ -98,7 +138,7 @@ class Api:
         GraphQL has no conditional requests. Instead, the recorded response is reused as long as the response with the
         SHA-256 `follows` has not changed.
         """
-        key = f"/graphql#{name} {msgspec.json.encode(variables, order='sorted').decode()}"
+        key = query_key(name, **variables)
         answer = self.client.query("/graphql", {"query": text, "variables": variables}, key, follows=follows)
         recorded = self._record_response(answer, needs, page)
         value = recorded.value if isinstance(recorded.value, dict) else {}
@@ -130,12 +170,15 @@ class Api:
 
     def permission_hint(self, needs: str, message: str = "") -> str:
         """Return how to get a missing permission, for the type of token in use. `message` is GitHub's error message."""
-        return permission_hint(needs, message, self._credentials.token)
+        return permission_hint(needs, message, self.credentials.token)
 
     def _record_response(self, answer: StoredResponse, needs: str, page: str) -> ResponseDocument:
         self.used_permissions.add(needs)
         value = self.client.decode(answer)
-        recorded = self.context.answered(answer, value, uri=self.client.address(answer), page=page)
+        context, attempt = self.context, attempts.current()
+        if attempt is not None and answer.request in attempt.reused:
+            context = msgspec.structs.replace(context, as_of=min(context.as_of, answer.given))
+        recorded = context.answered(answer, value, uri=self.client.address(answer), page=page)
         if answer.status == 200:
             return recorded
         message = redact.remove_secrets(str(value.get("message", ""))[:200]) if isinstance(value, dict) else ""
@@ -145,14 +188,21 @@ class Api:
         )
 
     def _delay(self, response: Response) -> float:
-        with contextlib.suppress(KeyError, ValueError):
-            self.remaining_quota = int(response.headers["x-ratelimit-remaining"])
-        return limits.delay(response)
+        seconds = limits.delay(response)
+        cost = self.quota.record(response)
+        if not seconds and (attempt := attempts.current()):
+            attempt.cost += cost
+        return seconds
 
     def _connect(self) -> Transport:
         from auditor.collectors.github.transport import GithubTransport
 
-        return GithubTransport(self.url, self._credentials)
+        return GithubTransport(self.url, self.credentials)
+
+
+def query_key(name: str, **variables: Any) -> str:
+    """Return the path under which the response to a query is stored."""
+    return f"/graphql#{name} {msgspec.json.encode(variables, order='sorted').decode()}"
 
 
 def encode_path(name: str) -> str:

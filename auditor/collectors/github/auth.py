@@ -1,8 +1,9 @@
-"""Read the credentials for GitHub, a token or the key of a GitHub App, from the environment."""
+"""Read the credentials for GitHub, tokens or keys of GitHub Apps, from the environment."""
 
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -12,6 +13,8 @@ from auditor.readers.text import files
 
 TOKENS = ("GITHUB_TOKEN", "GH_TOKEN")
 APP, KEY = "GITHUB_APP_ID", "GITHUB_APP_PRIVATE_KEY"
+NUMBERS = range(1, 21)
+"""Further credentials are in variables with a number, such as GITHUB_TOKEN_2."""
 _MAX_KEY = 64 * 1024
 
 
@@ -28,6 +31,13 @@ class Credentials:
     """The owner whose installation of the App is used."""
     name: str = ""
     """The environment variable that contains the credentials."""
+    number: int = 1
+    """The number at the end of this variable; 1 if it has none."""
+
+    @property
+    def label(self) -> str:
+        """Return the name of the credentials in messages."""
+        return f"the GitHub App {self.app}" if self.app else self.name or "anonymous access"
 
     @property
     def audience(self) -> str:
@@ -37,33 +47,57 @@ class Credentials:
 
 
 def read_credentials(owner: str) -> Credentials:
-    """Return the credentials for repositories of `owner`. Raises UsageError if they are invalid; the message never
+    """Return the first credentials for repositories of `owner`. Raises UsageError if they are invalid; the message never
     contains them."""
-    if _read_variable(APP) or _read_variable(KEY):
-        missing = next((name for name in (APP, KEY) if not _read_variable(name)), "")
-        if missing:
-            raise UsageError(
-                f"{missing} is not set. A GitHub App requires {APP} and {KEY}.",
-                f"Set both variables, or set only {TOKENS[0]}.",
-            )
-        return Credentials(app=read_secret(APP), key=_read_key(_read_variable(KEY)), owner=owner, name=KEY)
-    name = next((name for name in TOKENS if _read_variable(name)), "")
-    return Credentials(read_secret(name), name=name) if name else Credentials()
+    return next(_read_numbered(owner), Credentials())
+
+
+def read_all_credentials(owner: str) -> list[Credentials]:
+    """Return all different credentials for repositories of `owner`, or anonymous access. Raises UsageError."""
+    by_audience: dict[str, Credentials] = {}
+    for credentials in _read_numbered(owner):
+        by_audience.setdefault(credentials.audience, credentials)
+    return list(by_audience.values()) or [Credentials()]
+
+
+def is_set(*names: str) -> bool:
+    """Return whether one of these variables is set, with or without a number."""
+    return any(_read_variable(_numbered(name, number)) for name in names for number in NUMBERS)
+
+
+def _read_numbered(owner: str) -> Iterator[Credentials]:
+    """Yield the credentials of each number. An App has priority over a token with the same number."""
+    for number in NUMBERS:
+        app, key, *tokens = (_numbered(name, number) for name in (APP, KEY, *TOKENS))
+        if _read_variable(app) or _read_variable(key):
+            if missing := next((name for name in (app, key) if not _read_variable(name)), ""):
+                raise UsageError(
+                    f"{missing} is not set. A GitHub App requires {app} and {key}.",
+                    f"Set both variables, or set only {tokens[0]}.",
+                )
+            yield Credentials(app=read_secret(app), key=_read_key(key), owner=owner, name=key, number=number)
+        elif name := next((name for name in tokens if _read_variable(name)), ""):
+            yield Credentials(read_secret(name), name=name, number=number)
+
+
+def _numbered(name: str, number: int) -> str:
+    return name if number == 1 else f"{name}_{number}"
 
 
 def _read_variable(name: str) -> str:
     return os.environ.get(name, "").strip()
 
 
-def _read_key(value: str) -> str:
-    """Return the private key from a value or from the file that it names. Line breaks can be written as a backslash and
-    an n."""
+def _read_key(name: str) -> str:
+    """Return the private key from a variable or from the file that it names. Line breaks can be written as a backslash
+    and an n."""
+    value = _read_variable(name)
     if "-----BEGIN" in value:
         return value.replace("\\n", "\n")
     try:
         return files.read(Path(value).expanduser(), limit=_MAX_KEY).decode("ascii", "replace")
     except files.Unreadable as error:
         raise UsageError(
-            f"{KEY} is neither a PEM key nor a readable file: {error.reason}.",
+            f"{name} is neither a PEM key nor a readable file: {error.reason}.",
             "Set it to the path or the content of the .pem file.",
         ) from None

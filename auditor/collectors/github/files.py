@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import base64
 import re
-from collections.abc import Iterable
 from fnmatch import fnmatchcase
+from itertools import islice
+from typing import Any
 from urllib.parse import quote, urlsplit
 
 from auditor.collectors.github import Config
@@ -31,7 +32,11 @@ class GithubFiles:
 
     def __init__(self, config: Config) -> None:
         self._config = config
-        self._owners = [owner_of(entry) for entry in config.repositories if not entry.startswith(EXCLUDE)]
+        owners = (owner_of(entry) for entry in config.repositories if not entry.startswith(EXCLUDE))
+        self._owners = list(dict.fromkeys(owners))
+        patterns = {entry.lower() for entry in config.repositories} if config.files else set()
+        self._names, self._globs = patterns, [pattern for pattern in patterns if set(pattern) & set("*?[")]
+        self._counted = self._outside = 0
         self._apis: dict[str, Api] = {}
 
     def read(self, repository: str, ref: str, path: str, context: CollectContext) -> HostedFile | None:
@@ -111,14 +116,17 @@ class GithubFiles:
             raise RequestError(*answer)
         return answer
 
-    def _count(self, paths: Iterable[str]) -> int:
-        """Return the number of requests that count toward the limit."""
-        return sum(not self._is_audited("/".join(path.split("/")[2:4])) for path in paths)
+    def _count(self, paths: dict[str, Any]) -> int:
+        """Return the number of requests that count toward the limit. Paths are only added, so each is checked once."""
+        added = islice(reversed(paths), max(0, len(paths) - self._counted))
+        self._outside += sum(not self._is_audited("/".join(path.split("/")[2:4])) for path in added)
+        self._counted = len(paths)
+        return self._outside
 
     def _is_audited(self, repository: str) -> bool:
         """Return whether the audit reads all files of a repository anyway."""
-        patterns = self._config.repositories if self._config.files else ()
-        return any(fnmatchcase(repository.lower(), pattern.lower()) for pattern in patterns)
+        name = repository.lower()
+        return name in self._names or any(fnmatchcase(name, pattern) for pattern in self._globs)
 
     def _api(self, repository: str, context: CollectContext) -> Api:
         """Return the client for a repository. An App reads public repositories of other owners with any installation."""

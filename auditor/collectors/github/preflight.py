@@ -10,12 +10,14 @@ import re
 from collections.abc import Iterable, Iterator
 
 from auditor.collectors import Access, Notice
-from auditor.collectors.github import Config, retention
+from auditor.collectors.github import Config, estimating, retention
 from auditor.collectors.github.api import Api
-from auditor.collectors.github.auth import read_credentials
 from auditor.collectors.github.granting import APPS_ONLY
-from auditor.collectors.github.repositories import ConfiguredRepository, group_by_owner, list_repositories
-from auditor.collectors.github.steps import read_repositories
+from auditor.collectors.github.handover import read_with_any
+from auditor.collectors.github.listing import list_with_all
+from auditor.collectors.github.pool import Pool, Run
+from auditor.collectors.github.repositories import ConfiguredRepository, group_by_owner
+from auditor.collectors.github.steps import arrange
 from auditor.evidence.context import CollectContext
 from auditor.model.gap import Gap
 from auditor.readers.http.errors import RequestError
@@ -30,14 +32,17 @@ _PERMISSION = re.compile(r"[A-Z][a-z]+(?: [a-z]+)*: (?:read|write)(?: \(of the o
 def check_access(config: Config, context: CollectContext) -> Iterator[Access | Notice]:
     """Yield the result for each owner, and how long GitHub keeps checks. Raises UsageError if GitHub rejects the credentials."""
     notices: dict[Notice, None] = {}
+    run = Run()
     for owner, patterns in group_by_owner(config.repositories):
-        api = Api(config.api_url, read_credentials(owner), context)
-        configured = list(list_repositories(api, patterns, config.without))
+        pool = Pool(config.api_url, owner, context, run)
+        configured = list_with_all(pool, patterns, config.without)
+        api = next(iter(pool.available(pool.apis)), pool.apis[0])
         repositories = [entry for entry in configured if isinstance(entry, ConfiguredRepository)]
         troubles = {f"{entry[0]}: {entry[1].reason}": "" for entry in configured if isinstance(entry, tuple)}
         samples = _select_samples(api, repositories)
-        previous_requests = api.request_count
-        gaps = [item for item in read_repositories(api, samples, set(), files=config.files) if isinstance(item, Gap)]
+        previous_requests = pool.request_count
+        results = [(sample, read_with_any(pool, sample, files=config.files).content) for sample in samples]
+        gaps = [item for item in arrange(results, set()) if isinstance(item, Gap)]
         missing: dict[str, set[str]] = {}
         for gap in gaps:
             for permission in _find_permissions([gap.hint]):
@@ -56,13 +61,14 @@ def check_access(config: Config, context: CollectContext) -> Iterator[Access | N
             owner=owner,
             tried=", ".join(entry.name for entry in samples),
             count=len(repositories),
-            spent=api.request_count - previous_requests,
-            left=api.remaining_quota,
+            spent=pool.request_count - previous_requests,
+            left=None if (left := pool.left()) is None else int(left.requests),
             missing=missing,
             least=permissions,
             grantees="to a GitHub App or a fine-grained token",
             troubles=list(troubles),
         )
+        yield from estimating.describe(pool, repositories, config)
         notices |= dict.fromkeys(retention.describe(api, [entry.name for entry in samples]))
     yield from notices
 

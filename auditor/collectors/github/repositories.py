@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from itertools import groupby
@@ -55,15 +55,19 @@ def _order(entry: str) -> tuple[str, str]:
 
 
 def list_repositories(
-    api: Api, patterns: list[str], without: Without | None = None
+    api: Api,
+    patterns: list[str],
+    without: Without | None = None,
+    read: Callable[[], dict[str, dict[str, Any]]] | None = None,
 ) -> Iterator[ConfiguredRepository | Assumed | tuple[str, RequestError]]:
     """Yield the configured repositories of one owner by name, notes about excluded ones, and each pattern without
-    repositories with the reason."""
+    repositories with the reason. `read` replaces `read_available`."""
+    exclusions = [pattern for pattern in patterns if pattern.startswith(EXCLUDE)]
     exact = {pattern for pattern in patterns if not _GLOB & set(pattern) and not pattern.startswith(EXCLUDE)}
     globs = [pattern for pattern in patterns if pattern not in exact and not pattern.startswith(EXCLUDE)]
     by_name = {name: ConfiguredRepository(name) for name in exact}
     try:
-        available = _read_repositories(api, owner_of(globs[0])) if globs else {}
+        available = {} if not globs else read() if read else read_available(api, owner_of(globs[0]))
     except RequestError as error:
         yield from ((glob, error) for glob in globs)
         globs, available = [], {}
@@ -79,7 +83,7 @@ def list_repositories(
                 ),
             )
         for name, settings in matching.items():
-            reason = _find_exclusion_reason(name, settings, patterns, without or Without())
+            reason = _find_exclusion_reason(name, settings, exclusions, without or Without())
             if reason and name not in exact:
                 excluded.setdefault(reason, []).append(name)
             else:
@@ -106,12 +110,11 @@ def excluded_note(reason: str, names: Iterable[str]) -> Assumed:
     )
 
 
-def _find_exclusion_reason(name: str, settings: dict[str, Any], patterns: list[str], without: Without) -> str:
+def _find_exclusion_reason(name: str, settings: dict[str, Any], exclusions: list[str], without: Without) -> str:
     """Return why a glob does not include the repository, or ""."""
     for setting, description in _EXCLUDED_SETTINGS.items():
         if settings.get(setting) is True:
             return description
-    exclusions = [pattern for pattern in patterns if pattern.startswith(EXCLUDE)]
     if exclusion := next(
         (entry for entry in exclusions if fnmatchcase(name.lower(), entry.removeprefix(EXCLUDE).lower())), ""
     ):
@@ -123,7 +126,7 @@ def _find_exclusion_reason(name: str, settings: dict[str, Any], patterns: list[s
     return f"{visibility} repositories" if visibility in without.visibility else ""
 
 
-def _read_repositories(api: Api, owner: str) -> dict[str, dict[str, Any]]:
+def read_available(api: Api, owner: str) -> dict[str, dict[str, Any]]:
     """Return all readable repositories of an owner by name: those of an organization, of the current user, or the
     public ones of another user."""
     try:

@@ -1,11 +1,9 @@
-"""Read several repositories in parallel. If a step of a repository fails, its facts become gaps."""
+"""Read a repository step by step. If a step fails, its facts become gaps."""
 
 from __future__ import annotations
 
 import logging
-import sys
-from collections.abc import Callable, Iterator
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Callable, Iterable, Iterator
 from typing import TypeVar
 
 from auditor.collectors.github import (
@@ -36,9 +34,8 @@ from auditor.readers.text.files import Unreadable
 log = logging.getLogger("auditor")
 T = TypeVar("T")
 
-AT_ONCE = 2
-"""Repositories that are read in parallel. GitHub recommends sequential requests, and more parallel ones would only
-reach its limits sooner."""
+Content = tuple[str, list[Item | Output] | None]
+"""The current name of a repository, and what was read; None if the repository is empty."""
 
 STEPS: tuple[tuple[Callable[[GithubRepository], Iterator[Item]], tuple[str, ...]], ...] = (
     (settings.read, ("hosted_repository",)),
@@ -56,40 +53,25 @@ STEPS: tuple[tuple[Callable[[GithubRepository], Iterator[Item]], tuple[str, ...]
 _TAGS = ("hosted_repository.release_tags",)
 
 
-def read_repositories(
-    api: Api, named: list[ConfiguredRepository], seen: set[str], *, files: bool = False
-) -> Iterator[Item | Output]:
-    """Yield what GitHub returns about these repositories, in their order, except the repositories and teams in `seen`.
-
-    `files`: also yield their archives. A renamed or transferred repository gets its current name.
-    """
-    pool = ThreadPoolExecutor(AT_ONCE, thread_name_prefix="github")
+def arrange(results: Iterable[tuple[ConfiguredRepository, Content]], seen: set[str]) -> Iterator[Item | Output]:
+    """Yield the content of repositories, except the repositories and teams in `seen`. A renamed or transferred
+    repository gets its current name."""
     empty: list[str] = []
-    try:
-        each = map if sys.platform == "emscripten" else pool.map  # `verify.html` has no threads
-        results = each(lambda repository: _read_repository(api, repository, files=files), named)
-        for number, (repository, (name, items)) in enumerate(zip(named, results, strict=True), 1):
-            quota = "" if api.remaining_quota is None else f", {api.remaining_quota} left"
-            api.context.progress(f"github: {number} of {len(named)} repositories, {api.request_count} requests{quota}")
-            if name.lower() != repository.name.lower():
-                line = f"sources: {{github: {{repositories: [{name}]}}}}"
-                description = f"new name of {repository.name}, which was renamed or transferred"
-                yield Assumed(what=description, value=name, line=line)
-            if items is None:
-                empty.append(name)
-            elif name not in seen:  # configured with its previous and its current name
-                seen.add(name)
-                yield HostedRepository(name)
-                yield from _without_repeated_teams(items, seen)
-            else:
-                yield from (item for item in items if isinstance(item, ReleaseTags))
-        if empty:
-            yield excluded_note("empty repositories", empty)
-    except BaseException:
-        api.client.stopped.set()
-        raise
-    finally:
-        pool.shutdown(cancel_futures=True)
+    for repository, (name, items) in results:
+        if name.lower() != repository.name.lower():
+            line = f"sources: {{github: {{repositories: [{name}]}}}}"
+            description = f"new name of {repository.name}, which was renamed or transferred"
+            yield Assumed(what=description, value=name, line=line)
+        if items is None:
+            empty.append(name)
+        elif name not in seen:  # configured with its previous and its current name
+            seen.add(name)
+            yield HostedRepository(name)
+            yield from _without_repeated_teams(items, seen)
+        else:
+            yield from (item for item in items if isinstance(item, ReleaseTags))
+    if empty:
+        yield excluded_note("empty repositories", empty)
 
 
 def unread_repository(
@@ -121,10 +103,8 @@ def _without_repeated_teams(items: list[Item | Output], seen: set[str]) -> Itera
     seen |= known
 
 
-def _read_repository(
-    api: Api, configured: ConfiguredRepository, *, files: bool
-) -> tuple[str, list[Item | Output] | None]:
-    """Return the current name of a repository and its content, None if it is empty."""
+def read_repository(api: Api, configured: ConfiguredRepository, *, files: bool) -> Content:
+    """Return what GitHub returns about a repository. `files`: also its archive."""
     try:
         repository = _check_format(lambda: find_repository(api, configured, files=files))
     except RequestError as error:

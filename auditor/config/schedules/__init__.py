@@ -38,6 +38,8 @@ class Setup(Struct, frozen=True, kw_only=True):
     """Image of `auditor`, by digest. Empty if it is unknown."""
     github: bool = False
     """Whether GitHub is a source."""
+    wait: int = 0
+    """Seconds that the audit may wait for GitHub's rate limit. The time limit of the job is that much longer."""
     gocdnext_tokens: tuple[str, ...] = ()
     """Variables with the tokens for a gocdnext server."""
     in_cluster: bool = False

@@ -77,7 +77,7 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 0  # a failed control fails again
-      activeDeadlineSeconds: 3600
+      activeDeadlineSeconds: {3600 + setup.wait}
       template:
         metadata: {label}
         spec:

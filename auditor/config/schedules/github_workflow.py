@@ -31,7 +31,7 @@ concurrency: audit
 jobs:
   audit:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: {60 + setup.wait // 60}
     permissions:
       contents: read
       id-token: write  # to assume the role below without a long-lived credential

@@ -65,6 +65,19 @@ class Transport(Protocol):
         """
 
 
+class Observer(Protocol):
+    """Follows the requests for one piece of work, and decides which stored responses are recent enough."""
+
+    def may_reuse(self, stored: StoredResponse) -> bool:
+        """Return whether to use a stored response without a request."""
+
+    def record_response(self, answer: StoredResponse, stored: StoredResponse | None) -> None:
+        """Record a response from the server. `stored` is the previous response."""
+
+    def record_error(self, error: RequestError) -> None:
+        """Record a request without a usable response."""
+
+
 @dataclass(frozen=True)
 class Server:
     """Settings of one server."""
@@ -125,12 +138,24 @@ class _RetryLater(Exception):
 class Client:
     """Sends requests to one server and stores the responses.
 
-    `connect` creates the transport of a thread. Without `answers`, responses are not stored.
+    `connect` creates the transport of a thread. Without `answers`, responses are not stored. `observer` returns the
+    observer of the current thread.
+
+    - `limited_until`: when the rate limit that stopped the client ends, in seconds since 1970; otherwise 0.
+    - `is_rejected`: whether the server has rejected the credentials.
     """
 
     def __init__(
-        self, server: Server, credentials: Credentials, answers: ResponseStore | None, connect: Callable[[], Transport]
+        self,
+        server: Server,
+        credentials: Credentials,
+        answers: ResponseStore | None,
+        connect: Callable[[], Transport],
+        observer: Callable[[], Observer | None] = lambda: None,
     ) -> None:
+        self.limited_until = 0.0
+        self.is_rejected = False
+        self._observer = observer
         self.server = server
         self.answers = answers or ResponseStore(_NO_FOLDER)
         self.audience = hashlib.sha256(credentials.audience.encode()).hexdigest()[:16] if credentials.audience else ""
@@ -227,6 +252,16 @@ class Client:
             _Request(method, path, key, body, is_stored=False, is_repeatable=method in _IDEMPOTENT_METHODS), None
         )
 
+    def stop_with(self, stopped: threading.Event) -> None:
+        """Use an event that stops several clients at once. Call this before the first request."""
+        self.stopped, self._backoff = stopped, rate_limits.Backoff(stopped, self.server.max_wait)
+
+    def resume(self) -> None:
+        """Allow requests again if the rate limit that stopped them has ended."""
+        if 0 < self.limited_until <= time.time() and not self.is_rejected:
+            self._backoff = rate_limits.Backoff(self.stopped, self.server.max_wait)
+            self._stop_reason, self.limited_until = None, 0.0
+
     def decode(self, answer: StoredResponse) -> Any:
         """Return the decoded JSON of a response. Raises RequestError for invalid JSON."""
         try:
@@ -274,12 +309,26 @@ class Client:
                 "`--offline` prevents requests to servers.",
                 "Omit `--offline`, or use `--replay DIR` with responses that `--record DIR` saved.",
             )
-        return self._request_with_retries(request, stored)
+        return self._request_observed(request, stored)
+
+    def _request_observed(self, request: _Request, stored: StoredResponse | None) -> StoredResponse:
+        """Send a request, unless the observer accepts the stored response."""
+        observer = self._observer()
+        if observer is None:
+            return self._request_with_retries(request, stored)
+        if stored is not None and not request.version and observer.may_reuse(stored):
+            return stored
+        try:
+            answer = self._request_with_retries(request, stored)
+        except RequestError as error:
+            observer.record_error(error)
+            raise
+        observer.record_response(answer, stored)
+        return answer
 
     def _request_with_retries(self, request: _Request, stored: StoredResponse | None) -> StoredResponse:
         """Send a request, with retries. Convert every failure to RequestError."""
-        if self._stop_reason:
-            raise RequestError(*self._stop_reason)
+        self._check_stopped()
         try:
             try:
                 return self._attempt(request, stored)
@@ -296,6 +345,10 @@ class Client:
                 f"Check `{self.server.option}` and the network connection." if error.is_retryable else "",
                 is_unreachable=error.is_retryable,
             ) from None
+
+    def _check_stopped(self) -> None:
+        if reason := self._stop_reason:
+            raise RequestError(*reason, is_stopped=True)
 
     def _retry(self, first_error: Exception, request: _Request, stored: StoredResponse | None) -> StoredResponse:
         """Repeat a request after its first attempt has failed with `first_error`."""
@@ -334,7 +387,7 @@ class Client:
 
     def _stop_for_limit(self, busy: _RetryLater) -> RequestError:
         """Stop all further requests because of a rate limit that is too long to wait for."""
-        until = time.strftime("%H:%M UTC", time.gmtime(time.time() + busy.wait))
+        end = time.time() + busy.wait
         problem = (
             f"The rate limit of {self.server.name} is exceeded"
             if busy.answer.status < 500
@@ -345,8 +398,9 @@ class Client:
             if self.answers.folder != _NO_FOLDER
             else ""
         )
-        self._stop_reason = f"{problem} until {until}.", hint
-        return RequestError(*self._stop_reason)
+        reason = f"{problem} until {rate_limits.format_reset(end)}."
+        self._stop_reason, self.limited_until = (reason, hint), end
+        return RequestError(reason, hint, is_stopped=True)
 
     def _attempt(self, request: _Request, stored: StoredResponse | None) -> StoredResponse:
         """Send a request once, and store its response. Raises _RetryLater, TransportError, RequestError and
@@ -355,8 +409,7 @@ class Client:
             number = self._backoff.wait()
             if self.stopped.is_set():
                 raise RequestError("The run was interrupted.")
-            if self._stop_reason:
-                raise RequestError(*self._stop_reason)
+            self._check_stopped()
             response = self._send(request, stored)
         self.requests += response.status != 304
         delay = self.server.delay(response)
@@ -410,10 +463,11 @@ class Client:
         """
         credentials = f"the credentials in {self._credentials_name}"
         hint = "They have expired, were revoked, or belong to another server. Create new ones."
+        self.is_rejected = True
         if not self._credentials_accepted:
             return UsageError(f"{self.server.name} rejected {credentials}.", hint)
         self._stop_reason = (f"{self.server.name} no longer accepts {credentials}.", hint)
-        return RequestError(*self._stop_reason)
+        return RequestError(*self._stop_reason, is_stopped=True)
 
 
 def next_page_url(answer: StoredResponse) -> str:

@@ -20,6 +20,7 @@ class RequestError(Exception):
     - `source`: the ID of the source that shows the error, or "".
     - `too_large`: the response was too large. A request for fewer entries may succeed.
     - `is_unreachable`: the server was unreachable in all attempts.
+    - `is_stopped`: the client sends no more requests, because of a rate limit or rejected credentials.
     """
 
     def __init__(
@@ -32,8 +33,9 @@ class RequestError(Exception):
         source: str = "",
         too_large: bool = False,
         is_unreachable: bool = False,
+        is_stopped: bool = False,
     ) -> None:
         super().__init__(reason)
         self.reason, self.hint = reason, hint
         self.status, self.message, self.source, self.too_large = status, message, source, too_large
-        self.is_unreachable = is_unreachable
+        self.is_unreachable, self.is_stopped = is_unreachable, is_stopped

@@ -34,7 +34,7 @@ class Backoff:
     def wait(self) -> int:
         """Wait until a request is allowed or the run is stopped. Return the number of waits so far, for the other
         methods."""
-        while (remaining := self._until - time.monotonic()) > 0 and not self._stopped.wait(remaining):
+        while (remaining := self._until - time.monotonic()) > 0 and sleep(remaining, self._stopped):
             pass
         return self._round
 
@@ -55,6 +55,11 @@ class Backoff:
         """Record that a request sent after wait `number` met no rate limit."""
         with self._lock:
             self._last = 0.0 if number == self._round else self._last
+
+
+def sleep(seconds: float, stopped: threading.Event) -> bool:
+    """Wait, and return whether the time has passed before the run was stopped."""
+    return not stopped.wait(seconds)
 
 
 def limit_delay(response: Response) -> float:
@@ -89,3 +94,8 @@ def server_time(headers: Mapping[str, str]) -> float:
     with contextlib.suppress(KeyError, ValueError, OverflowError):
         return parsedate_to_datetime(headers["date"]).timestamp()
     return time.time()
+
+
+def format_reset(seconds: float) -> str:
+    """Return the end of a rate limit, given in seconds since 1970, as a time of day."""
+    return time.strftime("%H:%M UTC", time.gmtime(seconds))

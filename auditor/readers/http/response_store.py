@@ -108,6 +108,8 @@ class ResponseStore(Struct, frozen=True):
     requested_files: dict[str, StoredResponse | tuple[str, str]] = {}
     """Request of this run for a single file of a repository -> its response, or the reason and hint of its error. A run
     can collect several times, such as for both sides of a change, and must use the same version of each file."""
+    checkpoints: dict[str, bool] = {}
+    """Key of a stored checkpoint of this run -> whether a later run has to continue from it."""
 
     def latest_time(self) -> str:
         """Return when the latest response was received, or "" if there is none."""
@@ -126,6 +128,11 @@ class ResponseStore(Struct, frozen=True):
         A response is returned only to the audience (the credentials) that requested it, but a replay returns any. If
         the body does not match its hash, it is deleted so that `save` can write it again, except in a replay.
         """
+        found = self.find_with_audience(request)
+        return found[0] if found is not None and (self.replay or found[1] == audience) else None
+
+    def find_with_audience(self, request: str) -> tuple[StoredResponse, str] | None:
+        """Return the stored response to a request and its audience, or None."""
         try:
             path = self._request_path(request)
             entry = _decode(_read(path))
@@ -142,7 +149,7 @@ class ResponseStore(Struct, frozen=True):
                 with contextlib.suppress(OSError):
                     os.unlink(self._body_path(entry.sha256))
             return None
-        return answer if entry.request == request and (self.replay or entry.audience == audience) else None
+        return (answer, entry.audience) if entry.request == request else None
 
     def is_damaged(self, request: str) -> bool:
         """Return whether there is a file for this request, although `find` returns nothing."""

@@ -5,7 +5,7 @@ import pytest
 from auditor.collectors.github import Without
 from auditor.collectors.github.repositories import ConfiguredRepository, find_error, group_by_owner, list_repositories
 from auditor.collectors.github.settings import tag_commits
-from auditor.collectors.github.steps import read_repositories
+from auditor.collectors.github.steps import arrange, read_repository
 from auditor.evidence.collected import ReleaseTags
 from auditor.model.evidence import Assumed
 from auditor.readers.http.errors import RequestError
@@ -53,6 +53,10 @@ def test_what_the_configuration_leaves_out_of_a_glob(github, api):
         "excluded repositories with the topic experiment": '["my-org/pay-0001"]',
         "excluded repositories that match !my-org/pay-000[34]": '["my-org/pay-0003"]',
     }
+
+
+def read_repositories(api, repositories, seen):
+    return arrange([(one, read_repository(api, one, files=False)) for one in repositories], seen)
 
 
 def test_an_empty_repository_is_one_line(github, api):

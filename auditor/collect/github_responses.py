@@ -1,0 +1,61 @@
+"""Keep GitHub's responses in the cache of the run store, because a CI job starts without the user's cache.
+
+With them, the next run sends conditional requests, and continues a run that reached the rate limit.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import gzip
+import io
+import re
+import zlib
+from collections.abc import Iterable, Iterator
+
+import msgspec
+
+from auditor.evidence.reuse import RunCache
+from auditor.readers.http.response_store import ResponseStore, StoredResponse
+
+NAME = "github-responses"
+MAX_BYTES = 256 * 1024 * 1024
+"""The compressed size from which further responses are left out. Archives of repositories come last."""
+_GITHUB = re.compile(r"POST /graphql#|GET (?:credential-\d+:)?/(?:repos|repositories|orgs|users?)\b")
+_Record = tuple[StoredResponse, str]
+"""A response and its audience."""
+
+
+@contextlib.contextmanager
+def kept(cache: RunCache, answers: ResponseStore) -> Iterator[None]:
+    """Restore the responses of the previous run, and save those that the next run can use."""
+    earlier = _restore(cache.load(NAME) or b"", answers)
+    yield
+    requests = {request for request in answers.used or () if _GITHUB.match(request)}
+    requests |= answers.checkpoints.keys()
+    if not answers.checkpoints or any(answers.checkpoints.values()):
+        requests |= earlier  # this run did not reach all repositories
+    cache.save(NAME, _pack(sorted(requests, key=lambda request: (request.endswith("/tarball"), request)), answers))
+
+
+def _restore(data: bytes, answers: ResponseStore) -> set[str]:
+    """Store the responses that are newer than those in the folder. Return the requests of all."""
+    requests = set()
+    errors = (OSError, EOFError, zlib.error, msgspec.MsgspecError)
+    with contextlib.suppress(*errors), gzip.GzipFile(fileobj=io.BytesIO(data)) as stream:
+        while size := int.from_bytes(stream.read(4)):
+            answer, audience = msgspec.msgpack.decode(stream.read(size), type=_Record)
+            requests.add(answer.request)
+            local = answers.find_with_audience(answer.request)
+            if local is None or local[0].given < answer.given:
+                msgspec.structs.replace(answers, now=answer.given).save(answer, audience)
+    return requests
+
+
+def _pack(requests: Iterable[str], answers: ResponseStore) -> bytes:
+    packed = io.BytesIO()
+    with gzip.GzipFile(fileobj=packed, mode="wb", compresslevel=1, mtime=0) as stream:
+        for request in requests:
+            if packed.tell() < MAX_BYTES and (record := answers.find_with_audience(request)):
+                data = msgspec.msgpack.encode(record)
+                stream.write(len(data).to_bytes(4) + data)
+    return packed.getvalue()

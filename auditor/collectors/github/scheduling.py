@@ -1,0 +1,121 @@
+"""Read the repositories of an owner in parallel, in the order that makes the most of the rate limit."""
+
+from __future__ import annotations
+
+import sys
+from collections import Counter
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+
+from auditor.collectors.github import Config
+from auditor.collectors.github.checkpoint import Checkpoint
+from auditor.collectors.github.handover import Result, previous_reader, read_with_any
+from auditor.collectors.github.pool import Pool, notes
+from auditor.collectors.github.quota import GRAPHQL, REST, Cost
+from auditor.collectors.github.repositories import ConfiguredRepository
+from auditor.collectors.github.repository import Item
+from auditor.collectors.github.steps import arrange
+from auditor.evidence.collected import Output
+from auditor.model.evidence import Assumed
+
+AT_ONCE = 2
+"""Repositories that are read in parallel. GitHub recommends sequential requests, and more parallel ones would only
+reach its limits sooner."""
+MIN_MEASURED = 3
+"""The number of repositories that are measured before a run announces that it exceeds the limit."""
+
+
+def read_repositories(
+    pool: Pool, repositories: list[ConfiguredRepository], seen: set[str], config: Config
+) -> Iterator[Item | Output]:
+    """Yield what GitHub returns about these repositories, in their order, except the repositories and teams in `seen`.
+
+    After a run that reached the limit, the repositories of the same day come first, because they cost almost nothing.
+    Those that were unread for the longest time follow.
+    """
+    checkpoint = Checkpoint(pool)
+    pool.before_waiting = checkpoint.save
+    since = {one: checkpoint.read_today(one.name) if config.resume else "" for one in repositories}
+    queue = sorted(repositories, key=lambda one: (not since[one], checkpoint.last_read(one.name)))
+    forecast = _Forecast(pool, since)
+    results: dict[ConfiguredRepository, Result] = {}
+
+    def read(repository: ConfiguredRepository) -> Result:
+        result = read_with_any(pool, repository, files=config.files, since=since[repository])
+        if result.is_complete:
+            checkpoint.record(repository.name, result.since)
+        return result
+
+    threads = ThreadPoolExecutor(AT_ONCE, thread_name_prefix="github")
+    try:
+        each = map if sys.platform == "emscripten" else threads.map  # `verify.html` has no threads
+        for repository, result in zip(queue, each(read, queue), strict=True):
+            results[repository] = result
+            forecast.record(repository, result)
+    except BaseException:
+        pool.run.stopped.set()
+        raise
+    finally:
+        threads.shutdown(cancel_futures=True)
+    unread = sum(not result.is_complete for result in results.values())
+    pool.run.total += len(results)
+    pool.run.unread += unread
+    if unread:
+        checkpoint.save()
+    elif results:
+        checkpoint.clear()
+    if resumed := [result.since for one, result in results.items() if since[one] and result.attempt.reused]:
+        yield Assumed(
+            what=f"settings of {len(resumed):,} repositories of {pool.owner}, from a run that reached the rate limit",
+            value=f"unchanged since {min(resumed)}",
+            line="sources: {github: {resume: false}}",
+        )
+    yield from arrange(((one, results.pop(one).content) for one in repositories), seen)
+
+
+class _Forecast:
+    """Estimates the cost of the remaining repositories from those that this run has read, and shows it."""
+
+    def __init__(self, pool: Pool, since: dict[ConfiguredRepository, str]) -> None:
+        self._pool = pool
+        self._groups = {
+            one: "resumed" if time else "stored" if pool.uses_network and previous_reader(pool, one.name) else "new"
+            for one, time in since.items()
+        }
+        self._remaining, self._measured = Counter(self._groups.values()), Counter[str]()
+        self._costs: dict[str, Cost] = {}
+        self._is_announced = False
+
+    def record(self, repository: ConfiguredRepository, result: Result) -> None:
+        """Record a repository that was read, and update the progress line."""
+        group, pool = self._groups[repository], self._pool
+        self._remaining[group] -= 1
+        if result.is_complete:
+            self._measured[group] += 1
+            self._costs[group] = self._costs.get(group, Cost()) + result.attempt.cost
+        total, needed, left = len(self._groups), self._estimate(), pool.left()
+        done = total - self._remaining.total()
+        if left is None or needed is None:
+            pool.context.progress(f"github: {done} of {total} repositories, {pool.request_count} requests")
+            return
+        if needed.points * left.requests > needed.requests * left.points:
+            amounts, reset = f"{needed.points:,.0f} points, {left.points:,.0f}", pool.reset(GRAPHQL)
+        else:
+            amounts, reset = f"{needed.requests:,.0f} requests, {left.requests:,.0f}", pool.reset(REST)
+        pool.context.progress(f"github {done}/{total}: needs {amounts} left, reset {reset}")
+        is_measured = self._measured.total() - self._measured["resumed"] >= MIN_MEASURED
+        if is_measured and needed.exceeds(left) and not self._is_announced:
+            self._is_announced = True
+            notes.warning(
+                "GitHub: the remaining %s repositories of %s need about %s, but only %s are left until %s.",
+                *(f"{total - done:,}", pool.owner, needed, left, reset),
+            )
+
+    def _estimate(self) -> Cost | None:
+        """Return the cost of the remaining repositories. For a group without a measurement, it uses another group."""
+        averages = {group: cost * (1 / self._measured[group]) for group, cost in self._costs.items()}
+        other = averages.get("new") or averages.get("stored")
+        costs = [(averages.get(group, other), count) for group, count in self._remaining.items() if count]
+        if any(cost is None for cost, _ in costs):
+            return None
+        return sum((cost * count for cost, count in costs if cost is not None), Cost())
