@@ -1,5 +1,6 @@
 """Requests to GitHub's REST and GraphQL API. Responses are recorded as sources, and errors name the missing
 permission."""
+# ruff: noqa: SLF001 - an API passes requests to the API of other credentials
 
 from __future__ import annotations
 

@@ -79,7 +79,7 @@ def read_with_any(pool: Pool, repository: ConfiguredRepository, *, files: bool, 
             break
     if used is not None:
         used.update({key: response for key, response in replaced.items() if key not in used})
-    assert result is not None  # noqa: S101 - the loop runs at least once
+    assert result is not None
     return result
 
 

@@ -46,7 +46,8 @@ class Backoff:
         with self._lock:
             if number == self._round:  # otherwise, another thread has recorded the same limit
                 self._round += 1
-                self._last = delay = max(delay, 2 * self._last)
+                delay = max(delay, 2 * self._last)
+                self._last = delay if delay <= self._patience else 0.0  # without a wait, there is nothing to double
             if delay <= self._patience:
                 self._until = max(self._until, time.monotonic() + delay)
             return delay

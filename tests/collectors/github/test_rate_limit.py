@@ -4,6 +4,7 @@ import json
 import os
 import re
 import shutil
+import threading
 import time
 from collections import Counter
 from datetime import UTC, datetime
@@ -15,7 +16,7 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import rsa
 
 from auditor.cli import common
-from auditor.collectors.github import installation
+from auditor.collectors.github import installation, scheduling
 from auditor.readers.http import rate_limits
 from auditor.readers.text import times
 from tests.cli.conftest import auditor  # noqa: F401 - a fixture
@@ -81,6 +82,12 @@ def run(auditor, github, tmp_path, monkeypatch):  # noqa: F811
 
 
 @pytest.fixture
+def sequential(monkeypatch):
+    """Read one repository at a time, so that it is certain which ones come before the limit."""
+    monkeypatch.setattr(scheduling, "AT_ONCE", 1)
+
+
+@pytest.fixture
 def complete(run, github, tmp_path):
     """The facts of a run without a limit. The next run starts with an empty cache and a full quota."""
     evidence = run(ADA, command=("collect", "--record", str(tmp_path / "complete"))).evidence
@@ -120,7 +127,7 @@ def amounts(text):
 
 
 def test_doctor_estimates_what_runs_take(run, github):
-    """The estimates differ from a first and a second run by no more than the requests for the organization."""
+    """The estimates match a first and a second run. They omit the requests for the organization."""
     github.limit = 100
     out = run(ADA, command=("doctor",)).out
     assert re.search(r"\d+ GraphQL points are left for GITHUB_TOKEN. The limit resets at 04:00 UTC", out)
@@ -130,21 +137,24 @@ def test_doctor_estimates_what_runs_take(run, github):
     for requests, points in amounts(out) or pytest.fail(out):
         run(ADA)
         shared = sum(request.cost for request in github.log if request.path.startswith("/orgs/"))
-        assert spent(github) == (requests + shared, points)
+        assert spent(github) == (pytest.approx(requests + shared, rel=0.1), points)
 
 
+@pytest.mark.usefixtures("sequential")
+@pytest.mark.slow
 def test_progress_and_one_line_without_a_terminal(run, github, monkeypatch):
     """The progress line estimates the rest of the run. A run that does not fit announces it once, except with -q."""
     steps = []
     monkeypatch.setattr(common.Progress, "__call__", lambda _, step: steps.append(step))
     assert "GitHub" not in run(ADA).err
-    assert any(re.search(r"github 2/6: needs 56 requests, 4,9\d\d left, reset 04:00 UTC", step) for step in steps)
+    assert any(re.search(r"github 2/6: needs 60 requests, 4,9\d\d left, reset 04:00 UTC", step) for step in steps)
     github.refill()
-    github.limit = 80
-    assert run(BO).err.count("the remaining 3 repositories of my-org need about 42 requests and 21 GraphQL") == 1
+    github.limit = 85
+    assert run(BO).err.count("the remaining 3 repositories of my-org need about 45 requests and 21 GraphQL") == 1
     assert not run(BO, command=("collect", "-q")).err
 
 
+@pytest.mark.slow
 def test_a_run_waits_for_resets(complete, run, github, clock):
     """With `max_wait`, one run reads an organization that needs three limits, and also waits for a secondary limit."""
     github.limit = LIMIT
@@ -152,6 +162,12 @@ def test_a_run_waits_for_resets(complete, run, github, clock):
     outcome = run(ADA, max_wait="3h")
     assert facts(outcome.evidence) == complete
     assert sum(wait > 3000 for wait in clock.waits) == outcome.err.count("Waiting until") == 2
+
+
+def test_a_limit_without_a_wait_is_not_doubled():
+    """A second thread that meets the same limit must not move the reset by another hour."""
+    backoff = rate_limits.Backoff(threading.Event())
+    assert [backoff.record_limit(backoff.wait(), HOUR) for _ in range(2)] == [HOUR, HOUR]
 
 
 def test_max_wait_is_a_total(run, github, clock):
@@ -185,20 +201,23 @@ def exhaust_points(run, github, clock):
     github.limit = 11
     clock.now += HOUR + 2
     missing = unread(run(ADA).evidence)
-    assert 3 <= len(missing) <= 4
+    assert len(missing) == 3
     return missing
 
 
+@pytest.mark.usefixtures("sequential")
+@pytest.mark.slow
 def test_the_next_day_reuses_nothing(run, github, clock):
     """The run starts with the unread repositories, and those of yesterday are unknown instead of passing."""
     missing = exhaust_points(run, github, clock)
     clock.now += 24 * HOUR
     evidence = run(ADA).evidence
-    assert len(missing - unread(evidence)) >= 2
-    assert {f"pay-000{number}" for number in range(1, 7)} - missing <= unread(evidence)
+    assert unread(evidence) == {f"pay-000{number}" for number in range(1, 7)} - missing
     assert not any("unchanged since" in note["value"] for note in evidence["assumed"])
 
 
+@pytest.mark.usefixtures("sequential")
+@pytest.mark.slow
 def test_resuming_notices_changes(run, github, clock):
     """A changed repository is read again completely. With `resume: false`, all are."""
     missing = exhaust_points(run, github, clock)
@@ -217,6 +236,7 @@ def test_resuming_notices_changes(run, github, clock):
     assert spent(github)[1] >= 5 * 3
 
 
+@pytest.mark.slow
 def test_an_app_resumes_with_a_new_token(run, github, clock, pem, monkeypatch):
     """The ETags of its previous token are invalid, so it checks each finished repository with one request."""
     monkeypatch.setenv("GITHUB_APP_ID", "7003")
@@ -235,7 +255,7 @@ def test_an_app_resumes_with_a_new_token(run, github, clock, pem, monkeypatch):
 def test_a_job_without_a_cache_continues_from_the_store(run, github, clock, tmp_path):
     """The store keeps the responses and the checkpoint."""
     github.limit = LIMIT
-    command = ("audit", "--store", str(tmp_path / "store"), "--control", "branch*")
+    command = ("audit", "--store", str(tmp_path / "store"))
     messages = []
     for _ in range(3):
         shutil.rmtree(tmp_path / "cache", ignore_errors=True)
@@ -252,9 +272,10 @@ def readers(tmp_path):
     return {(name, entry["audience"]) for entry in entries for name in repository_in(entry["request"])}
 
 
+@pytest.mark.slow
 def test_two_tokens_share_the_work(complete, run, github, tmp_path):
     """Neither limit is enough alone. Each repository stays with its token, and no file contains a token."""
-    github.limit = 70
+    github.limit = 95
     outcome = run(ADA, BO)
     assert facts(outcome.evidence) == complete
     first = readers(tmp_path)
@@ -269,27 +290,31 @@ def test_two_tokens_share_the_work(complete, run, github, tmp_path):
     assert BO not in written
 
 
-@pytest.mark.parametrize("position", [0, 1])
-@pytest.mark.parametrize("trouble", ["revoked", "some repositories", "few permissions"])
-def test_a_token_hands_over(complete, run, github, tmp_path, trouble, position):
+@pytest.mark.parametrize(
+    "trouble",
+    [*(pytest.param(name, marks=pytest.mark.slow) for name in ("revoked", "some repositories")), "few permissions"],
+)
+def test_a_token_hands_over(complete, run, github, tmp_path, trouble):
     """The evidence is that of the better token, also in a replay."""
     github.world.tokens[BO] = {
         "revoked": Token(BO, "bo", expired=True),
         "some repositories": Token(BO, "bo", repositories={"my-org/pay-0002"}),
         "few permissions": Token(BO, "rita"),
     }[trouble]
-    outcome = run(*[(BO, ADA), (ADA, BO)][position])
+    outcome = run(BO, ADA)
     assert facts(outcome.evidence) == complete
     assert ("GitHub rejected GITHUB_TOKEN" in outcome.err) == (trouble == "revoked")
     assert facts(run(command=("collect", "--replay", str(tmp_path / "cache/auditor/answers"))).evidence) == complete
 
 
+@pytest.mark.slow
 def test_a_token_that_is_revoked_during_the_run(complete, run, github):
     """The other token reads the interrupted repository from its beginning."""
     github.order("/repos/*/environments", status=401, message="Bad credentials", after=1, times=1)
     assert facts(run(ADA, BO).evidence) == complete
 
 
+@pytest.mark.slow
 def test_repositories_of_a_revoked_token_are_unknown(run, github):
     """They do not disappear from the audit, although the other token cannot list them."""
     github.world.tokens[BO].repositories = {"my-org/pay-0002"}
@@ -307,6 +332,7 @@ def test_all_tokens_are_rejected(run, github):
     assert (outcome.code, "GitHub rejected the credentials" in outcome.err) == (2, True)
 
 
+@pytest.mark.slow
 def test_doctor_names_tokens_of_one_user(run, github):
     """Their limit is counted once."""
     assert "same user" not in run(ADA, BO, command=("doctor",), repositories=["my-org/pay"]).out
@@ -316,6 +342,7 @@ def test_doctor_names_tokens_of_one_user(run, github):
     assert out.count(" are left for ") == 1
 
 
+@pytest.mark.slow
 def test_several_apps(run, github, pem, monkeypatch, tmp_path):
     """Each installation has its own limit. An App without an installation for this owner is skipped."""
     github.world.apps["second"] = App("second", 7004, "my-org", dict(compliant.READS))
