@@ -143,6 +143,16 @@ def test_workflow_has_pinned_actions_and_few_permissions(tmp_path, monkeypatch):
     assert "ACCESS_KEY" not in text
 
 
+def test_time_limits_include_max_wait(tmp_path, monkeypatch):
+    """The scheduler does not end a job that waits for GitHub's rate limit."""
+    folder = repository(tmp_path / "here")
+    source = "sources: {github: {repositories: [my-org/*], max_wait: 3h}}"
+    (folder / "auditor.yaml").write_text(f"organization: my-org\n{source}\nstore: {{place: 's3://runs/my-org'}}\n")
+    texts = generate(folder, monkeypatch, "--github-workflow", "--cronjob")
+    assert "timeout-minutes: 240" in texts["github-workflow"]
+    assert "activeDeadlineSeconds: 14400" in texts["cronjob"]
+
+
 def test_actionlint_accepts_the_workflow(tmp_path, monkeypatch):
     folder = repository(tmp_path / "here")
     generate(folder, monkeypatch, "--github-workflow")
