@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 from collections.abc import Callable, Sequence
 from pathlib import Path
@@ -17,6 +18,7 @@ from auditor.collect import settings
 from auditor.collect.runner import create_tasks
 from auditor.config import Configuration
 from auditor.errors import ConfigurationError, UsageError
+from auditor.evidence.reuse import RunCache
 from auditor.model.configuration import Resolved
 from auditor.model.control import SEVERITIES
 from auditor.model.evidence import Assumed, Evidence
@@ -196,6 +198,7 @@ def collect(
     only: Sequence[str] = (),
     *,
     probe: bool = False,
+    cache: RunCache | None = None,
 ) -> Evidence:
     """Collect the evidence with the time and the responses of this run.
 
@@ -212,10 +215,12 @@ def collect(
             assumed=assumed,
             answers=common.response_store(),
             probe=probe,
+            cache=cache,
         )
 
     try:
-        return read(configuration, assumed)
+        with _keeping_responses(configuration, cache):
+            return read(configuration, assumed)
     except UsageError as error:
         from auditor.collect.defaults import without_servers
 
@@ -227,11 +232,23 @@ def collect(
         return evidence
 
 
+def _keeping_responses(configuration: Configuration, cache: RunCache | None) -> contextlib.AbstractContextManager[None]:
+    """Return a context that keeps GitHub's responses in the store, unless a folder for responses is set."""
+    answers = common.response_store()
+    if cache is None or not answers.own or all(task.name != "github" for task in create_tasks(configuration)):
+        return contextlib.nullcontext()
+    from auditor.collect.github_responses import kept
+
+    return kept(cache, answers)
+
+
 def evaluate(
     evidence: Evidence,
     library: Library,
     progress: Callable[[str], None],
     loaded: evaluation.LoadedPolicies | None = None,
+    *,
+    cache: RunCache | None = None,
 ) -> Report:
     """Evaluate the evidence with the engine of this run."""
     return evaluation.evaluate(
@@ -240,6 +257,7 @@ def evaluate(
         loaded=loaded,
         engine=common.setting("engine"),
         progress=lambda step: progress(f"Evaluating {step}"),
+        cache=cache,
     )
 
 
