@@ -7,9 +7,8 @@ from collections.abc import Callable, Iterable
 
 from auditor.analysis.migrations.declared import Declarations
 from auditor.analysis.migrations.encoding import as_utf8
-from auditor.analysis.migrations.migration_files import Home, MigrationFiles
+from auditor.analysis.migrations.migration_files import Home, MigrationFiles, Tool
 from auditor.analysis.migrations.settings import DIALECTS, Settings
-from auditor.analysis.migrations.steps import Tool
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.word_lists import WordLists
 

@@ -16,7 +16,8 @@ from auditor.analysis.migrations.encoding import text_of
 from auditor.analysis.migrations.finding import belongs, is_changelog, may_be_marked, of_dialect
 from auditor.analysis.migrations.liquibase import ChangelogCache, Changelogs
 from auditor.analysis.migrations.reading import Readings
-from auditor.analysis.migrations.releases import MADE_OF, Release, Releases, TooLarge, object_of
+from auditor.analysis.migrations.releases import MADE_OF, Release, Releases, TooLarge
+from auditor.analysis.migrations.repository_reader import object_of
 from auditor.analysis.migrations.schema import PerformedAction, Schema
 from auditor.analysis.migrations.steps import Folder, Key, Step
 from auditor.readers.git.tags import ShallowClone

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections import defaultdict
 from dataclasses import dataclass, field
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from auditor.analysis.migrations.settings import Settings
-from auditor.analysis.migrations.steps import Tool
+
+Tool = Literal["goose", "flyway", "liquibase", "sql", "code"]
 
 
 class Home(NamedTuple):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import mmap
 import re
 import zlib
@@ -405,11 +404,6 @@ class Releases:
         if self._store is not None:
             self._store.close()
         self._packs = None
-
-
-def object_of(data: bytes) -> str:
-    """Return the Git object ID of a file with this content."""
-    return hashlib.sha1(b"blob %d\0%b" % (len(data), data), usedforsecurity=False).hexdigest()
 
 
 def _size(head: bytes) -> int:

@@ -12,11 +12,11 @@ from auditor.analysis.migrations import python, ruby
 from auditor.analysis.migrations.dumps import is_too_large
 from auditor.analysis.migrations.encoding import text_of
 from auditor.analysis.migrations.finding import dialect_in
-from auditor.analysis.migrations.migration_files import Home, MigrationFiles
+from auditor.analysis.migrations.migration_files import Home, MigrationFiles, Tool
 from auditor.analysis.migrations.reading import dialect
 from auditor.analysis.migrations.settings import GRAMMARS
 from auditor.analysis.migrations.splitting import cut
-from auditor.analysis.migrations.steps import Folder, Key, Statement, StatementAction, Step, Tool
+from auditor.analysis.migrations.steps import Folder, Key, Statement, StatementAction, Step
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import MAX_BYTES
 from auditor.readers.text.yaml import TextError

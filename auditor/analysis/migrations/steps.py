@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import Literal
 
 from auditor.analysis.migrations.actions import Action
+from auditor.analysis.migrations.migration_files import Tool
 from auditor.model.place import At
 from auditor.readers.text.document import Document
 
-Tool = Literal["goose", "flyway", "liquibase", "sql", "code"]
 Key = tuple[int, tuple[int, ...], str]
 """The sort key of a migration in its folder: 1 if it is repeatable (these run last), else 0; the numbers of its
 version; the rest of its name."""

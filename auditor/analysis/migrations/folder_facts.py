@@ -1,0 +1,289 @@
+"""Collect the facts about the migrations that were found in a repository: folders, migrations and schema changes."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Collection, Generator, Iterator
+from datetime import datetime
+from pathlib import Path
+
+from auditor.analysis.migrations import assumptions, scripts
+from auditor.analysis.migrations.contract_facts import Contracts, is_recent, may_be_unused
+from auditor.analysis.migrations.declared import Declarations
+from auditor.analysis.migrations.history import FolderHistories, History
+from auditor.analysis.migrations.liquibase import ChangelogCache, Changelogs
+from auditor.analysis.migrations.locking import locks, may_lock
+from auditor.analysis.migrations.migration_files import MigrationFiles
+from auditor.analysis.migrations.other_mentions import UnparsedMigrations, collect_unparsed
+from auditor.analysis.migrations.reading import Readings
+from auditor.analysis.migrations.release_losses import databases, is_schema_dump, losses_by_release, may_take, replay
+from auditor.analysis.migrations.releases import Releases
+from auditor.analysis.migrations.repository_reader import RepositoryReader, describe_read_error
+from auditor.analysis.migrations.steps import Folder, Step
+from auditor.analysis.migrations.timeouts import find_disabled_timeout
+from auditor.analysis.migrations.usage import ReleaseCode
+from auditor.evidence.context import CollectContext, RepositoryRoot
+from auditor.model import Fact, Gap
+from auditor.model.evidence import Assumed
+from auditor.model.facts.migrations import Migration, MigrationFolder, SchemaChange
+from auditor.model.record import Remark
+from auditor.readers.git.repository import git_root
+from auditor.readers.git.tags import ShallowClone
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.sentence import sentence
+
+PERIOD = 28
+"""Days that are evaluated if no audit period is configured."""
+_HINT = "Audit a clone that contains the tags and their history (`git fetch --tags --unshallow`)."
+
+
+def folder_facts(
+    locations: MigrationFiles,
+    paths: list[str],
+    reader: RepositoryReader,
+    declared: Declarations,
+    *,
+    all_listed: bool,
+) -> Generator[tuple[str, Fact] | Gap | Assumed, None, set[str]]:
+    """Yield the facts about the migrations in `locations`. Return the files that are dumps of a schema, not migrations.
+
+    `all_listed`: whether all folders of the repository could be listed.
+    """
+    place, context = reader.place, reader.context
+    changelog_cache = ChangelogCache(declared_dialect=declared.dialect)
+    folders = list(_folders(locations, paths, reader, declared, changelog_cache))
+    readings = Readings()
+    since = _period_start(context)
+    releases = _releases(place, context, since)
+    pasts = FolderHistories(History(releases, readings, since, changelog_cache), [folder.path for folder in folders])
+    for folder in folders:
+        readings.take_in(folder.steps, folder.dialect)
+    schema_dumps = [
+        folder for folder in folders if folder.path in locations.guessed and is_schema_dump(folder, folders)
+    ]
+    folders = [folder for folder in folders if folder not in schema_dumps]
+    for folder in folders:
+        for step in folder.steps:
+            step.timeouts = [
+                (name, statement.line)
+                for statement in step.statements
+                if (name := find_disabled_timeout(statement.text))
+            ]
+        yield from _folder(
+            folder, reader, pasts.hashes_before_period(folder, older=context.older) if _is_unclear(folder) else set()
+        )
+    whole = not (
+        locations.unread
+        or locations.code
+        or not all_listed
+        or any(folder.unread or step.troubles for folder in folders for step in folder.steps)
+    )
+    searched = ReleaseCode(releases, _migration_paths(folders + schema_dumps))
+    parts = [part for folder in folders for part in databases(folder)]
+    other_mentions = collect_unparsed(folders, locations.code, paths, reader.peek, releases)
+    yield from _changes(parts, reader, pasts, searched, since, other_mentions, whole=whole)
+    if releases.untagged and any(not isinstance(past, Unreadable) for past in pasts.read()):
+        yield assumptions.assume_branch_released(place, releases.tags[-1].tag)
+    yield from _code(locations, reader, other_mentions, 0 if context.older else since)
+    releases.close()
+    return {step.file for folder in schema_dumps for step in folder.steps}
+
+
+def _migration_paths(folders: list[Folder]) -> frozenset[str]:
+    """Return the files and folders of migrations, which do not count as code that uses the schema. For Liquibase,
+    only the files are included."""
+    files = {step.file for folder in folders for step in folder.steps}
+    return frozenset(files | {folder.path for folder in folders if folder.tool != "liquibase"})
+
+
+def _changes(
+    folders: list[Folder],
+    reader: RepositoryReader,
+    pasts: FolderHistories,
+    searched: ReleaseCode,
+    since: int,
+    other_mentions: UnparsedMigrations,
+    *,
+    whole: bool,
+) -> Iterator[tuple[str, Fact] | Gap | Assumed]:
+    """Return the schema changes that can break the previous release, and the locks that can block it."""
+    if not any(_needs_releases(folder.steps) or _is_unclear(folder) for folder in folders):
+        return
+    schemas = [replay(folder) for folder in folders]
+    older, unused, counts = 0, list[SchemaChange](), dict[str, int]()
+    for folder, current in zip(folders, schemas, strict=True):
+        past = pasts.read_history(folder)
+        if isinstance(past, Unreadable):
+            if _needs_releases(folder.steps) or (isinstance(past, ShallowClone) and _is_unclear(folder)):
+                at = reader.context.mention(reader.place.root / folder.path)
+                yield Gap(
+                    kind="schema_change",
+                    path=_identity(folder, reader),
+                    reason=sentence(past.reason),
+                    source=at.source,
+                    hint=past.hint or _HINT,
+                )
+            continue
+        other_schemas = [
+            (other_past.schema, schema)
+            for other_folder, schema in zip(folders, schemas, strict=True)
+            if other_folder.path != folder.path and other_folder.dialect == folder.dialect
+            if not isinstance(other_past := pasts.read_history(other_folder), Unreadable)
+        ]
+        changes = losses_by_release(folder, current, past, other_schemas, other_mentions, whole=whole)
+        older += sum(not is_recent(change, since) for change in changes)
+        # uncertain changes from before the audit period are not reported
+        changes = [
+            change for change in changes if reader.context.older or is_recent(change, since) or not change.loss.unsure
+        ]
+        searched.tables |= set(past.schema.tables)
+        searched.models |= {model.table: model.name for model in past.schema.models.by_key.values()}
+        evaluated = [change for change in changes if reader.context.older or is_recent(change, since)]
+        searched.look((change.before, change.loss) for change in evaluated if change.before and may_be_unused(change))
+        counts |= {
+            change.before.tag: searched.counts.get(change.before.tree, 0) for change in evaluated if change.before
+        }
+        for item in Contracts(folder, past.releases, since, searched.uses).facts(changes):
+            yield item
+            if isinstance(item, tuple) and isinstance(item[1], SchemaChange) and item[1].unused:
+                unused.append(item[1])
+        yield from locks(folder, past.releases, since)
+    context, place = reader.context, reader.place
+    yield from assumptions.assume_objects_unused(place, context, unused, counts)
+    if older and not context.older:
+        yield assumptions.assume_older_irrelevant(place, older)
+
+
+def _needs_releases(steps: list[Step]) -> bool:
+    """Return whether previous releases are needed to evaluate migrations."""
+    return may_take(steps) or may_lock(steps)
+
+
+def _is_unclear(folder: Folder) -> bool:
+    return any(step.troubles for step in folder.steps)
+
+
+def _period_start(context: CollectContext) -> int:
+    """Return the start of the audit period, in seconds since 1970. Without a configured period, it starts PERIOD days
+    before the audit."""
+    if context.period is not None:
+        return int(datetime.fromisoformat(context.period.start).timestamp())
+    return _now(context) - PERIOD * 86_400
+
+
+def _now(context: CollectContext) -> int:
+    """Return the time of the audit in seconds since 1970, 0 if it is not set."""
+    return int(datetime.fromisoformat(context.as_of).timestamp()) if context.as_of else 0
+
+
+def _releases(place: RepositoryRoot, context: CollectContext, since: int) -> Releases:
+    root = git_root(place.root)
+    inner = "" if root is None else Path(os.path.relpath(place.root.resolve(), root)).as_posix()
+    names = frozenset(
+        name.lower() for name in (*place.name.split("/"), *(inner.split("/") if inner != "." else ())) if name
+    )
+    return Releases(root, "" if inner in {"", "."} else inner + "/", names, _now(context), since)
+
+
+def _folders(
+    locations: MigrationFiles,
+    paths: list[str],
+    reader: RepositoryReader,
+    declared: Declarations,
+    changelog_cache: ChangelogCache,
+) -> Iterator[Folder]:
+    changelogs = Changelogs(set(paths), reader.open, reader.identify, reader.object, changelog_cache)
+    folders = changelogs.folders(sorted(locations.changelogs)) if locations.changelogs else []
+    for home, folder_files in sorted(locations.folders.items()):
+        unused = [file for file in folder_files if file not in changelogs.used]
+        if unused:
+            folders.append(scripts.folder(home, unused, reader.open, reader.identify, locations))
+    for folder in folders:
+        folder.shared = declared.shares(folder.path, [step.file for step in folder.steps])
+        yield folder
+
+
+def _identity(folder: Folder, reader: RepositoryReader) -> str:
+    return f"{reader.identify(folder.path)}/" if folder.path else f"{reader.place.name}/"
+
+
+def _folder(
+    folder: Folder, reader: RepositoryReader, known_contents: Collection[int]
+) -> Iterator[tuple[str, Fact] | Gap]:
+    place, context = reader.place, reader.context
+    identity = _identity(folder, reader)
+    yield identity, MigrationFolder(at=context.mention(place.root / folder.path), tool=folder.tool)
+    for file, reason, line in folder.unread:
+        source = context.mention(place.root / file).source
+        for kind in ("migration", "schema_change"):
+            unread = reader.identify(file)
+            yield Gap(kind=kind, path=unread, reason=describe_read_error(unread, reason), source=source, line=line)
+    for order, step in enumerate(folder.steps):
+        yield from _migration(identity, order, step, known=step.content in known_contents)
+
+
+def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[tuple[str, Fact] | Gap]:
+    """Return the facts and gaps of a migration. If it is `known` from a release before the audit period, statements
+    that could not be read are not reported."""
+    at = step.document.at(line=step.line, column=1)
+    if step.key is None:
+        yield Gap(
+            kind="migration.order",
+            path=step.identity,
+            reason="The migration has no number, or the same number as another one.",
+            source=at.source,
+            hint="Give each migration its own number.",
+        )
+    if step.troubles and not known:
+        reason, line = step.troubles[0]
+        others = f" (and {len(step.troubles) - 1} more)" if len(step.troubles) > 1 else ""
+        yield Gap(
+            kind="schema_change",
+            path=step.identity,
+            reason=sentence(reason + others),
+            source=at.source,
+            line=line,
+            hint="Add `-- +goose Up` before the first statement."
+            if "`-- +goose Up`" in reason
+            else "Write the statements explicitly.",
+        )
+    disabled = [
+        Remark(message=f"`{name}` is disabled.", at=step.document.at(line=line, column=1))
+        for name, line in step.timeouts[:50]
+    ]
+    yield (
+        step.identity,
+        Migration(
+            at=at,
+            folder=folder,
+            version=step.version,
+            order=None if step.key is None else order,
+            disabled_timeouts=disabled,
+        ),
+    )
+
+
+def _code(
+    locations: MigrationFiles, reader: RepositoryReader, other_mentions: UnparsedMigrations, since: int
+) -> Iterator[tuple[str, Fact] | Gap]:
+    """Return folders and gaps for migrations in programming languages, which are not supported. Schema changes are
+    reported as missing only if no release before `since` contained the migration."""
+    place = reader.place
+    reported = {home.path for home in locations.folders}
+    for folder, (language, file) in sorted(locations.code.items()):
+        identity = f"{reader.identify(folder)}/" if folder else f"{place.name}/"
+        at = reader.context.mention(place.root / file)
+        if folder not in reported:
+            yield identity, MigrationFolder(at=at, tool="code")
+        for kind, unread in (
+            ("migration", file),
+            ("schema_change", other_mentions.find_newer_file(folder, file, since)),
+        ):
+            if unread:
+                yield Gap(
+                    kind=kind,
+                    path=reader.identify(unread),
+                    reason=f"Migrations written {'for' if language == 'pgroll' else 'in'} {language} are not supported.",
+                    source=reader.context.mention(place.root / unread).source,
+                    unsupported=True,
+                )
