@@ -42,6 +42,7 @@ from auditor.model.record import ORGANIZATION, Record
 from auditor.readers.text import files, redact
 from auditor.readers.text.decode import Mismatch, decode_node, did_you_mean
 from auditor.readers.text.durations import parse_duration
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.regular_expressions import find_pattern_error
 from auditor.readers.text.yaml import Node, TextError, decode, parse, split_lines
 
@@ -50,8 +51,8 @@ OTHER_NAME = "auditor.yml"
 """Another spelling that is accepted."""
 NAMES = (NAME, OTHER_NAME)
 MAX_ALTERNATIVES = 100
-_BRACES = re.compile(r"\{([^{}]*)\}")
-_ACCOUNT_NAME = re.compile(r"[A-Za-z0-9_*?\[\]-]+")
+_BRACES = compile_lazily(r"\{([^{}]*)\}")
+_ACCOUNT_NAME = compile_lazily(r"[A-Za-z0-9_*?\[\]-]+")
 _ACCOUNT_HINT = "Use the login of the account. The login of a GitHub App ends in `[bot]`."
 _WAIVER_HINT = "To waive only the changes of a bot, use `authors`, alone or with one of them."
 _Patterns = TypeVar("_Patterns", Production, Stage)

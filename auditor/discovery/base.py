@@ -6,7 +6,6 @@ names, `owns` and `options` are sufficient.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterable
 from fnmatch import fnmatch
 from functools import cached_property
@@ -18,6 +17,7 @@ from auditor.analysis.production.names import names_production
 from auditor.model.evidence import Assumed
 from auditor.readers.git.missing import submodule_names
 from auditor.readers.text import files
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, decode
 
 MAX_FILE = 2 * 1024 * 1024
@@ -33,14 +33,14 @@ ARCHIVES = frozenset(
     )
 )
 """Folders with outdated files, also with a leading dot or `_`. They are omitted in the same way."""
-_DEPLOYMENTS = re.compile(
+_DEPLOYMENTS = compile_lazily(
     r"(?i)k8s|kube|manifest|deploy|gitops|flux|argo|cluster|infra|helm|chart|kustom|polic|environ|platform|kyverno"
     r"|admission|cosign|sigstore|connaisseur|(?<![a-z])(?:envs?|ops|live|prod|production|stag(?:e|ing)|apps)(?![a-z])"
 )
 """Matches paths and addresses of repositories that may contain manifests or charts."""
-_SETTING = re.compile(rb"[\w\"'][ \t]*[:={]")
+_SETTING = compile_lazily(rb"[\w\"'][ \t]*[:={]")
 """A key with a value, which shows that a file is text although it has no valid encoding."""
-_TEST_FOLDER = re.compile(r"(?i)(?<![a-z])tests?(?![a-z])")
+_TEST_FOLDER = compile_lazily(r"(?i)(?<![a-z])tests?(?![a-z])")
 
 
 class Tree:

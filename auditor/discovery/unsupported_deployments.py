@@ -103,7 +103,7 @@ _PATTERNS = tuple((product, suffixes, text, compile_lazily(pattern)) for product
 _SUFFIXES = _YAML | _HCL
 _OPENSHIFT = compile_lazily(rb"""apiVersion["']?\s*:\s*["']?(?:template\.openshift\.io/)?v1["']?\s*(?:[,}#\n]|$)""")
 """The API version of OpenShift templates. Other products have objects of the same kind."""
-_KNOWN_PATH = re.compile(
+_KNOWN_PATH = compile_lazily(
     "(?:.*/)?(?:"
     + "|".join(re.escape(pattern).replace(r"\*", "[^/]*") for patterns in _NAMES.values() for pattern in patterns)
     + ")"

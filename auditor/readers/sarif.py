@@ -18,6 +18,7 @@ from msgspec import Struct
 from auditor.errors import EvidenceError
 from auditor.model.report import SARIF_LEVELS, ImportedFinding, ImportedRun, SarifLevel
 from auditor.readers.text.redact import remove_secrets
+from auditor.readers.text.regex import compile_lazily
 
 T = TypeVar("T")
 
@@ -28,8 +29,8 @@ MAX_TEXT = 1_000
 VERSION = "2.1.0"
 HINT = "Create the file again with the option of your tool for SARIF 2.1.0, such as `zizmor --format sarif .`."
 
-_PLACEHOLDER = re.compile(r"\{\{|\}\}|\{(\d{1,3})\}")
-_LINK = re.compile(r"\[([^\[\]]*)\]\((?:\d+|https?://[^()\s]*)\)")
+_PLACEHOLDER = compile_lazily(r"\{\{|\}\}|\{(\d{1,3})\}")
+_LINK = compile_lazily(r"\[([^\[\]]*)\]\((?:\d+|https?://[^()\s]*)\)")
 
 
 class _Text(Struct):

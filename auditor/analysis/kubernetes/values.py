@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from typing import TypeGuard
 
 from auditor.model.record import Remark
 from auditor.readers.text.document import Document
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.validation_rules import describe_value
 from auditor.readers.text.yaml import Node
 
 OPEN = "$()"
 """Stands for a value, or a part of one, that is unknown."""
-_SUBSTITUTED = re.compile(r"\$\(|\$\{|\{\{")
+_SUBSTITUTED = compile_lazily(r"\$\(|\$\{|\{\{")
 """Matches placeholders that Kubernetes, Flux, an ApplicationSet, Terraform or helmfile replaces."""
 
 

@@ -6,6 +6,8 @@ import re
 from dataclasses import dataclass, field
 from typing import Literal
 
+from auditor.readers.text.regex import compile_lazily
+
 Verb = Literal[
     "create",
     "drop",
@@ -47,7 +49,7 @@ MADE_UP = "_made_up_"
 GENERATED = "generated"
 """`what` of a new table with columns that are only known at run time."""
 
-_QUOTES = re.compile(r'"([^"]*)"|`([^`]*)`|\[([^\]]*)\]')
+_QUOTES = compile_lazily(r'"([^"]*)"|`([^`]*)`|\[([^\]]*)\]')
 
 
 class Opaque(Exception):

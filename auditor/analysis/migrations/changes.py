@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from auditor.analysis.migrations.actions import Action, Column, Opaque, Verb, normalize_name
 from auditor.analysis.migrations.datatypes import parse_type
 from auditor.analysis.migrations.xml import Element
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "liquibase_changes.yaml")
@@ -122,7 +123,7 @@ def _only_appends(change: Element) -> bool:
 
 
 _REWORDS = frozenset({"append", "prepend", "replace", "regExpReplace"})
-_DANGER = re.compile(r";|\b(?:DROP|DELETE|TRUNCATE|ALTER|RENAME|UPDATE|EXEC\w*)\b", re.IGNORECASE)
+_DANGER = compile_lazily(r";|\b(?:DROP|DELETE|TRUNCATE|ALTER|RENAME|UPDATE|EXEC\w*)\b", re.IGNORECASE)
 
 
 def only_rewords(change: Element) -> bool:

@@ -16,8 +16,9 @@ from auditor.model.facts.migrations import Change, SchemaChange
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import Fact, Remark
+from auditor.readers.text.regex import compile_lazily
 
-DECLARES = re.compile(r"\bcontract-of:[ \t]*[\"']?([^\s\"',;]+)", re.IGNORECASE)
+DECLARES = compile_lazily(r"\bcontract-of:[ \t]*[\"']?([^\s\"',;]+)", re.IGNORECASE)
 _MOST = 500
 _KINDS: dict[Change, str] = {"drop table": "drop", "drop column": "drop"}
 _WHOLE = frozenset({"drop table", "drop"})

@@ -6,15 +6,16 @@ import re
 from collections.abc import Collection
 from typing import NamedTuple
 
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "releases.yaml")
 _DEPLOYMENTS = _LISTS.words("deployment_words")
 _TESTS = _LISTS.words("test_environment_words")
-_COMMIT = re.compile(r"(?P<of>(?:.*[^0-9A-Za-z])?)(?P<commit>[0-9a-f]{7,40})")
-_NUMBER = re.compile(r"\d+|(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:[0-2]\d|3[01])\d{0,6}[a-f]")
+_COMMIT = compile_lazily(r"(?P<of>(?:.*[^0-9A-Za-z])?)(?P<commit>[0-9a-f]{7,40})")
+_NUMBER = compile_lazily(r"\d+|(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:[0-2]\d|3[01])\d{0,6}[a-f]")
 """A number, or a date with a letter, such as `20260128b` for the second release of a day."""
-_WORD = re.compile(r"[a-z]+")
+_WORD = compile_lazily(r"[a-z]+")
 
 
 class OtherTag(NamedTuple):

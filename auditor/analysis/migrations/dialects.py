@@ -21,6 +21,7 @@ from auditor.analysis.migrations.actions import (
 )
 from auditor.analysis.migrations.datatypes import type_by_name
 from auditor.analysis.migrations.splitting import cut
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "dialects.yaml")
@@ -29,19 +30,19 @@ _KINDS = {"PROC": "procedure", "DATABASE": "schema", "MATERIALIZED VIEW": "view"
 _ASKED_FOR = _LISTS.words("named_objects")
 """Types of objects that code uses by name."""
 _HARMLESS = _LISTS.words("harmless_statements")
-_DANGER = re.compile(
+_DANGER = compile_lazily(
     r"\b(?:DROP|ALTER|TRUNCATE|DELETE|RENAME|EXECUTE|EXEC|CALL|SP_RENAME|UPDATE|INTO)\b", re.IGNORECASE
 )
-_TEXTS = re.compile(r"'(?:[^'\\]|''|\\.)*'")
-_FLOW = re.compile(
+_TEXTS = compile_lazily(r"'(?:[^'\\]|''|\\.)*'")
+_FLOW = compile_lazily(
     r"\s*(?:(?:BEGIN|DECLARE)\s+(?!TRAN|WORK|TRY\b)|(?:ELSE|LOOP|THEN|EXCEPTION)\b|WHEN\b.*?\bTHEN\b"
     r"|(?:ELS(?:E\s*)?)?IF\b.*?\bTHEN\b|END\b(?:\s+(?:IF|LOOP))?)\s*",
     re.IGNORECASE | re.DOTALL,
 )
 _PART = r"""(?:[\w$#]+|"[^"]+"|`[^`]+`|\[[^\]]+\])"""
 _NAME = rf"{_PART}(?:\s*\.\s*{_PART}){{0,3}}"
-_ALTER = re.compile(rf"ALTER\s+TABLE\s+(?:IF\s+EXISTS\s+)?({_NAME})\s+(?P<rest>.*)\Z", re.IGNORECASE | re.DOTALL)
-_FINE = re.compile(
+_ALTER = compile_lazily(rf"ALTER\s+TABLE\s+(?:IF\s+EXISTS\s+)?({_NAME})\s+(?P<rest>.*)\Z", re.IGNORECASE | re.DOTALL)
+_FINE = compile_lazily(
     r"(?:VALIDATE|ENABLE|DISABLE|CONVERT\s+TO|(?:DEFAULT\s+)?(?:CHARACTER|CHARSET|COLLATE)|ORDER\s+BY"
     r"|ENGINE|AUTO_INCREMENT|ROW_FORMAT|ALGORITHM|LOCK\b|COMMENT"
     r"|(?:ADD|REORGANIZE|ANALYZE|CHECK|OPTIMIZE|REBUILD|REPAIR|COALESCE)\s+PARTITION|PARTITION\s+BY"
@@ -50,36 +51,36 @@ _FINE = re.compile(
     r"|SUPPLEMENTAL|SPATIAL|FULLTEXT)|FORCE|SPLIT|MOVE|TABLESPACE|STATS_\w+|KEY_BLOCK_SIZE)\b",
     re.IGNORECASE,
 )
-_RESTATES = re.compile(
+_RESTATES = compile_lazily(
     rf"ALTER\s+COLUMN\s+({_PART}\s+(?!SET\b|DROP\b|TYPE\b|ADD\b|RENAME\b|RESTART\b|SELECTIVITY\b)\w.*)\Z",
     re.IGNORECASE | re.DOTALL,
 )
 """H2 repeats the complete definition of a column, like MODIFY in MySQL."""
-_CALLS = re.compile(rf"\s*(?:CALL|EXEC|EXECUTE)\s+({_NAME})", re.IGNORECASE)
-_RUNS = re.compile(r"\s*EXEC(?:UTE)?\s*(?:IMMEDIATE\s*|\(\s*)N?'((?:[^']|'')*)'\s*\)?\s*;?\s*\Z", re.IGNORECASE)
-_RENAMES = re.compile(r"\s*RENAME\s+(?:TABLE\s+|TABLES\s+)?(.*)\Z", re.IGNORECASE | re.DOTALL)
-_PROGRAM = re.compile(
+_CALLS = compile_lazily(rf"\s*(?:CALL|EXEC|EXECUTE)\s+({_NAME})", re.IGNORECASE)
+_RUNS = compile_lazily(r"\s*EXEC(?:UTE)?\s*(?:IMMEDIATE\s*|\(\s*)N?'((?:[^']|'')*)'\s*\)?\s*;?\s*\Z", re.IGNORECASE)
+_RENAMES = compile_lazily(r"\s*RENAME\s+(?:TABLE\s+|TABLES\s+)?(.*)\Z", re.IGNORECASE | re.DOTALL)
+_PROGRAM = compile_lazily(
     r"\s*CREATE\s+(?:OR\s+(?:REPLACE|ALTER)\s+)?(?:DEFINER\s*=\s*\S+\s+)?(?:(?:NON)?EDITIONABLE\s+)?"
     r"(?P<kind>FUNCTION|PROCEDURE|PROC|TRIGGER|PACKAGE|EVENT)\s+"
     rf"(?:BODY\s+)?(?:IF\s+NOT\s+EXISTS\s+)?(?P<name>{_NAME})",
     re.IGNORECASE,
 )
-_INDEX = re.compile(
+_INDEX = compile_lazily(
     r"\s*CREATE\s+(?:OR\s+REPLACE\s+)?(?:(?:UNIQUE|FULLTEXT|SPATIAL|BITMAP|(?:NON)?CLUSTERED|COLUMNSTORE"
     rf"|FILTERED)\s+)*INDEX\b.*?\bON\s+({_NAME})",
     re.IGNORECASE | re.DOTALL,
 )
-_MADE = re.compile(
+_MADE = compile_lazily(
     r"\s*CREATE\s+(?:OR\s+REPLACE\s+)?(?:PUBLIC\s+)?(USER|ROLE|LOGIN|EXTENSION|SEQUENCE|SYNONYM|TYPE"
     rf"|TABLESPACE|DATABASE|SCHEMA|STATISTICS|DOMAIN)\s+(?:BODY\s+)?(?:IF\s+NOT\s+EXISTS\s+)?({_NAME})",
     re.IGNORECASE,
 )
-_LATER = re.compile(r"\n\s*(?:DROP|ALTER|TRUNCATE|DELETE|EXEC)\b", re.IGNORECASE)
-_ASKED = re.compile(r"\s*(?:CREATE|IF|SELECT)\b", re.IGNORECASE)
-_KEPT = re.compile(
+_LATER = compile_lazily(r"\n\s*(?:DROP|ALTER|TRUNCATE|DELETE|EXEC)\b", re.IGNORECASE)
+_ASKED = compile_lazily(r"\s*(?:CREATE|IF|SELECT)\b", re.IGNORECASE)
+_KEPT = compile_lazily(
     r"\s*DROP\s+(?:INDEX|TRIGGER|EVENT|STATISTICS|PUBLICATION|RULE|POLICY)\b[^;\n]*;?\s*\Z", re.IGNORECASE
 )
-_INTO = re.compile(r"\s*SELECT\b[^;]*\bINTO\s+[@:]", re.IGNORECASE)
+_INTO = compile_lazily(r"\s*SELECT\b[^;]*\bINTO\s+[@:]", re.IGNORECASE)
 _TSQL_SAFE = frozenset({"sp_addextendedproperty", "sp_updateextendedproperty", "sp_refreshview", "sp_executesql"})
 
 
@@ -136,10 +137,10 @@ def _trees(text: str, dialect: str) -> list[Any]:
         log.disabled = level
 
 
-_VIRTUAL = re.compile(
+_VIRTUAL = compile_lazily(
     rf"\s*CREATE\s+VIRTUAL\s+TABLE\s+(?P<exists>IF\s+NOT\s+EXISTS\s+)?(?P<name>{_NAME})\s+USING\b", re.IGNORECASE
 )
-_NO_COMMA = re.compile(
+_NO_COMMA = compile_lazily(
     r"(?<![,(\s])(?=\s+(?:CONSTRAINT\s+\S+\s+)?(?:FOREIGN\s+KEY|UNIQUE|PRIMARY\s+KEY|CHECK)\s*\()", re.IGNORECASE
 )
 
@@ -294,15 +295,15 @@ def _program(match: re.Match[str], text: str, dialect: str = "") -> Action:
     )
 
 
-_BEGIN = re.compile(r"\bBEGIN\b", re.IGNORECASE)
-_STEERS = re.compile(
+_BEGIN = compile_lazily(r"\bBEGIN\b", re.IGNORECASE)
+_STEERS = compile_lazily(
     r"\s*(?:(?:\w+\s*:\s*)?(?:BEGIN|LOOP|REPEAT|WHILE\b.*?\bDO)\b|(?:ELS(?:E\s*)?)?IF\b.*?\bTHEN\b|WHEN\b.*?\bTHEN\b|ELSE\b|END\b.*\Z)\s*",
     re.IGNORECASE | re.DOTALL,
 )
-_NO_EFFECT = re.compile(
+_NO_EFFECT = compile_lazily(
     r"\s*(?:DECLARE|FETCH|OPEN|CLOSE|LEAVE|ITERATE|SIGNAL|RESIGNAL|SET|UNTIL|RETURN)\b", re.IGNORECASE
 )
-_ASKS = re.compile(r"\b(?:IF|CASE|WHILE|HANDLER)\b", re.IGNORECASE)
+_ASKS = compile_lazily(r"\b(?:IF|CASE|WHILE|HANDLER)\b", re.IGNORECASE)
 
 
 def _body(text: str, dialect: str) -> Iterator[Action]:

@@ -5,38 +5,40 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-_FENCE = re.compile(r"\A[ \t]*(```+|~~~+)")
-_ITEM = re.compile(r"\s*(?:[-*+|]|\d+[.)])\s|\s*\|")
-_ASIDE = re.compile(r"<!--.*?(?:-->|\Z)", re.DOTALL)
-_OPEN = re.compile(
+from auditor.readers.text.regex import compile_lazily
+
+_FENCE = compile_lazily(r"\A[ \t]*(```+|~~~+)")
+_ITEM = compile_lazily(r"\s*(?:[-*+|]|\d+[.)])\s|\s*\|")
+_ASIDE = compile_lazily(r"<!--.*?(?:-->|\Z)", re.DOTALL)
+_OPEN = compile_lazily(
     r"\b(?:TODO|TBD|FIXME|tbc)\b|\bto be (?:written|done|decided|defined)\b|\bcoming soon\b|\blorem ipsum\b|\bplaceholder\b",
     re.IGNORECASE,
 )
-_ABOUT = re.compile(r"\bmigrations?\b|\bschemas?\b|\bdatabases?\b|\bcolumns?\b|\btables?\b|\bDDL\b", re.IGNORECASE)
-_NO = re.compile(
+_ABOUT = compile_lazily(r"\bmigrations?\b|\bschemas?\b|\bdatabases?\b|\bcolumns?\b|\btables?\b|\bDDL\b", re.IGNORECASE)
+_NO = compile_lazily(
     r"\b(?:not|never|don['’]t|doesn['’]t|isn['’]t|aren['’]t|without|no longer|instead of|skip|ignore|unlike|optional)\b[^,;:.!?]{0,40}\Z",
     re.IGNORECASE,
 )
-_NO_AFTER = re.compile(
+_NO_AFTER = compile_lazily(
     r"\A[^,;:.!?]{0,12}\b(?:is|are|was)(?:\s+not\b|n['’]t\b|\s+optional\b|\s+overkill\b)", re.IGNORECASE
 )
 _SAYS = {
-    "forward-only": re.compile(
+    "forward-only": compile_lazily(
         r"\bforward[- ]only\b|\b(?:roll|fix(?:es|ed)?|fixing|rolls|rolled)[- ]forward\b"
         r"|\bno\s+`?(?:goose\s+)?(?:down|undo|rollback)\b|\bno\s+\S+\s+(?:down|undo)\b"
         r"|\bcorrective migrations?\b"
         r"|\bcorrected by (?:another|a new) migration\b|\bnever\s+(?:run|use|roll|write)s?\b[^.\n]{0,40}\b(?:down|back|undo)\b",
         re.IGNORECASE,
     ),
-    "expand/contract": re.compile(r"\bexpand\b[^.\n]{0,30}\bcontract\b|\bparallel change\b", re.IGNORECASE),
-    "compatible": re.compile(
+    "expand/contract": compile_lazily(r"\bexpand\b[^.\n]{0,30}\bcontract\b|\bparallel change\b", re.IGNORECASE),
+    "compatible": compile_lazily(
         r"\bbackwards?[- ]compatib|\b(?:previous|before it|prior|old|older|last)\b[^.\n]{0,30}"
         r"\b(?:code|deploy|release|version)|\bcode of the (?:deploy|release) before\b",
         re.IGNORECASE,
     ),
-    "destructive gate": re.compile(r"\bdestructive\b", re.IGNORECASE),
+    "destructive gate": compile_lazily(r"\bdestructive\b", re.IGNORECASE),
 }
-_PATH = re.compile(
+_PATH = compile_lazily(
     r"(?:docs?|documentation)/.+\.(?:md|markdown|rst|adoc|txt)|(?:[^/]+/)?(?:README|CONTRIBUTING)[^/]*"
     r"|[^/]*migration[^/]*\.(?:md|markdown|rst|adoc|txt)"
     r"|.+/(?:README|MIGRATIONS?|[^/]*migration[^/]*)\.(?:md|markdown|rst)",

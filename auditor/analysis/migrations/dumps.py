@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from auditor.readers.text.files import MAX_BYTES
+from auditor.readers.text.regex import compile_lazily
 
 MAX_DUMP = 64 * 1024 * 1024
 """Maximum size of an SQL file with rows. Without them, it can have `MAX_BYTES`."""
@@ -14,12 +15,12 @@ MAX_DUMPS = 2 * MAX_DUMP
 _TEXT = r"""'(?:[^'\\]|''|\\[^'])*+'"""
 _TEXT_MYSQL = r"""'(?:[^'\\]|''|\\.)*+'|"(?:[^"\\]|""|\\.)*+\""""
 _INSERT = r"^INSERT\s+INTO\s+{name}\s*(?:\([^'();]*+\)\s*)?VALUES\b(?:[^'\";$#/-]|{text}|-(?!-)|/(?!\*))*+;[ \t\r]*$"
-_ROWS = re.compile(_INSERT.format(name=r"[\w.\"]+", text=_TEXT), re.IGNORECASE | re.MULTILINE)
-_ROWS_MYSQL = re.compile(
+_ROWS = compile_lazily(_INSERT.format(name=r"[\w.\"]+", text=_TEXT), re.IGNORECASE | re.MULTILINE)
+_ROWS_MYSQL = compile_lazily(
     _INSERT.format(name=r"(?:`[^`;']+`\.)?`[^`;']+`", text=_TEXT_MYSQL), re.IGNORECASE | re.MULTILINE | re.DOTALL
 )
 """Only MySQL uses backticks. There, a backslash before a quote does not end the text."""
-_COPY = re.compile(
+_COPY = compile_lazily(
     r"^COPY\s[^;']*?\sFROM\s+stdin\b[^;]*+;[ \t\r]*\n(?:(?!\\\.\r?$).*+\n)*+\\\.\r?$", re.IGNORECASE | re.MULTILINE
 )
 

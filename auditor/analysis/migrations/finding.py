@@ -10,6 +10,7 @@ from auditor.analysis.migrations.encoding import as_utf8
 from auditor.analysis.migrations.migration_files import Home, MigrationFiles, Tool
 from auditor.analysis.migrations.settings import DIALECTS, Settings
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "finding.yaml")
@@ -20,51 +21,51 @@ _HOMES = frozenset({"migrations", "migration", "migrate"})
 _LIKELY = _LISTS.words("schema_folders")
 _READS = frozenset({"report", "reports", "query", "queries", "analytics", "dashboards", "benchmark", "benchmarks"})
 _BACK = frozenset({"down", "rollback", "rollbacks", "revert", "undo", "seeds", "seed"})
-_NUMBERED = re.compile(r"(?:[vV]|[Ss]cript_?|[Mm]igration_?)?\d[\d._-]*")
-_FLYWAY = re.compile(r"(?:[VUB]\d[\d._]*|R)__.+\.(?:sql|java|kt)")
-_DOWN = re.compile(r"(?:.+[._-])?(?:down|undo|rollback|revert)\.sql|U\d[\d._]*__.+\.sql", re.IGNORECASE)
-_NO_MIGRATION = re.compile(r"(?:seeds?|schema|structure|dump|fixtures?|latest)(?:[._-].*)?\.sql", re.IGNORECASE)
-_DUMP = re.compile(r"(?:\b|_)(?:backup|dump|export)(?:\b|_)", re.IGNORECASE)
-_UP = re.compile(r"\d+_.+\.up\.sql")
+_NUMBERED = compile_lazily(r"(?:[vV]|[Ss]cript_?|[Mm]igration_?)?\d[\d._-]*")
+_FLYWAY = compile_lazily(r"(?:[VUB]\d[\d._]*|R)__.+\.(?:sql|java|kt)")
+_DOWN = compile_lazily(r"(?:.+[._-])?(?:down|undo|rollback|revert)\.sql|U\d[\d._]*__.+\.sql", re.IGNORECASE)
+_NO_MIGRATION = compile_lazily(r"(?:seeds?|schema|structure|dump|fixtures?|latest)(?:[._-].*)?\.sql", re.IGNORECASE)
+_DUMP = compile_lazily(r"(?:\b|_)(?:backup|dump|export)(?:\b|_)", re.IGNORECASE)
+_UP = compile_lazily(r"\d+_.+\.up\.sql")
 _PAIRED = frozenset({"up.sql", "migration.sql", "down.sql"})
-_OWN_FOLDER = re.compile(r"(?:.*/)?\d{4,}_[^/]+/(?:up|migration)\.sql")
+_OWN_FOLDER = compile_lazily(r"(?:.*/)?\d{4,}_[^/]+/(?:up|migration)\.sql")
 """A migration in a folder of its own, whose name begins with a number or time."""
-_VERSION_FOLDER = re.compile(r"(?:v|ver|version|r|rel|release)?[._-]?\d+(?:[._-]\d+)*", re.IGNORECASE)
+_VERSION_FOLDER = compile_lazily(r"(?:v|ver|version|r|rel|release)?[._-]?\d+(?:[._-]\d+)*", re.IGNORECASE)
 _CODE = (
-    (re.compile(r"(?:.*/)?migrations/\d{4}_\w+\.py"), "Python"),
-    (re.compile(r"(?:.*/)?(?:alembic|migrations?)/versions/\w+\.py"), "Python"),
-    (re.compile(r"(?:.*/)?db/(?:\w+_)?migrate/\d+_[\w.]+\.rb"), "Ruby"),
-    (re.compile(r"(?:.*/)?migrations?/(?:.*/)?(?:[vV]|Migration)?\d[\w.-]*\.(?:js|ts|cjs|mjs)"), "JavaScript"),
-    (re.compile(r"(?:.*/)?\w*[mM]igrations?/(?:.*/)?(?:Version)?\d[\w.-]*\.php"), "PHP"),
-    (re.compile(r"(?:.*/)?migrations/\d{8,}_\w+\.exs"), "Elixir"),
-    (re.compile(r"(?:.*/)?migrations?/(?:.*/)?(?:m\d+_\w+|V\d\w*__\w+)\.rs"), "Rust"),
-    (re.compile(r"(?:.*/)?migrations?/\d[\w.-]*\.go"), "Go"),
+    (compile_lazily(r"(?:.*/)?migrations/\d{4}_\w+\.py"), "Python"),
+    (compile_lazily(r"(?:.*/)?(?:alembic|migrations?)/versions/\w+\.py"), "Python"),
+    (compile_lazily(r"(?:.*/)?db/(?:\w+_)?migrate/\d+_[\w.]+\.rb"), "Ruby"),
+    (compile_lazily(r"(?:.*/)?migrations?/(?:.*/)?(?:[vV]|Migration)?\d[\w.-]*\.(?:js|ts|cjs|mjs)"), "JavaScript"),
+    (compile_lazily(r"(?:.*/)?\w*[mM]igrations?/(?:.*/)?(?:Version)?\d[\w.-]*\.php"), "PHP"),
+    (compile_lazily(r"(?:.*/)?migrations/\d{8,}_\w+\.exs"), "Elixir"),
+    (compile_lazily(r"(?:.*/)?migrations?/(?:.*/)?(?:m\d+_\w+|V\d\w*__\w+)\.rs"), "Rust"),
+    (compile_lazily(r"(?:.*/)?migrations?/\d[\w.-]*\.go"), "Go"),
     (
-        re.compile(
+        compile_lazily(
             r"(?:.*/)?\w*Migrations?/(?:.*/)?(?:(?:[Mm]igration|[MVmv]|[Vv]ersion)?_?)\d[\w.-]*(?<!\.Designer)\.cs"
         ),
         "C#",
     ),
-    (re.compile(r"(?:.*/)?[VRB]\w*__\w+\.(?:java|kt)"), "Java"),
+    (compile_lazily(r"(?:.*/)?[VRB]\w*__\w+\.(?:java|kt)"), "Java"),
 )
-_PGROLL = re.compile(r"(?:.*/)?(?:migrations?|pgroll)/\d[\w.-]*\.(?:json|ya?ml)")
-_OPERATIONS = re.compile(rb"operations[\"']?\s*:")
-_GOOSE = re.compile(rb"^[ \t]*--[ \t]*\+goose[ \t]+Up\b", re.MULTILINE | re.IGNORECASE)
-_FLUENT = re.compile(rb"[\[,][ \t]*(?:FluentMigrator\.)?\w{0,40}Migration(?:Attribute)?\(")
+_PGROLL = compile_lazily(r"(?:.*/)?(?:migrations?|pgroll)/\d[\w.-]*\.(?:json|ya?ml)")
+_OPERATIONS = compile_lazily(rb"operations[\"']?\s*:")
+_GOOSE = compile_lazily(rb"^[ \t]*--[ \t]*\+goose[ \t]+Up\b", re.MULTILINE | re.IGNORECASE)
+_FLUENT = compile_lazily(rb"[\[,][ \t]*(?:FluentMigrator\.)?\w{0,40}Migration(?:Attribute)?\(")
 """The attribute that identifies a migration of FluentMigrator. The file can have any name."""
-_GOOSE_CODE = re.compile(rb"\bgoose\.Add\w*Migration")
-_MARKED = re.compile(
+_GOOSE_CODE = compile_lazily(rb"\bgoose\.Add\w*Migration")
+_MARKED = compile_lazily(
     rb"^[ \t]*(?:--[ \t]*\+migrate[ \t]+up\b|--[ \t]*migrate:[ \t]*up\b|#[ \t]*---[ \t]*!Ups\b"
     rb"|--[ \t]*//[ \t]*@UNDO\b|-{4,}[ \t]*create above)",
     re.MULTILINE | re.IGNORECASE,
 )
 """Lines that only a migration tool reads: sql-migrate, dbmate, Play, MyBatis Migrations, tern."""
-_FORMATTED = re.compile(rb"\A\s*--[ \t]*liquibase[ \t]+formatted[ \t]+sql", re.IGNORECASE)
-_LOGS = re.compile(r"changelog|liquibase", re.IGNORECASE)
-_CHANGELOG = re.compile(rb"databaseChangeLog")
+_FORMATTED = compile_lazily(rb"\A\s*--[ \t]*liquibase[ \t]+formatted[ \t]+sql", re.IGNORECASE)
+_LOGS = compile_lazily(r"changelog|liquibase", re.IGNORECASE)
+_CHANGELOG = compile_lazily(rb"databaseChangeLog")
 _VENDORS = _LISTS.words("database_folders")
-_SUFFIX = re.compile(rf"\.({'|'.join(DIALECTS)})\.(?:up\.|down\.)?sql\Z", re.IGNORECASE)
-_PLAIN = re.compile(r"\.(?:up\.|down\.)?sql\Z", re.IGNORECASE)
+_SUFFIX = compile_lazily(rf"\.({'|'.join(DIALECTS)})\.(?:up\.|down\.)?sql\Z", re.IGNORECASE)
+_PLAIN = compile_lazily(r"\.(?:up\.|down\.)?sql\Z", re.IGNORECASE)
 
 
 _NOTHING = Declarations()

@@ -22,10 +22,13 @@ from auditor.analysis.migrations.xml import Element, XmlError
 from auditor.analysis.migrations.xml import parse as parse_xml
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import MAX_BYTES, Unreadable
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 MAX_LEVELS = 32
-_SET = re.compile(r"[ \t]*--[ \t]*changeset[ \t]+(?P<author>[^\s:]+):(?P<id>\"[^\"]+\"|\S+)(?P<rest>.*)", re.IGNORECASE)
+_SET = compile_lazily(
+    r"[ \t]*--[ \t]*changeset[ \t]+(?P<author>[^\s:]+):(?P<id>\"[^\"]+\"|\S+)(?P<rest>.*)", re.IGNORECASE
+)
 _EMBEDDED = frozenset({"h2", "hsqldb", "derby", "db2"})
 _ASIDE = frozenset({"comment", "preConditions", "rollback", "validCheckSum", "changes", "tagDatabase"})
 

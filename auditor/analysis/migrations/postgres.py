@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from typing import Any
@@ -19,6 +18,7 @@ from auditor.analysis.migrations.actions import (
     shorten,
 )
 from auditor.analysis.migrations.datatypes import type_by_name
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "postgres.yaml")
@@ -653,7 +653,7 @@ def _text(value: Tree) -> str | None:
     return None
 
 
-_FORMS = re.compile(r"%(?:\d+\$)?-?\d*([sIL])")
+_FORMS = compile_lazily(r"%(?:\d+\$)?-?\d*([sIL])")
 
 
 def _do(tree: Tree) -> Iterator[Action]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ast
-import re
 import warnings
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
@@ -12,6 +11,7 @@ from auditor.analysis.migrations import django
 from auditor.analysis.migrations.actions import GENERATED, Action, Column, Opaque, Type, join_qualified_name
 from auditor.analysis.migrations.datatypes import type_by_name as typed
 from auditor.analysis.migrations.python_rows import Code, argument, bind, constants, literal, method_name, written_name
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "python.yaml")
@@ -20,7 +20,7 @@ Tree = ast.AST
 MAX_READ = 1024 * 1024
 
 _ALEMBIC = _LISTS.mapping("sqlalchemy_types")
-_COMMENT = re.compile(r"[ \t]*#[ \t]*(.*)")
+_COMMENT = compile_lazily(r"[ \t]*#[ \t]*(.*)")
 _FINE = _LISTS.words("harmless_alembic_operations")
 
 

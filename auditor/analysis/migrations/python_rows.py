@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from auditor.analysis.migrations.actions import MADE_UP, Action, Opaque
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "python_rows.yaml")
@@ -23,7 +24,9 @@ _RUNS_SQL = frozenset({"execute", "executemany", "executescript", "exec_driver_s
 _SOME = frozenset({"filter", "filter_by", "where", "exclude", "first", "last", "get", "one", "limit", "latest"})
 _WRAPS = frozenset({"text", "dedent", "cleandoc", "SQL", "strip", "bindparams", "format", "sql", "lstrip", "rstrip"})
 _HANDLES = frozenset({"op", "session", "conn", "connection", "bind", "engine", "schema_editor", "cursor", "db"})
-_DANGER = re.compile(r"drop|truncate|delete|purge|^exec|^eval$|call_command|migrat|downgrade|run_sql", re.IGNORECASE)
+_DANGER = compile_lazily(
+    r"drop|truncate|delete|purge|^exec|^eval$|call_command|migrat|downgrade|run_sql", re.IGNORECASE
+)
 _HARMLESS = _LISTS.words("harmless_methods")
 """Methods and functions that remove nothing, even if their result is not used or a database connection is passed to
 them."""

@@ -16,6 +16,7 @@ from auditor.analysis.migrations.releases import Release
 from auditor.analysis.migrations.schema import Schema
 from auditor.analysis.migrations.settings import KNOWN
 from auditor.analysis.migrations.steps import Folder, StatementAction, Step
+from auditor.readers.text.regex import compile_lazily
 
 _UNSURE = "Other migrations could not be read, so it is unknown whether a release contains this object."
 
@@ -141,7 +142,7 @@ def _may_be_created_again(loss: Loss, place: tuple[Step, StatementAction]) -> bo
     )
 
 
-_MAKES = re.compile(r"\b(?:CREATE|RENAME|ADD)\b", re.IGNORECASE)
+_MAKES = compile_lazily(r"\b(?:CREATE|RENAME|ADD)\b", re.IGNORECASE)
 
 
 def _places(folder: Folder) -> dict[tuple[int, int], tuple[Step, StatementAction]]:

@@ -17,6 +17,7 @@ from auditor.analysis.migrations.dumps import MAX_DUMP
 from auditor.readers.git.checkout import find_default_branch
 from auditor.readers.git.tags import list_tags
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 
 MAX_OBJECT = MAX_DUMP
 MAX_READS = 200_000
@@ -29,15 +30,15 @@ _MAPPED = 1000
 _COMMIT, _TREE, _BLOB, _TAG = 1, 2, 3, 4
 _KINDS = {_COMMIT: "commit", _TREE: "tree", _BLOB: "blob", _TAG: "tag"}
 MADE_OF = (".sql", ".xml", ".yaml", ".yml", ".json", ".py", ".rb", ".go")
-_VERSION = re.compile(
+_VERSION = compile_lazily(
     r"(?P<of>(?:.*[/@_-])?)(?:v|ver|version|r|rel|release)?[._-]?(?P<version>\d+(?:[._]\d+){0,3})(?P<rest>.*)",
     re.IGNORECASE,
 )
-_FINAL = re.compile(r"(?:[._-]?(?:final|ga|release|stable|lts))?(?:\+[\w.-]+)?|(?:[._-]\d+)+", re.IGNORECASE)
-_EARLY = re.compile(
+_FINAL = compile_lazily(r"(?:[._-]?(?:final|ga|release|stable|lts))?(?:\+[\w.-]+)?|(?:[._-]\d+)+", re.IGNORECASE)
+_EARLY = compile_lazily(
     r"[._-]?(?:m|milestone|alpha|beta|a|b|rc|cr|pre|preview|ea)[._-]?\d*(?:[._-]\d+)*(?:\+[\w.-]+)?", re.IGNORECASE
 )
-_HEAD = re.compile(rb"tree (?P<tree>[0-9a-f]{40})(?:\nparent (?P<parent>[0-9a-f]{40}))?")
+_HEAD = compile_lazily(rb"tree (?P<tree>[0-9a-f]{40})(?:\nparent (?P<parent>[0-9a-f]{40}))?")
 MAX_COMMITS = 20_000
 """Commits of a branch that are searched for deployments."""
 _OLDER = 20
@@ -47,7 +48,7 @@ MIN_PRERELEASE_AGE = 183 * 86_400
 _PLAIN = frozenset({"", "v", "ver", "version", "r", "rel", "release", "releases", "prod", "production"})
 
 
-_DATED = re.compile(r"(?:\d+[._-])+$")
+_DATED = compile_lazily(r"(?:\d+[._-])+$")
 """The year and month of a version that is a date, `2026-07-` of `2026-07-20`."""
 
 

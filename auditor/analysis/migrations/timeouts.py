@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import re
 
+from auditor.readers.text.regex import compile_lazily
+
 _NAMES = r"(?:lock_timeout|statement_timeout|idle_in_transaction_session_timeout|transaction_timeout)"
 _ZERO = r"""['"]?\s*0+\s*(?:ms|s|min|us|h|d)?\s*['"]?(?![\w.])"""
-_OFF = re.compile(rf"\b(?P<name>{_NAMES})(?:['\"]\s*,\s*|\s*=\s*|\s+TO\s+|\s*:\s*){_ZERO}", re.IGNORECASE)
-_ENDLESS = re.compile(r"\bSET\s+LOCK_TIMEOUT\s+-1\b", re.IGNORECASE)
-_SETS = re.compile(r"\s*(?:SET|SELECT|ALTER|DO|PERFORM)\b", re.IGNORECASE)
+_OFF = compile_lazily(rf"\b(?P<name>{_NAMES})(?:['\"]\s*,\s*|\s*=\s*|\s+TO\s+|\s*:\s*){_ZERO}", re.IGNORECASE)
+_ENDLESS = compile_lazily(r"\bSET\s+LOCK_TIMEOUT\s+-1\b", re.IGNORECASE)
+_SETS = compile_lazily(r"\s*(?:SET|SELECT|ALTER|DO|PERFORM)\b", re.IGNORECASE)
 
 
 def find_disabled_timeout(statement: str) -> str:

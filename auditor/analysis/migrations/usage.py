@@ -22,6 +22,7 @@ from auditor.analysis.migrations.model_declarations import (
 from auditor.analysis.migrations.releases import Release, Releases, TooLarge
 from auditor.analysis.migrations.ruby import table_of_model
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 
 NOT_SEARCHED = "the code was not searched"
 MAX_FILES = 20_000
@@ -270,8 +271,8 @@ class _SearchTarget:
         )
 
 
-_IGNORED = re.compile(r"\bignored_columns\s*\+?=\s*(?:\[[^\]]*\]|%[wi][(\[{][^)\]}]*[)\]}])")
-_MODEL = re.compile(r"^\s*class\s+([A-Z][\w:]*)\s*<", re.MULTILINE)
+_IGNORED = compile_lazily(r"\bignored_columns\s*\+?=\s*(?:\[[^\]]*\]|%[wi][(\[{][^)\]}]*[)\]}])")
+_MODEL = compile_lazily(r"^\s*class\s+([A-Z][\w:]*)\s*<", re.MULTILINE)
 
 
 def _is_model(table: str, text: str) -> bool:

@@ -3,7 +3,6 @@ files and the deployments of jobs."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable
 
 from msgspec import Struct, field
@@ -11,8 +10,9 @@ from msgspec import Struct, field
 from auditor.analysis.production.names import names_other_environment, names_production, names_stage
 from auditor.model.configuration import Production, Scope, Stage
 from auditor.model.facts.pipelines import Job
+from auditor.readers.text.regex import compile_lazily
 
-_NAME = re.compile(r"[A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])?")
+_NAME = compile_lazily(r"[A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])?")
 
 ANYWHERE = Scope(production=Production(namespaces=["*"], environments=["*"]))
 """A scope in which every namespace and environment is production, so that no deployment target is uncertain."""

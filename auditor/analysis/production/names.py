@@ -16,11 +16,12 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "names.yaml")
 
-_WORD = re.compile(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
+_WORD = compile_lazily(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
 _PRODUCTION = frozenset({"prod", "prd", "production", "live"})
 _OTHER_ENVIRONMENTS = _LISTS.words("other_environments")
 _READ_ONLY = frozenset(
@@ -30,11 +31,11 @@ _AMBIGUOUS_WORDS = frozenset({"integration", "int", "ci", "review", "preview", "
 """Words of _OTHER_ENVIRONMENTS that are also used in the names of services."""
 _SHARED = frozenset({"all", "base", "bases", "common", "components", "default", "global", "lib", "shared", "templates"})
 _STAGE = frozenset({"stage", "staging", "stg"})
-_REGION = re.compile(
+_REGION = compile_lazily(
     r"(?i)\d+[a-z]?|(?:eu|us|uk|ap|emea|apac|latam|europe|asia|america|(?:north|south|east|west|central)+)\d*"
 )
 _NEGATIONS = frozenset({"pre", "non", "no", "not"})
-_PLATFORM = re.compile(
+_PLATFORM = compile_lazily(
     r"(?:kube-.*|.*-system|argocd|argo(?:-cd|-rollouts|-events)?|flux|kyverno|cert-manager|external-(?:dns|secrets)"
     r"|ingress(?:-nginx|-controller)?|traefik|istio.*|linkerd.*|jaeger|logging|monitoring|observability|prometheus|grafana"
     r"|loki|tekton-pipelines|vault|velero|loadtest|load-test)"

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterator
 
 from auditor.analysis.rollouts.values import find_node, mappings, text
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.validation_rules import ValidationRule
 from auditor.readers.text.yaml import Node
 
 _CANARY = "strategy.canary"
 _ROUTING, _STEP = f"{_CANARY}.trafficRouting", f"{_CANARY}.steps[]"
 _ZERO = frozenset({"0", "0%"})
-_INTERVAL = re.compile(r"[0-9]+[ms]")
+_INTERVAL = compile_lazily(r"[0-9]+[ms]")
 _MATCHES = ("exact", "regex", "prefix")
 
 

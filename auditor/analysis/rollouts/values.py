@@ -3,13 +3,13 @@ reject."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterable
 
 from msgspec import Struct
 
 from auditor.model.place import At
 from auditor.model.record import Remark
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.sentence import sentence
 from auditor.readers.text.validation_rules import ValidationRule, describe_value, find_violations
 from auditor.readers.text.yaml import Node
@@ -17,7 +17,7 @@ from auditor.readers.text.yaml import Node
 MAX_NUMBER = 2**31
 SERVED = {"argoproj.io": "argoproj.io/v1alpha1", "flagger.app": "flagger.app/v1beta1"}
 """The only version in which each API group was ever served."""
-_DURATION_PART = re.compile(r"([0-9]{1,9}(?:\.[0-9]{0,9})?|\.[0-9]{1,9})(ns|us|µs|ms|s|m|h)")
+_DURATION_PART = compile_lazily(r"([0-9]{1,9}(?:\.[0-9]{0,9})?|\.[0-9]{1,9})(ns|us|µs|ms|s|m|h)")
 _SECONDS = {"ns": 1e-9, "us": 1e-6, "µs": 1e-6, "ms": 1e-3, "s": 1.0, "m": 60.0, "h": 3600.0}
 
 

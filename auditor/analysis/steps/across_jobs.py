@@ -12,9 +12,10 @@ from auditor.analysis.steps.context import Actions
 from auditor.analysis.steps.smoke_targets import check_target
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Check, Publish
+from auditor.readers.text.regex import compile_lazily
 
 # Mutable tags of images for tests.
-_TEST_TAG = re.compile(
+_TEST_TAG = compile_lazily(
     r"(?:.*[-_.])?(?:edge|nightly|snapshot|dev|develop|test|next|stage|staging|preview|main|master|trunk)",
     re.IGNORECASE,
 )

@@ -6,14 +6,15 @@ import re
 
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.file_text import candidate_paths
+from auditor.readers.text.regex import compile_lazily
 
 MAX_TEMPLATES = 200
 MAX_TOTAL = 2 * 1024 * 1024
-_WHOLE = re.compile(
+_WHOLE = compile_lazily(
     r"toYaml\s{1,20}\.Values\s|range[^}]{0,200}\.Values\s{0,20}\}\}"
     r"|(?:index|get|dig|tpl|fromYaml|fromJson)\b|\$?\.Values\s{0,20}[|)]|\.Values\s*-?\}\}"
 )
-_WORD = re.compile(r"[A-Za-z0-9_-]+")
+_WORD = compile_lazily(r"[A-Za-z0-9_-]+")
 
 
 def unused_value(chart: str, key: str, context: JobContext) -> str:

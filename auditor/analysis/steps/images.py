@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 import msgspec
 
 from auditor.analysis.steps import tags
@@ -14,8 +12,9 @@ from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.text.images import split
 from auditor.readers.text.references import is_reference
+from auditor.readers.text.regex import compile_lazily
 
-_LOCAL_REGISTRY = re.compile(r"(?:localhost|127(?:\.[0-9]{1,3}){3}|\[::1\])(?::[^/]*)?/")
+_LOCAL_REGISTRY = compile_lazily(r"(?:localhost|127(?:\.[0-9]{1,3}){3}|\[::1\])(?::[^/]*)?/")
 """A registry on the machine of the job, as tests use it. Its images are not published."""
 
 

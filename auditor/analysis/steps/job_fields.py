@@ -11,6 +11,7 @@ from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.references import is_reference
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.sentence import sentence
 
 ACTIONS = (
@@ -29,7 +30,7 @@ ACTIONS = (
     "releases",
     "uploads",
 )
-_PUBLISHES = re.compile(r"push|publish|release|promote|bake|jib|docker|image", re.IGNORECASE)
+_PUBLISHES = compile_lazily(r"push|publish|release|promote|bake|jib|docker|image", re.IGNORECASE)
 
 
 def action_fields(

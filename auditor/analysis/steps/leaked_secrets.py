@@ -11,6 +11,7 @@ from auditor.model.facts.actions import Disclosure
 from auditor.model.place import At
 from auditor.readers.shell.state import State
 from auditor.readers.text.references import mask_references
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "leaked_secrets.yaml")
@@ -19,18 +20,18 @@ MAX_DISCLOSURES = 100
 MAX_WORD = 8192
 BUILTINS = _LISTS.words("shell_builtins")
 _TEXT_FILTERS = _LISTS.words("text_filters")
-_PLAIN = re.compile(
+_PLAIN = compile_lazily(
     r"(?:^|_)(?:USER|USERNAME|USER_NAME|LOGIN|EMAIL|HOST|HOSTNAME|PORT|REGION|ZONE|REGISTRY|NAMESPACE"
     r"|ENDPOINT|BUCKET|ORG|OWNER|CHANNEL|DOMAIN|DATABASE|POOL|SERVICENAME)$|_NAME$",
     re.IGNORECASE,
 )
-_IDENTIFIER = re.compile(
+_IDENTIFIER = compile_lazily(
     r"(?:CLIENT|TENANT|PROJECT|ACCOUNT|KEY|SUBSCRIPTION|APP|CHAT|TEAM|ORG|SITE|ZONE|ROOM)_?ID$|PUBLIC|(?:^|_)PROJECT$|ROLE_ARN$",
     re.IGNORECASE,
 )
-_URL = re.compile(r"[a-zA-Z][a-zA-Z0-9+.-]*://")
-_HOOK = re.compile(r"SLACK|TEAMS|DISCORD|HOOK|MATTERMOST|GOOGLE_CHAT|NOTIF|ALERT", re.IGNORECASE)
-_SPAN = re.compile(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
+_URL = compile_lazily(r"[a-zA-Z][a-zA-Z0-9+.-]*://")
+_HOOK = compile_lazily(r"SLACK|TEAMS|DISCORD|HOOK|MATTERMOST|GOOGLE_CHAT|NOTIF|ALERT", re.IGNORECASE)
+_SPAN = compile_lazily(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
 
 
 def is_public_name(name: str) -> bool:

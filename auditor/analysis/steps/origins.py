@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Mapping
 
 from auditor.analysis.steps.path_patterns import matches
 from auditor.model.facts.actions import Trace
+from auditor.readers.text.regex import compile_lazily
 
 SOUND = frozenset({"build", "promotion", "check"})
 """Kinds of origins that identify the image of the release."""
 EMPTY = frozenset({"none", "unresolved"})
-_KEY = re.compile(r"[\w-]+")
-_SIMPLE_QUERY = re.compile(r"[ |]*[jy]q(?: -\w+)* \.[\w.-]+ *")
+_KEY = compile_lazily(r"[\w-]+")
+_SIMPLE_QUERY = compile_lazily(r"[ |]*[jy]q(?: -\w+)* \.[\w.-]+ *")
 
 
 class Origin(Trace, frozen=True, kw_only=True):

@@ -6,9 +6,10 @@ import fnmatch
 import re
 
 from auditor.readers.text.references import mask_references
+from auditor.readers.text.regex import compile_lazily
 
 MAX_PARTS = 40
-_CHOICE = re.compile(r"\{([^{}]*,[^{}]*)\}")
+_CHOICE = compile_lazily(r"\{([^{}]*,[^{}]*)\}")
 
 
 def find_references(text: str) -> list[tuple[int, int]]:

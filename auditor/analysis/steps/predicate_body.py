@@ -7,16 +7,17 @@ import re
 from collections.abc import Callable
 
 from auditor.model.facts.actions import Body
+from auditor.readers.text.regex import compile_lazily
 
 MAX_DEPTH = 6
 Read = Callable[[str], str | None]
 """Returns the content of a file by its path, None if it is unknown."""
 
-_OPENING = re.compile(r"(?<![$\\{])\{(?!\{)")
-_PIPED = re.compile(r"^[\s'\"]*\|\s*\.([A-Za-z_][A-Za-z0-9_.]{0,100})\s*['\"]?\s*$")
-_FILTER = re.compile(r"^\.(?:[A-Za-z_][A-Za-z0-9_.]{0,100})?$")
-_TEXT = re.compile(r'^"([^"$\\]{1,300})"$')
-_PLAIN = re.compile(r"^[^|+*,{}]*$")
+_OPENING = compile_lazily(r"(?<![$\\{])\{(?!\{)")
+_PIPED = compile_lazily(r"^[\s'\"]*\|\s*\.([A-Za-z_][A-Za-z0-9_.]{0,100})\s*['\"]?\s*$")
+_FILTER = compile_lazily(r"^\.(?:[A-Za-z_][A-Za-z0-9_.]{0,100})?$")
+_TEXT = compile_lazily(r'^"([^"$\\]{1,300})"$')
+_PLAIN = compile_lazily(r"^[^|+*,{}]*$")
 
 
 def classify_body(content: str, read: Read) -> Body | None:

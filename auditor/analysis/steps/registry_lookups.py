@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import itertools
-import re
 
 from auditor.analysis.steps import options
 from auditor.readers.text.references import mask_references
+from auditor.readers.text.regex import compile_lazily
 
 # Program that can read a digest from a registry -> the subcommands that do.
 _REGISTRY = {
@@ -20,13 +20,13 @@ _REGISTRY = {
     "cosign": ("triangulate",),
     "nerdctl": ("inspect",),
 }
-_CLOUD_REGISTRY = re.compile(
+_CLOUD_REGISTRY = compile_lazily(
     r"gcloud (?:artifacts docker|container) images describe |aws ecr (?:describe-images|batch-get-image) "
     r"|az acr (?:repository show|manifest show-metadata) "
 )
 _CLOUD_OPTIONS = frozenset({"--repository-name", "--image-ids", "--image", "-t", "--name", "-n"})
 _ENGINES = frozenset({"docker", "podman", "nerdctl"})
-_IMAGE_ID = re.compile(r"\.(?:Id|ID)\b|\.config\.digest|\bimages (?:\S+ )?(?:-q|--quiet)\b")
+_IMAGE_ID = compile_lazily(r"\.(?:Id|ID)\b|\.config\.digest|\bimages (?:\S+ )?(?:-q|--quiet)\b")
 
 
 def program_name(words: list[str]) -> str:

@@ -6,12 +6,12 @@ Sources: cdxgen's documentation ("Advanced usage", filtering), Syft's documentat
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Mapping
 
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.options import Options
 from auditor.analysis.steps.scan_exclusions import TRIVY_SETTINGS, Settings, settings_file
+from auditor.readers.text.regex import compile_lazily
 
 Variable = Callable[[str], str]
 _SYFT = {
@@ -22,7 +22,7 @@ _SYFT = {
 _FLAGS = {"base": ("--override-default-catalogers", "--catalogers")}
 CDXGEN = ("--exclude", "--exclude-regex", "--exclude-type", "--filter", "--only")
 _EVERY = frozenset({"all", "image", "package", "file"})
-_NO_PACKAGES = re.compile(r"^(?:\.|\*\*|\*)?/(?:proc|sys|dev|run|tmp)(?:/|$)")
+_NO_PACKAGES = compile_lazily(r"^(?:\.|\*\*|\*)?/(?:proc|sys|dev|run|tmp)(?:/|$)")
 """Folders in which images have no installed packages."""
 
 

@@ -16,18 +16,19 @@ from msgspec import Struct
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.workspace import join_path
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import Node, TextError, parse
 
 _LISTS = WordLists(__file__, "scan_exclusions.yaml")
 
 _WHOLE = _LISTS.words("all_files")
-_IGNORES_ALL = re.compile(
+_IGNORES_ALL = compile_lazily(
     r"^[ \t]*(?:default[ \t]+ignore[ \t]*:?=[ \t]*true\b|ignore[ \t]*:?=[ \t]*true[ \t]*$"
     r"|ignore[ \t]*(?:if[ \t]*)?(?:\{\s{0,40}true\s{0,40}\}|true\b))",
     re.MULTILINE,
 )
-_ANCHORS = re.compile(r"\(\?[a-zA-Z]{1,6}\)|\(\?:|[\^$()]")
+_ANCHORS = compile_lazily(r"\(\?[a-zA-Z]{1,6}\)|\(\?:|[\^$()]")
 _ANYTHING = _LISTS.words("any_text")
 _ECOSYSTEMS = {
     **dict.fromkeys(("go.mod", "go.sum"), "Go"),
@@ -40,7 +41,7 @@ _ECOSYSTEMS = {
     "packages.lock.json": "NuGet",
     "mix.lock": "Hex",
 }
-_WORKDIR = re.compile(r"^[ \t]*WORKDIR[ \t]+(\S{1,200})", re.IGNORECASE | re.MULTILINE)
+_WORKDIR = compile_lazily(r"^[ \t]*WORKDIR[ \t]+(\S{1,200})", re.IGNORECASE | re.MULTILINE)
 
 
 def matches_all_files(pattern: str, context: JobContext) -> bool:

@@ -20,9 +20,10 @@ from auditor.readers.shell.run import run
 from auditor.readers.shell.state import Script, State
 from auditor.readers.shell.tree import ShellError
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 
-_DIGEST = re.compile(r"digest|sha|image", re.IGNORECASE)
-_BLOCK = re.compile(r"([\w-]+)<<(.+)")
+_DIGEST = compile_lazily(r"digest|sha|image", re.IGNORECASE)
+_BLOCK = compile_lazily(r"([\w-]+)<<(.+)")
 
 
 def run_script(

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import NamedTuple
 
 from msgspec import Struct
@@ -12,9 +11,10 @@ from auditor.analysis.steps.workspace import join_path
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.model.place import At
 from auditor.readers.text.references import is_reference
+from auditor.readers.text.regex import compile_lazily
 
-_WORKSPACE = re.compile(r"(?:/workspace|\$\{\{ github\.workspace \}\}|\$\{GITHUB_WORKSPACE\}|\$\{PWD\})(?:/|$)")
-_TEMPORARY = re.compile(r"\$\{\{ runner\.temp \}\}|\$\{RUNNER_TEMP\}")
+_WORKSPACE = compile_lazily(r"(?:/workspace|\$\{\{ github\.workspace \}\}|\$\{GITHUB_WORKSPACE\}|\$\{PWD\})(?:/|$)")
+_TEMPORARY = compile_lazily(r"\$\{\{ runner\.temp \}\}|\$\{RUNNER_TEMP\}")
 
 Parts = tuple[str | tuple[str, Trace], ...]
 """A text for other jobs. A reference that only this job can resolve is replaced by its name and origin."""

@@ -6,18 +6,19 @@ import re
 
 from auditor.analysis.steps.context import UNRESOLVED, JobContext, TagKind
 from auditor.readers.text.references import is_reference, mask_references
+from auditor.readers.text.regex import compile_lazily
 
-_MOVING = re.compile(
+_MOVING = compile_lazily(
     r"(?:.*[-_.])?(?:latest|stable|edge|nightly|snapshot|current|lts)|main|master|trunk|develop|dev|test"
     r"|next|prod|production|stage|staging|preview|release"
     r"|v?\d+(?:\.\d+)?",
     re.IGNORECASE,
 )
-_VERSION = re.compile(r"v?\d+\.\d+\.\d+(?:\.\d+)?(?:\+[0-9A-Za-z.]+)?")
-_PRERELEASE = re.compile(r"(?:[a-z]+[-_.])?v?\d+\.\d+\.\d+(?:[-_.].+)?", re.IGNORECASE)
-_COMMIT = re.compile(r"(?:.*[-_.])?(?=[0-9a-f]*\d)[0-9a-f]{7,40}")
-_PULL_REQUEST = re.compile(r"(?:pr|pull|mr)[-_.]?\d+.*", re.IGNORECASE)
-_TEMPLATE = re.compile(r"(?<!\$)\{\{(\w+)\}\}")
+_VERSION = compile_lazily(r"v?\d+\.\d+\.\d+(?:\.\d+)?(?:\+[0-9A-Za-z.]+)?")
+_PRERELEASE = compile_lazily(r"(?:[a-z]+[-_.])?v?\d+\.\d+\.\d+(?:[-_.].+)?", re.IGNORECASE)
+_COMMIT = compile_lazily(r"(?:.*[-_.])?(?=[0-9a-f]*\d)[0-9a-f]{7,40}")
+_PULL_REQUEST = compile_lazily(r"(?:pr|pull|mr)[-_.]?\d+.*", re.IGNORECASE)
+_TEMPLATE = compile_lazily(r"(?<!\$)\{\{(\w+)\}\}")
 # Names in the templates of tools that create tags, such as `{{major}}.{{minor}}` -> type of the tag.
 _TEMPLATES: dict[str, TagKind] = {
     "number": "pull_request",
@@ -25,9 +26,9 @@ _TEMPLATES: dict[str, TagKind] = {
     **dict.fromkeys(("version", "raw", "tag", "patch"), "release"),
     **dict.fromkeys(("major", "minor", "branch", "base_ref"), "moving"),
 }
-_RELEASES = re.compile(r"TAG|VERSION|RELEASE|SEMVER|^NEXT$", re.IGNORECASE)
-_COMMITS = re.compile(r"SHA\b|SHA$|COMMIT(?!.*(?:BRANCH|TAG|MESSAGE|AUTHOR|REF))|REVISION|GIT_HASH", re.IGNORECASE)
-_BRANCHES = re.compile(r"BRANCH|REF_NAME|REF_SLUG|_REF$", re.IGNORECASE)
+_RELEASES = compile_lazily(r"TAG|VERSION|RELEASE|SEMVER|^NEXT$", re.IGNORECASE)
+_COMMITS = compile_lazily(r"SHA\b|SHA$|COMMIT(?!.*(?:BRANCH|TAG|MESSAGE|AUTHOR|REF))|REVISION|GIT_HASH", re.IGNORECASE)
+_BRANCHES = compile_lazily(r"BRANCH|REF_NAME|REF_SLUG|_REF$", re.IGNORECASE)
 
 
 def tag_kind(tag: str, context: JobContext) -> TagKind:

@@ -9,10 +9,11 @@ import re
 
 from auditor.analysis.steps.context import JobContext
 from auditor.model.record import Remark
+from auditor.readers.text.regex import compile_lazily
 
 HINT = "Run the tool directly in the pipeline, or add the script to the repository as a shell script."
 # Words in unread commands that suggest a deployment, and messages about commands whose text is unknown.
-_DEPLOYMENT_WORDS = re.compile(
+_DEPLOYMENT_WORDS = compile_lazily(
     r"deploy|prod|release|publish|promote|rollout|ship|push|helm|kubectl|argocd|terraform|` runs are unknown|is a variable",
     re.IGNORECASE,
 )

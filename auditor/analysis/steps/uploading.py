@@ -3,13 +3,13 @@ elsewhere."""
 
 from __future__ import annotations
 
-import re
 from typing import Literal
 
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.model.facts.actions import Upload
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "uploading.yaml")
@@ -30,15 +30,16 @@ _COMMANDS = {
     **dict.fromkeys(("jf", "jfrog"), ("rt upload", "rt u", "rt npm-publish", "rt gradle-publish")),
 }
 _GOALS = {
-    **dict.fromkeys(("mvn", "mvnw"), re.compile(r"deploy|.*:(?:deploy|deploy-file|perform|publish)")),
+    **dict.fromkeys(("mvn", "mvnw"), compile_lazily(r"deploy|.*:(?:deploy|deploy-file|perform|publish)")),
     **dict.fromkeys(
-        ("gradle", "gradlew"), re.compile(r"(?:.*:)?(?:publish(?!.*ToMavenLocal).*|uploadArchives|artifactoryPublish)")
+        ("gradle", "gradlew"),
+        compile_lazily(r"(?:.*:)?(?:publish(?!.*ToMavenLocal).*|uploadArchives|artifactoryPublish)"),
     ),
-    "sbt": re.compile(r"(?:.*/)?publish(?:Signed)?"),
+    "sbt": compile_lazily(r"(?:.*/)?publish(?:Signed)?"),
 }
 _CHARTS = {"helm": ("push", "cm-push", "s3 push", "gcs push"), "cr": ("upload",)}
 _DRY_RUNS = _LISTS.words("dry_run_options")
-_OPTION = re.compile(r"([a-z_]+)=([^,]*)")
+_OPTION = compile_lazily(r"([a-z_]+)=([^,]*)")
 _STORES = frozenset({"registry", "s3", "azblob", "gcs"})
 
 

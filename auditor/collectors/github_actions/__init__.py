@@ -39,6 +39,7 @@ from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, Record
 from auditor.readers.text.decode import Mismatch
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 KINDS = ("pipeline_file", "pipeline", "job", "gate")
@@ -50,7 +51,7 @@ ELSEWHERE = {
     "implementation": "the run history on GitHub, which is not supported",
     "operation": "the run history on GitHub, which is not supported",
 }
-DECLARED_VALUE = re.compile(r"(env|with|inputs)\.([\w-]+)")
+DECLARED_VALUE = compile_lazily(r"(env|with|inputs)\.([\w-]+)")
 """A variable or input of the step, in the declaration of an action."""
 
 

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import re
-
 from auditor.collectors.gocdnext import Version, scalars
 from auditor.collectors.gocdnext.pipeline import Diagnostic, Job, Position
+from auditor.readers.text.regex import compile_lazily
 
-_LABEL = {"0.93": re.compile(r"[a-z0-9][a-z0-9._/-]*"), "documented": re.compile(r"[a-z0-9][a-z0-9._/:-]*")}
+_LABEL = {"0.93": compile_lazily(r"[a-z0-9][a-z0-9._/-]*"), "documented": compile_lazily(r"[a-z0-9][a-z0-9._/:-]*")}
 _MAX_LABELS = 16
 _MIN_TIMEOUT, _MAX_TIMEOUT = 60.0, 2160 * 3600.0
 

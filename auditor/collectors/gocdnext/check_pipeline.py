@@ -2,20 +2,19 @@
 
 from __future__ import annotations
 
-import re
-
 from auditor.collectors.gocdnext import scalars
 from auditor.collectors.gocdnext.build import build_material, build_service, non_null, read_texts
 from auditor.collectors.gocdnext.graph import JobOrder
 from auditor.collectors.gocdnext.pipeline import Diagnostic, Pipeline, Position, Text
 from auditor.collectors.gocdnext.validate import position_of
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 EVENTS = ("push", "pull_request", "tag", "manual", "cron", "upstream")
 GIT_EVENTS = ("push", "pull_request", "tag")
 NOTIFICATION_EVENTS = ("failure", "success", "always", "canceled")
-_LABEL_KEY = re.compile(r"(?:[a-z0-9.-]{1,253}/)?[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?")
-_LABEL_VALUE = re.compile(r"(?:[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?")
+_LABEL_KEY = compile_lazily(r"(?:[a-z0-9.-]{1,253}/)?[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?")
+_LABEL_VALUE = compile_lazily(r"(?:[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?")
 _MIN_POLL_INTERVAL, _MAX_POLL_INTERVAL = 60.0, 86_400.0
 _MAX_SELECTORS = 20
 

@@ -13,10 +13,11 @@ from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Position
 from auditor.collectors.gocdnext.plugins import Plugin
 from auditor.model.facts.actions import Touch
 from auditor.model.place import At
+from auditor.readers.text.regex import compile_lazily
 
 # Inputs that become command-line arguments.
 _ARGUMENT_INPUTS = frozenset({"command", "args", "extra-args", "extra_args", "extra-vars", "build-args"})
-_URL = re.compile(r"[a-zA-Z][a-zA-Z0-9+.-]*://\S*")
+_URL = compile_lazily(r"[a-zA-Z][a-zA-Z0-9+.-]*://\S*")
 Authentication = Literal["none", "secret", "identity", "kubeconfig", "token", "in_cluster"]
 
 

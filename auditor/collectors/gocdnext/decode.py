@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection
 
 from auditor.collectors.gocdnext import Version, build, check_job, check_pipeline, no_effect
@@ -12,13 +11,14 @@ from auditor.collectors.gocdnext.schema import FILE, file_schema
 from auditor.collectors.gocdnext.starts import add_starts
 from auditor.collectors.gocdnext.validate import key_position, position_of, validate
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 from auditor.readers.text.yaml import decode as as_text
 
 MAX_JOBS = 400  # in one pipeline: computing their order takes quadratic time
 MAX_ENTRIES = 2000  # below `jobs`, including templates
 MAX_DIAGNOSTICS = 500
-_YAML_VERSION = re.compile(rb"(?:\xef\xbb\xbf)?(?:[#%][^\n]*\n|[ \t\r]*\n)*?%YAML[ \t]+([^\s#]+)")
+_YAML_VERSION = compile_lazily(rb"(?:\xef\xbb\xbf)?(?:[#%][^\n]*\n|[ \t\r]*\n)*?%YAML[ \t]+([^\s#]+)")
 
 
 def decode(data: bytes, path: str, *, version: Version = "0.93", repositories: Collection[str] = ()) -> PipelineFile:

@@ -6,18 +6,18 @@ The time is linear in the length of the text: no pattern can backtrack.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from typing import Literal
 
 from msgspec import Struct
 
 from auditor.collectors.gocdnext.pipeline import Job, Position, Text
+from auditor.readers.text.regex import compile_lazily
 
-_NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
-_OUTPUT = re.compile(r"needs\.([A-Za-z0-9_-]+)\.outputs\.([a-z][a-zA-Z0-9_-]*)")
-_CELL = re.compile(r"needs\.([A-Za-z0-9_-]+)\.matrix\[([^\[\]]{1,512})\]\.outputs\.([a-z][a-zA-Z0-9_-]*)")
-_SHELL = re.compile(r"\$(?:\{([A-Za-z_][A-Za-z0-9_]*)|([A-Za-z_][A-Za-z0-9_]*))")
+_NAME = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*")
+_OUTPUT = compile_lazily(r"needs\.([A-Za-z0-9_-]+)\.outputs\.([a-z][a-zA-Z0-9_-]*)")
+_CELL = compile_lazily(r"needs\.([A-Za-z0-9_-]+)\.matrix\[([^\[\]]{1,512})\]\.outputs\.([a-z][a-zA-Z0-9_-]*)")
+_SHELL = compile_lazily(r"\$(?:\{([A-Za-z_][A-Za-z0-9_]*)|([A-Za-z_][A-Za-z0-9_]*))")
 _SPACE = " \t\n\f\r"
 
 

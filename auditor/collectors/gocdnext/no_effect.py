@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 from auditor.collectors.gocdnext import Version
 from auditor.collectors.gocdnext.build import non_null
 from auditor.collectors.gocdnext.expressions import find_references
@@ -11,10 +9,11 @@ from auditor.collectors.gocdnext.pipeline import Diagnostic, Job, Pipeline
 from auditor.collectors.gocdnext.plugins import Plugin, plugin_of, plugin_of_notification, variable_name
 from auditor.collectors.gocdnext.unresolved_references import find_unresolved_references
 from auditor.collectors.gocdnext.validate import key_position, position_of
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 _RESERVED_PREFIX = "_compliance_"
-_VERSION_ZERO = re.compile(r"v?0(\.0){1,3}")
+_VERSION_ZERO = compile_lazily(r"v?0(\.0){1,3}")
 _SHELL_OPERATORS = ("&&", "||", ";", "|", ">", "<")
 _INERT_GATE_KEYS = ("with", "rules", "when", "outputs", "test_reports", "coverage_report", "retry")
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection
 
 import msgspec
@@ -10,6 +9,7 @@ import msgspec
 from auditor.collectors.gocdnext.build import non_null, read_texts
 from auditor.collectors.gocdnext.pipeline import Cause, Diagnostic, Material, Pipeline, Position, Start
 from auditor.collectors.gocdnext.validate import key_position, position_of
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 CAUSES: dict[str, Cause] = {
@@ -21,7 +21,7 @@ CAUSES: dict[str, Cause] = {
     "upstream": "upstream",
 }
 _BRANCH_CAUSES = {"push", "pull_request", "poll"}
-_NOT_IN_BRANCH_NAMES = re.compile(r"[\s~^:?*\[\\]|\.\.|@\{")
+_NOT_IN_BRANCH_NAMES = compile_lazily(r"[\s~^:?*\[\\]|\.\.|@\{")
 """Characters that a branch name cannot contain."""
 
 

@@ -3,22 +3,22 @@ whether the release is an upgrade."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from dataclasses import replace
 
 from auditor.collectors.helm.dependencies import relevant_output
 from auditor.collectors.helm.render import RenderError, RenderResult, Request, render
 from auditor.collectors.helm.templates import is_template
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError
 
 MAX_TRIES = 6
 _ARGUMENT = rb'(?:"[^"\n]{1,200}"|`[^`\n]{1,200}`)'
-_API_VERSION = re.compile(rb"\$?\.Capabilities\.APIVersions\.Has[ \t]+" + _ARGUMENT)
+_API_VERSION = compile_lazily(rb"\$?\.Capabilities\.APIVersions\.Has[ \t]+" + _ARGUMENT)
 _REPLACEMENTS = (
-    (re.compile(rb"\$?\.Release\.IsUpgrade\b"), b"true"),
-    (re.compile(rb"\$?\.Release\.IsInstall\b"), b"false"),
-    (re.compile(rb"(?<![\w.$\"])lookup(?=[ \t]+[\"$.(])"), b"dict"),
+    (compile_lazily(rb"\$?\.Release\.IsUpgrade\b"), b"true"),
+    (compile_lazily(rb"\$?\.Release\.IsInstall\b"), b"false"),
+    (compile_lazily(rb"(?<![\w.$\"])lookup(?=[ \t]+[\"$.(])"), b"dict"),
 )
 """Expressions for information about the cluster, and their replacements. `lookup` has four arguments, so
 that `dict` returns a mapping that is not empty."""

@@ -33,11 +33,12 @@ from auditor.readers.text import globs
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import is_first_party, tag_and_digest
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.sentence import sentence
 from auditor.readers.text.yaml import TextError, parse
 
-_ROLLOUT = re.compile(rb"^kind: *[\"']?Rollout\b", re.MULTILINE)
-_DIGEST = re.compile(r"(?:^|sha256:)([0-9a-f]{64})$")
+_ROLLOUT = compile_lazily(rb"^kind: *[\"']?Rollout\b", re.MULTILINE)
+_DIGEST = compile_lazily(r"(?:^|sha256:)([0-9a-f]{64})$")
 _ROLE_ORDER = ("init", "container", "ephemeral")
 HINT_PATH = "Correct `sources.helm.charts`, or remove the chart from it."
 HINT_RECORD = "Record it again on a machine with Helm."

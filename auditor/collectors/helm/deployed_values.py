@@ -3,7 +3,6 @@ values."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path, PurePosixPath
 
@@ -16,9 +15,10 @@ from auditor.evidence.context import ChartDeployment, CollectContext
 from auditor.model import Fact, Gap
 from auditor.model.facts.rollouts import Rollout
 from auditor.readers.text import files
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, parse
 
-_NUMBER = re.compile(r"[0-9]{1,3}%?")
+_NUMBER = compile_lazily(r"[0-9]{1,3}%?")
 
 
 def list_deployed_variants(spec: ChartSpec, folder: Path, identity: str, context: CollectContext) -> list[ChartSpec]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import re
 from dataclasses import replace
 
 import msgspec
@@ -23,12 +22,13 @@ from auditor.collectors.helm.rollout_switches import find_rollout_switches
 from auditor.collectors.helm.third_party import runs_only_third_party_images
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, decode, parse
 
-_CANNOT_LOAD = re.compile(r"cannot load ([\w./-]{1,300})")
+_CANNOT_LOAD = compile_lazily(r"cannot load ([\w./-]{1,300})")
 _MISSING_TEMPLATE = "no template "
 """Error of Helm for an included template that no chart contains."""
-_MISPLACED_DIGEST = re.compile(rf"[\w.-]:sha256:{PLACEHOLDER_DIGEST}|(?<!sha256):{PLACEHOLDER_DIGEST}")
+_MISPLACED_DIGEST = compile_lazily(rf"[\w.-]:sha256:{PLACEHOLDER_DIGEST}|(?<!sha256):{PLACEHOLDER_DIGEST}")
 HINT_VALUES = (
     "In `sources.helm.charts`, add the values that the chart is deployed with (`values: [FILE]` or `set: "
     "{NAME: VALUE}`), or set `production: false`."

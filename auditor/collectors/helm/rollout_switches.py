@@ -15,10 +15,11 @@ from auditor.collectors.helm.prepare import resolve_path
 from auditor.collectors.helm.render import RenderError, RenderResult, Request, render
 from auditor.collectors.helm.workloads import find_objects
 from auditor.evidence.context import CollectContext
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, parse
 
 MAX_TRIES = 8
-_SWITCH_NAME = re.compile(
+_SWITCH_NAME = compile_lazily(
     r"rollout|canary|progressive|argo|flagger|deployment|strategy|workload|controller", re.IGNORECASE
 )
 

@@ -8,14 +8,15 @@ from pathlib import PurePosixPath
 from auditor.collectors.helm import dependencies, templates
 from auditor.collectors.helm.chart import ChartFiles
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError
 
 _SILENT, _INDENTED, _OUTPUT = "\1", "\2", "\3"
 """Placeholders for actions: without output, with indented output, and with any other output."""
-_WITHOUT_OUTPUT = re.compile(r"/\*|(?:if|else|end|range|with|define|fail)\b|\$\w*\s*:?=")
-_INDENTS = re.compile(r"\|\s*n?indent\s+[1-9]\d*$")
-_SEPARATOR = re.compile(rf"^{_SILENT}*---", re.MULTILINE)
-_KIND = re.compile(r"""kind: +["']?([A-Za-z0-9]+)["']?\s*(?:#.*)?""")
+_WITHOUT_OUTPUT = compile_lazily(r"/\*|(?:if|else|end|range|with|define|fail)\b|\$\w*\s*:?=")
+_INDENTS = compile_lazily(r"\|\s*n?indent\s+[1-9]\d*$")
+_SEPARATOR = compile_lazily(rf"^{_SILENT}*---", re.MULTILINE)
+_KIND = compile_lazily(r"""kind: +["']?([A-Za-z0-9]+)["']?\s*(?:#.*)?""")
 
 
 def find_possible_kinds(chart: ChartFiles) -> set[str] | None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterator
 
 from auditor.collectors.helm import dependencies
@@ -10,9 +9,10 @@ from auditor.collectors.helm.render import RenderResult, Request
 from auditor.collectors.helm.workloads import find_containers
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.images import is_first_party
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
-_DEFINITIONS = re.compile(r"(?:^|-)crds?$")
+_DEFINITIONS = compile_lazily(r"(?:^|-)crds?$")
 """Matches the names of charts that contain only CustomResourceDefinitions."""
 _IMAGE_KEYS = ("image", "repository", "registry")
 """Ends of the keys whose values name an image or a part of it."""

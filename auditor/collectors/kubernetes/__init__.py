@@ -28,7 +28,6 @@ patterns/: compares sets of image references and names exactly.
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Collection, Iterator
 from typing import Literal
@@ -46,6 +45,7 @@ from auditor.model.gap import Gap
 from auditor.model.record import Fact, Record
 from auditor.readers.text.decode import Mismatch
 from auditor.readers.text.images import NotAnImage, parse
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 POLICY_KINDS = ("namespace", "workload", "fetched", "deployed_branch", *ADMISSION_KINDS, *rollouts.KINDS)
@@ -65,7 +65,7 @@ ELSEWHERE = {
     "secret": "`secrets: true` under sources.kubernetes",
     "probe": "auditor audit --probe",
 }
-_NAMESPACE = re.compile(r"[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?")
+_NAMESPACE = compile_lazily(r"[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?")
 
 
 class Probe(Record, frozen=True, kw_only=True):

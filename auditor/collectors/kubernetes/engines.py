@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import re
-
 from auditor.analysis.kubernetes.values import items
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 ADMISSION_KINDS = (
@@ -36,9 +35,9 @@ KYVERNO_CONTROLLER = "kyverno-admission-controller"
 KYVERNO_IMAGE_POLICIES = "ivpol."
 """Prefix of the names of Kyverno's webhooks for ImageValidatingPolicies."""
 _IMAGES = {
-    KYVERNO: re.compile(r"(?:^|/)kyverno/kyverno(?:[:@]|$)"),
-    POLICY_CONTROLLER: re.compile(r"(?:^|/)policy-controller/policy-controller(?:[:@]|$)"),
-    CONNAISSEUR: re.compile(r"(?:^|/)securesystemsengineering/connaisseur(?:[:@]|$)"),
+    KYVERNO: compile_lazily(r"(?:^|/)kyverno/kyverno(?:[:@]|$)"),
+    POLICY_CONTROLLER: compile_lazily(r"(?:^|/)policy-controller/policy-controller(?:[:@]|$)"),
+    CONNAISSEUR: compile_lazily(r"(?:^|/)securesystemsengineering/connaisseur(?:[:@]|$)"),
 }
 """Key -> expression for the image of the controller."""
 

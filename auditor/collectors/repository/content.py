@@ -16,18 +16,19 @@ from auditor.readers.text import files
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.hcl.files import TERRAFORM
 from auditor.readers.text.hcl.trusts import has_trust_policy
+from auditor.readers.text.regex import compile_lazily
 
 ADMISSION_POLICIES = "<admission policies>"
 MAX_SIZE = 2 * 1024 * 1024
 """Larger files are not written by hand."""
-_ADMISSION = re.compile(
+_ADMISSION = compile_lazily(
     rb"""\bapiVersion["']?[ \t]*:[ \t]*["']?(?:(?:policies\.)?kyverno\.io|policy\.sigstore\.dev)/"""
     rb"""|\bkind["']?[ \t]*:[ \t]*["']?(?:Validating|Mutating)AdmissionPolicy"""
     rb"""|\bname["']?[ \t]*:[ \t]*["']?config-policy-controller\b"""
 )
-_CONNAISSEUR = re.compile(rb"""\b(?:validators|trustRoots)["']?[ \t]*:""")
-_POLICY = re.compile(rb"""\bpolicy["']?[ \t]*:""")
-_COMMENT = re.compile(rb"(?m)(?:^|(?<=[ \t]))(?:#|//[ \t]).*$")
+_CONNAISSEUR = compile_lazily(rb"""\b(?:validators|trustRoots)["']?[ \t]*:""")
+_POLICY = compile_lazily(rb"""\bpolicy["']?[ \t]*:""")
+_COMMENT = compile_lazily(rb"(?m)(?:^|(?<=[ \t]))(?:#|//[ \t]).*$")
 """A comment in YAML or Terraform, until the end of the line."""
 
 

@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 import os
-import re
 from pathlib import Path
 
 from auditor.model.evidence import Checkout
 from auditor.readers.git.repository import find_common_folder, find_git_folder, git_info, git_root, read_text
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 
-_HASH = re.compile(r"[0-9a-f]{40}(?:[0-9a-f]{24})?")
-_REF = re.compile(r"ref: (refs/[A-Za-z0-9._/+@-]{1,250})")
+_HASH = compile_lazily(r"[0-9a-f]{40}(?:[0-9a-f]{24})?")
+_REF = compile_lazily(r"ref: (refs/[A-Za-z0-9._/+@-]{1,250})")
 _MAX_PACKED_REFS = 8 * 1024 * 1024
 """Maximum size of `packed-refs` in bytes."""
 

@@ -5,7 +5,6 @@ Programs and included files that the configuration names are ignored.
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 
 from msgspec import Struct
@@ -13,14 +12,15 @@ from msgspec import Struct
 from auditor.readers.git.remotes import remote_name
 from auditor.readers.text import files
 from auditor.readers.text.files import Unreadable, git_root
+from auditor.readers.text.regex import compile_lazily
 
 __all__ = ["GitInfo", "find_common_folder", "find_git_folder", "git_info", "git_root", "parse_config", "read_text"]
 
 _MAX_SMALL_FILE, _MAX_CONFIG, _MAX_PACKED_REFS = 4096, 1024 * 1024, 8 * 1024 * 1024
-_SPACE = re.compile(r"[ \t\n]*")
-_SECTION = re.compile(r'\[([A-Za-z0-9.-]+)(?:[ \t]+"((?:[^"\\\n]|\\[^\n])*)")?\]')
-_KEY = re.compile(r"([A-Za-z][A-Za-z0-9-]*)[ \t]*(?:(=)|(?=\n|\Z))")
-_ESCAPE = re.compile(r"\\(.)")
+_SPACE = compile_lazily(r"[ \t\n]*")
+_SECTION = compile_lazily(r'\[([A-Za-z0-9.-]+)(?:[ \t]+"((?:[^"\\\n]|\\[^\n])*)")?\]')
+_KEY = compile_lazily(r"([A-Za-z][A-Za-z0-9-]*)[ \t]*(?:(=)|(?=\n|\Z))")
+_ESCAPE = compile_lazily(r"\\(.)")
 _ESCAPES = {"n": "\n", "t": "\t", "b": "\b", '"': '"', "\\": "\\", "\n": ""}
 
 

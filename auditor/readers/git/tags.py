@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 import os
-import re
 from pathlib import Path
 
 from auditor.readers.git.repository import check_format, find_common_folder, find_git_folder, parse_config, read_text
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 
 MAX_TAGS = 100_000
 _MAX_CONFIG, _MAX_PACKED_REFS = 1024 * 1024, 8 * 1024 * 1024
-_HASH = re.compile(r"[0-9a-f]{40}")
+_HASH = compile_lazily(r"[0-9a-f]{40}")
 
 
 class ShallowClone(Unreadable):

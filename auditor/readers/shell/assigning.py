@@ -5,11 +5,12 @@ from __future__ import annotations
 import re
 
 from auditor.readers.shell.state import Context, State
+from auditor.readers.text.regex import compile_lazily
 
-ASSIGN = re.compile(r"([A-Za-z_][A-Za-z0-9_]*)\+?=(.*)", re.DOTALL)
+ASSIGN = compile_lazily(r"([A-Za-z_][A-Za-z0-9_]*)\+?=(.*)", re.DOTALL)
 MAX_LINES = 1000
 MAX_WORDS = 20
-_NAMED = re.compile(r"(?<![A-Za-z0-9_$-])([A-Za-z_][A-Za-z0-9_]*)=")
+_NAMED = compile_lazily(r"(?<![A-Za-z0-9_$-])([A-Za-z_][A-Za-z0-9_]*)=")
 
 
 def declare(words: list[str], context: Context, state: State) -> None:

@@ -5,7 +5,6 @@ Other variables can change in ways that the reader does not follow. If they deci
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from fnmatch import fnmatchcase
@@ -13,9 +12,10 @@ from fnmatch import fnmatchcase
 from auditor.readers.shell.expand import expand_word, split_word
 from auditor.readers.shell.state import State
 from auditor.readers.shell.tree import Case, If, Item, Piece, SimpleCommand, Word
+from auditor.readers.text.regex import compile_lazily
 
-_PLAIN = re.compile(r"[\w./:=+-]+")
-_GLOB = re.compile(r"[\w./:=+*?-]+")
+_PLAIN = compile_lazily(r"[\w./:=+-]+")
+_GLOB = compile_lazily(r"[\w./:=+*?-]+")
 _EQUALITY = {"=": True, "==": True, "!=": False}
 _TESTS = frozenset({"[", "[[", "test"})
 MAX_ARGUMENTS = 9

@@ -2,24 +2,24 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
 
 from auditor.readers.shell.state import Script
+from auditor.readers.text.regex import compile_lazily
 
 NAMES = ("GNUmakefile", "makefile", "Makefile")
 MAX_LINES = 20_000
 MAX_TARGETS = 200
-_RULE = re.compile(r"([\w./%$(){} -]{1,200}?)\s*::?(?!=)\s*([^=#]{0,2000})(?:#.*)?")
-_ASSIGN = re.compile(r"(?:export\s+|override\s+)?([\w.-]{1,100})\s*(\?|:{1,3}|\+)?=\s*(.*)")
-_REFERENCE = re.compile(r"\$\(([\w.-]+)\)|\$\{([\w.-]+)\}|\$\$")
-_FUNCTION = re.compile(
+_RULE = compile_lazily(r"([\w./%$(){} -]{1,200}?)\s*::?(?!=)\s*([^=#]{0,2000})(?:#.*)?")
+_ASSIGN = compile_lazily(r"(?:export\s+|override\s+)?([\w.-]{1,100})\s*(\?|:{1,3}|\+)?=\s*(.*)")
+_REFERENCE = compile_lazily(r"\$\(([\w.-]+)\)|\$\{([\w.-]+)\}|\$\$")
+_FUNCTION = compile_lazily(
     r"\$\$|\$\((abspath|addprefix|addsuffix|and|basename|call|dir|error|eval|filter|filter-out|findstring|firstword|foreach"
     r"|if|info|join|lastword|notdir|or|origin|patsubst|realpath|shell|sort|strip|subst|suffix|value|warning|wildcard"
     r"|word|words)[ \t]"
 )
 _WITHOUT_TEXT = frozenset({"call", "error", "eval", "info", "warning"})
-_EVAL = re.compile(r"\$\(eval\s+((?:[^()]|\([^()]*\))*)\)")
+_EVAL = compile_lazily(r"\$\(eval\s+((?:[^()]|\([^()]*\))*)\)")
 _VALUED = frozenset({"-C", "-f", "-j", "-o", "-W", "-I", "--directory", "--file", "--makefile", "-l", "-O"})
 
 

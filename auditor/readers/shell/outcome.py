@@ -3,15 +3,15 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from auditor.readers.shell.state import Command, State
 from auditor.readers.shell.tree import Case, Function, Group, If, Item, Loop, SimpleCommand
+from auditor.readers.text.regex import compile_lazily
 
 TESTS = frozenset({"[", "[[", "test"})
-_VARIABLE = re.compile(r"\$\{?([A-Za-z_][A-Za-z0-9_]*)")
+_VARIABLE = compile_lazily(r"\$\{?([A-Za-z_][A-Za-z0-9_]*)")
 
 
 def find_variables(texts: Iterable[str]) -> frozenset[str]:

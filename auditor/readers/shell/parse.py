@@ -3,7 +3,6 @@ process substitution."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
 
 from auditor.readers.shell.bash import parse_array, parse_test
@@ -25,9 +24,10 @@ from auditor.readers.shell.tree import (
     Word,
 )
 from auditor.readers.shell.words import Cursor, parse_word
+from auditor.readers.text.regex import compile_lazily
 
 _CLOSING = frozenset({"then", "else", "elif", "fi", "do", "done", "esac", "}"})
-_ASSIGN = re.compile(r"([A-Za-z_][A-Za-z0-9_]*)(?:\[[^\]\n]{0,200}\])?\+?=")
+_ASSIGN = compile_lazily(r"([A-Za-z_][A-Za-z0-9_]*)(?:\[[^\]\n]{0,200}\])?\+?=")
 _NOTHING: frozenset[str] = frozenset()
 
 

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import re
-
 from auditor.readers.shell.tree import Piece, Redirect, ShellError, Word
 from auditor.readers.shell.words import Cursor, HereDocument, parse_quoted, parse_word
+from auditor.readers.text.regex import compile_lazily
 
-_KEYWORD = re.compile(r"(?:[A-Za-z]+|\[\[|[{}!])(?=[\s;&|()<>]|$)")
-_REDIRECT = re.compile(r"([0-9]*)(&>>|&>|<<<|<<-|<<|<>|<&|>>|>&|>\||>|<)(?!\()")
+_KEYWORD = compile_lazily(r"(?:[A-Za-z]+|\[\[|[{}!])(?=[\s;&|()<>]|$)")
+_REDIRECT = compile_lazily(r"([0-9]*)(&>>|&>|<<<|<<-|<<|<>|<&|>>|>&|>\||>|<)(?!\()")
 
 
 def keyword_at(cursor: Cursor) -> str:

@@ -10,13 +10,14 @@ from collections.abc import Callable
 from msgspec import Struct
 
 from auditor.readers.shell.tree import Item, Piece, Redirect, ShellError, Word
+from auditor.readers.text.regex import compile_lazily
 
 MAX_DEPTH = 40
 MAX_TEXT = 512 * 1024
 MAX_STEPS = 20_000
 
 BREAKS = frozenset(" \t\n;&|<>()")
-_NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*|[0-9]+|[@*#?$!-]")
+_NAME = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*|[0-9]+|[@*#?$!-]")
 _OPERATORS = (
     ":-",
     ":=",

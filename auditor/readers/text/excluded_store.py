@@ -11,22 +11,23 @@ import msgspec
 
 from auditor.model.notification import Notification
 from auditor.model.run import PrunedRuns, Run, StoredReading, StoreFile
+from auditor.readers.text.regex import compile_lazily
 
 FILE = "auditor-store.json"
 NOTIFICATIONS = "notifications"
 MAX_RECORD = 1024 * 1024
 TEMPORARY_PREFIX = ".new-"
 """The prefix of temporary files. They remain if the process ends while it writes them."""
-_CONTENT_PATH = re.compile(
+_CONTENT_PATH = compile_lazily(
     rf"(?:contents/\d{{4}}-\d\d|register/contents)/[0-9a-f]{{2}}/[0-9a-f]{{62}}|(?:.*/)?{re.escape(TEMPORARY_PREFIX)}\w+"
     rf"|{NOTIFICATIONS}/[0-9a-f-]+\.sent|timestamps/\d{{8}}\.tsr"
 )
 _RECORD_TYPES = (
-    (re.compile(re.escape(FILE)), StoreFile),
-    (re.compile(r"runs/\d{8}\.json"), Run),
-    (re.compile(r"register/readings/\d{8}\.json"), StoredReading),
-    (re.compile(r"pruned/\d{4}-\d\d\.json"), PrunedRuns),
-    (re.compile(rf"{NOTIFICATIONS}/[0-9a-f-]+\.json"), Notification),
+    (compile_lazily(re.escape(FILE)), StoreFile),
+    (compile_lazily(r"runs/\d{8}\.json"), Run),
+    (compile_lazily(r"register/readings/\d{8}\.json"), StoredReading),
+    (compile_lazily(r"pruned/\d{4}-\d\d\.json"), PrunedRuns),
+    (compile_lazily(rf"{NOTIFICATIONS}/[0-9a-f-]+\.json"), Notification),
 )
 
 

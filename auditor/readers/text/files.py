@@ -4,18 +4,19 @@ the user."""
 from __future__ import annotations
 
 import os
-import re
 import stat
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
+
+from auditor.readers.text.regex import compile_lazily
 
 MAX_BYTES = 8 * 1024 * 1024
 MAX_ENTRIES = 200_000
 MAX_LEVELS = 40
 """The deepest folder that is listed."""
 MAX_PARENTS = 64
-_SURROGATE = re.compile("[\ud800-\udfff]")
+_SURROGATE = compile_lazily("[\ud800-\udfff]")
 PRUNED = frozenset({".git", ".hg", ".svn", ".venv", "node_modules", "__pycache__", ".tox", ".terraform"})
 """Folders that are never read: version control, dependencies and caches."""
 

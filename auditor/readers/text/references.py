@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import re
 
+from auditor.readers.text.regex import compile_lazily
+
 # References are rarely nested. Inner ones become part of the name.
-_REFERENCE = re.compile(r"\$\{\{[^}]*\}\}|\$\{[^{}]*\}|\$\([^()]*\)")
+_REFERENCE = compile_lazily(r"\$\{\{[^}]*\}\}|\$\{[^{}]*\}|\$\([^()]*\)")
 
 
 def mask_references(text: str) -> str:

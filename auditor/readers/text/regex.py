@@ -14,14 +14,16 @@ class _LazyPattern(Generic[AnyStr]):
     """
 
     def __init__(self, text: AnyStr, flags: int) -> None:
-        self._text: AnyStr = text
+        self.pattern: AnyStr = text
         self._flags = flags
 
     @cached_property
     def _compiled(self) -> re.Pattern[AnyStr]:
-        return re.compile(self._text, self._flags)
+        return re.compile(self.pattern, self._flags)
 
     def __getattr__(self, name: str) -> Any:
+        if name.startswith("_"):  # `copy` and `pickle` look for special methods before they set the attributes
+            raise AttributeError(name)
         attribute = getattr(self._compiled, name)
         setattr(self, name, attribute)
         return attribute

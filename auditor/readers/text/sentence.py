@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-import re
+from auditor.readers.text.regex import compile_lazily
 
-_WORD = re.compile(r"[a-z]+(?=[ ,])")
+_WORD = compile_lazily(r"[a-z]+(?=[ ,])")
 """A first word that gets a capital letter. Names of files, fields and options contain other characters."""
 
 

@@ -16,6 +16,7 @@ import yaml
 
 from auditor.readers.text import scalars, yaml_mistakes
 from auditor.readers.text.json_escapes import replace_surrogates
+from auditor.readers.text.regex import compile_lazily
 
 try:
     from yaml import CSafeLoader as _Loader
@@ -32,12 +33,12 @@ MAX_GROWTH = 99
 MAX_POINTER = 1_000
 """Maximum length of a JSON pointer. Below that, values have the pointer of the value that contains them."""
 
-_ACTION = re.compile(rb"^[ \t]*(?:-[ \t]+)*(?:[^\s:#]+:[ \t]+)?\{(?:\{|%-? )", re.MULTILINE)
+_ACTION = compile_lazily(rb"^[ \t]*(?:-[ \t]+)*(?:[^\s:#]+:[ \t]+)?\{(?:\{|%-? )", re.MULTILINE)
 """A template action at the beginning of a line or value."""
 _PREFIX = "tag:yaml.org,2002:"
 _UTF16 = {b"\xff\xfe", b"\xfe\xff"}
 """The byte order marks of UTF-16."""
-_LINE_BREAK = re.compile("\r\n|[\n\r\x85\u2028\u2029]")
+_LINE_BREAK = compile_lazily("\r\n|[\n\r\x85\u2028\u2029]")
 
 
 class TextError(Exception):

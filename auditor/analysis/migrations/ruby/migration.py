@@ -27,6 +27,7 @@ from auditor.analysis.migrations.ruby.syntax import (
     parse,
     source_of,
 )
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "migration.yaml")
@@ -37,21 +38,21 @@ if TYPE_CHECKING:
 MAX_STATEMENTS = 150_000
 """Statements that are run, in loops and methods each time."""
 
-_DESTRUCTIVE = re.compile(
+_DESTRUCTIVE = compile_lazily(
     r"(?:\b|_)(?:[Dd]elete(?!_(?:prefix|suffix)\b)|[Dd]estroy|[Tt]runcate|[Dd]rop(?=_)|[Ee]xec(?:ute)?"
     r"|[Rr]emove|[Rr]ename)(?![a-z])|\bupdate_all\b"
 )
 """Names of methods that may remove data. Other methods that change rows only set values, like UPDATE."""
-_SELECTS_ROWS = re.compile(r"\.(?:where|find|find_by|limit)\b")
-_HARMLESS = re.compile(
+_SELECTS_ROWS = compile_lazily(r"\.(?:where|find|find_by|limit)\b")
+_HARMLESS = compile_lazily(
     r"(?:(?:add|remove|rename|validate)_(?:index|foreign_key|check_constraint|unique_constraint|exclusion_constraint|unique_key)(?:es)?"
     r"|validate_constraint|enable_extension|disable_ddl_transaction!|disable_statement_timeout"
     r"|change_(?:table|column)_comment|say|puts|print|p"
     r"|private|raise|sleep|reset_column_information|create_schema|include|extend|require\w*|attr_\w+)"
 )
 """Methods that change neither columns nor rows."""
-_RUNS_SQL = re.compile(r"execute|exec_(?:query|update|delete)|select_(?:all|values?|rows|one)")
-_SIMPLE_RECEIVER = re.compile(r"[\w.:]*")
+_RUNS_SQL = compile_lazily(r"execute|exec_(?:query|update|delete)|select_(?:all|values?|rows|one)")
+_SIMPLE_RECEIVER = compile_lazily(r"[\w.:]*")
 _TRANSPARENT = frozenset(
     {"reversible", "safety_assured", "say_with_time", "suppress_messages", "transaction", "up", "up_only"}
 )

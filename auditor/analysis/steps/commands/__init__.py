@@ -29,6 +29,7 @@ from auditor.analysis.steps.manifest_edits import record_image_edit, record_mani
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.steps.run_checks import record_run_check
 from auditor.readers.shell.state import Command
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "programs.yaml")
@@ -79,10 +80,10 @@ TOOLS: dict[str, Handler] = {
 
 HARMLESS = _LISTS.words("harmless")
 _INTERPRETERS = _LISTS.words("interpreters")
-_TESTS = re.compile(r"smoke|e2e|integration|acceptance|health|probe|canary-test", re.IGNORECASE)
-_VERSION = re.compile(r"[-_]?v?\d[\d.]*$")  # in program names such as kubectl-1.29
-_SENDS = re.compile(r"-[fgikLsSv]*(?:[dTF].*|X(?:POST|PUT|PATCH|DELETE))|--(?:data|form|json|upload-file).*")
-_POSTS = re.compile(r"--(?:post|body)-.*")  # options of wget
+_TESTS = compile_lazily(r"smoke|e2e|integration|acceptance|health|probe|canary-test", re.IGNORECASE)
+_VERSION = compile_lazily(r"[-_]?v?\d[\d.]*$")  # in program names such as kubectl-1.29
+_SENDS = compile_lazily(r"-[fgikLsSv]*(?:[dTF].*|X(?:POST|PUT|PATCH|DELETE))|--(?:data|form|json|upload-file).*")
+_POSTS = compile_lazily(r"--(?:post|body)-.*")  # options of wget
 
 
 def interpret(command: Command, context: JobContext) -> None:

@@ -9,6 +9,7 @@ from auditor.analysis.steps.commands import smoke_tests
 from auditor.analysis.steps.context import JobContext
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import Command
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "checks.yaml")
@@ -18,28 +19,28 @@ LINTERS = _LISTS.words("linters")
 TESTERS = _LISTS.words("test_runners")
 _RUNNERS = _LISTS.words("build_tools")
 _FRAMEWORKS = _LISTS.words("frameworks")
-_TEST_TASK = re.compile(r"(?:test|spec|parallel:spec|parallel:test)(?::(?!prepare|db)[\w:]+)?")
+_TEST_TASK = compile_lazily(r"(?:test|spec|parallel:spec|parallel:test)(?::(?!prepare|db)[\w:]+)?")
 _KIND_PATTERNS: tuple[tuple[str, re.Pattern[str]], ...] = (
     (
         "lint",
-        re.compile(
+        compile_lazily(
             r"lint|vet|fmt|format|check-?style|typecheck|type-check|clippy|tsc|eslint|ruff|flake8|mypy|style"
             r"|analy[sz]e|ktlint|detekt|spotless"
         ),
     ),
     (
         "tests",
-        re.compile(
+        compile_lazily(
             r"(?:^|[:_-])(?:tests?|verify|check|e2e|integration|unit|spec|coverage|pytest|jest|vitest|mocha)"
             r"(?:$|[:_-])|^test|Test$|^verify$"
         ),
     ),
     (
         "build",
-        re.compile(r"^(?:build|compile|package|install|assemble|bundle|publish|dist|all|bootJar|jar)(?:$|[:_-])"),
+        compile_lazily(r"^(?:build|compile|package|install|assemble|bundle|publish|dist|all|bootJar|jar)(?:$|[:_-])"),
     ),
 )
-_DEPLOYS = re.compile(r"deploy|prod(?!uct)|release|promote|rollout|ship", re.IGNORECASE)
+_DEPLOYS = compile_lazily(r"deploy|prod(?!uct)|release|promote|rollout|ship", re.IGNORECASE)
 _FILLERS = frozenset({"run", "exec", "-m", "-s", "--silent", "ci", "--", "x", "dlx", "tool"})
 # Tool -> the subcommands that run checks.
 _VERBS = {

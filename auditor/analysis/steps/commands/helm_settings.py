@@ -13,6 +13,7 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.options import Options
 from auditor.analysis.steps.workspace import Workspace
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import Node, TextError, parse
 
@@ -21,8 +22,8 @@ _LISTS = WordLists(__file__, "helm_settings.yaml")
 MAX_FILE = 256 * 1024
 
 WORDS = _LISTS.words("public_values")
-_NUMBER = re.compile(r"[0-9]{1,3}%?")
-_LIKELY = re.compile(r"rollout|canary|progressive|argo|flagger|strategy|workload|controller", re.IGNORECASE)
+_NUMBER = compile_lazily(r"[0-9]{1,3}%?")
+_LIKELY = compile_lazily(r"rollout|canary|progressive|argo|flagger|strategy|workload|controller", re.IGNORECASE)
 
 
 def is_public_value(value: str) -> bool:

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import re
 import shlex
 from collections.abc import Iterator
 from dataclasses import replace
@@ -12,13 +11,14 @@ from auditor.analysis.steps import options
 from auditor.readers.shell.simple import SHELLS, unwrap
 from auditor.readers.shell.state import Command
 from auditor.readers.text.images import split
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _CONTAINERS = frozenset({"kubectl", "oc", "docker", "podman", "nerdctl", "docker-compose"})
 _ENDS = frozenset({"&&", "||", ";", "|", "&", "\n"})
 _SSH = frozenset(["-i", "-p", "-l", "-o", "-F", "-J", "-L", "-R", "-D", "-E", "-b", "-c", "-e", "-m", "-W", "-P"])
 _FLAGS = WordLists(__file__, "images.yaml").words("run_flags")
-_DETACHES = re.compile(r"-[itT]*d[itT]*")
+_DETACHES = compile_lazily(r"-[itT]*d[itT]*")
 MAX_TEXT = 16 * 1024
 
 
