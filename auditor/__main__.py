@@ -13,7 +13,8 @@ def main() -> None:
     if sys.argv[1:] == ["--version"]:
         sys.stdout.write(f"auditor {full_version()}\n")
         return
-    gc.set_threshold(50_000, 20)  # nearly all objects are kept until the end, so frequent searches only cost time
+    # Nearly all objects are kept until the end, so frequent searches only cost time. A small audit needs none.
+    gc.set_threshold(100_000, 10)
     try:
         from auditor.cli import run
 
