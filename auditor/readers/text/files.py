@@ -84,7 +84,9 @@ def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES) -> byt
                 )
             if state.st_size > limit:
                 raise Unreadable(f"larger than {limit // 1024} KiB")
-            data = file.read(limit + 1)
+            data = file.read(state.st_size + 1)  # `read` allocates the requested size
+            if len(data) > state.st_size:  # the file has grown, or the file system reports no size
+                data += file.read(limit + 1 - len(data))
     except OSError as error:
         raise Unreadable(describe_error(error)) from None
     if len(data) > limit:
