@@ -22,9 +22,9 @@ def command() -> None:
 @command.command("check")
 @common.with_globals("config")
 def check() -> int:
-    """Check the source code of all policies.
+    """Check the source code of your policies.
 
-    Includes the built-in policies and your own. The exit code is 1 if there is a problem.
+    Without policies of your own, the built-in ones are checked. The exit code is 1 if there is a problem.
     """
     from auditor.cli.running import policy_folders
     from auditor.policy.check import findings, notes
@@ -33,10 +33,10 @@ def check() -> int:
 
     folders = policy_folders()
     library = load(folders)
-    errors = findings(library)
+    errors = findings(library, only_users=bool(folders))
     for finding in (*errors, *notes(library)):
         click.echo(str(finding))
-    where = " and ".join(["the built-in policies", *(os.path.relpath(folder) for folder in folders)])
+    where = " and ".join(os.path.relpath(folder) for folder in folders) or "the built-in policies"
     others = "" if folders else " To include your own, add their folder to `policies` in auditor.yaml."
     common.print_note(f"Found {plural(len(errors), 'problem') if errors else 'no problems'} in {where}.{others}")
     return 1 if errors else 0

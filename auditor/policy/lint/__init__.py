@@ -11,6 +11,7 @@ import json
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 
 from auditor.errors import AuditorError, EngineError, LintError, PolicyError
+from auditor.policy.annotations import package_of
 from auditor.policy.engine import QueryFailure
 from auditor.policy.engine.embedded import EmbeddedEngine, open_embedded
 from auditor.policy.lint.calls import check_calls, patterns, review
@@ -25,11 +26,12 @@ from auditor.policy.lint.program import (
 )
 from auditor.policy.lint.scopes import check_scopes
 from auditor.policy.lint.text import check_text
-from auditor.policy.lint.tree import KNOWN, Module, parse, walk
+from auditor.policy.lint.tree import KNOWN, Module, parse, uses
 
 __all__ = ["EvidencePaths", "known_names", "lint", "review_ascii"]
 
 Ours = Collection[str] | Callable[[str], bool] | None
+_UNEXPECTED_TREE = (RecursionError, LookupError, TypeError, ValueError, AttributeError)
 _UNREADABLE = "the file contains syntax that this check cannot parse. Use simpler syntax"
 
 
@@ -47,7 +49,8 @@ def lint(
     `ours`: paths of the built-in modules, or a function that recognizes them. None stands for all. Other modules cannot
     extend their packages.
 
-    `known`: paths of modules that are not checked, but to which others can refer.
+    `known`: paths of modules that are not checked, but to which others can refer. Only the ones that they use are
+    parsed.
 
     `inputs`: the names that `input` contains, or a function that checks paths below `input`, such as `known_names`.
 
@@ -55,12 +58,15 @@ def lint(
     """
     engine = open_embedded()
     findings: list[LintError] = []
-    parsed = _parse_modules(engine, modules, findings)
+    checked_modules = _parse_modules(engine, {path: modules[path] for path in modules if path not in known}, findings)
+    packages = {path: tuple(package_of(path, modules[path])[0].split(".")) for path in modules if path in known}
+    needed = _needed_modules(packages, checked_modules) if packages else []
+    parsed = _parse_modules(engine, {path: modules[path] for path in needed}, findings) + checked_modules
     program = Program(parsed)
     is_ours = _predicate(ours)
     evidence = inputs if inputs is None or callable(inputs) else known_names(inputs)
     built_in_packages = {module.package for module in parsed if is_ours(module.path)}
-    checked_modules = [module for module in parsed if module.path not in known]
+    built_in_packages |= {package for path, package in packages.items() if is_ours(path)}
     for module in checked_modules:
         findings += _collect_findings(
             module, _check_module(program, module, built_in_packages, evidence, ours=is_ours(module.path))
@@ -70,7 +76,7 @@ def lint(
         check_recursion(program, known),
         check_parameters(checked_modules, parameters) if parameters is not None else (),
     ):
-        findings += _collect_findings(parsed[0], checks) if parsed else []
+        findings += _collect_findings(checked_modules[0], checks) if checked_modules else []
     findings += _patterns(engine, checked_modules)
     return sorted((finding for finding in _without_duplicates(findings) if finding.path not in known), key=_sort_key)
 
@@ -88,6 +94,23 @@ def review_ascii(modules: Mapping[str, str]) -> list[LintError]:
     )
 
 
+def _needed_modules(packages: Mapping[str, tuple[str, ...]], modules: list[Module]) -> list[str]:
+    """Return the paths in `packages` (path -> package) that can affect the findings of `modules`. Their package is
+    above or below the package of such a module, or a path to which it refers."""
+    paths: set[tuple[str | None, ...]] = {module.package for module in modules}
+    for module in modules:
+        try:
+            references = [use.path for use in uses(module.tree) if use.root == "data"]
+        except _UNEXPECTED_TREE:  # the checks report this module
+            continue
+        paths |= {path[: path.index(None)] if None in path else path for path in references}
+    return [
+        file
+        for file, package in packages.items()
+        if any(package[: len(path)] == path or path[: len(package)] == package for path in paths)
+    ]
+
+
 def _check_module(
     program: Program,
     module: Module,
@@ -97,7 +120,7 @@ def _check_module(
     ours: bool,
 ) -> Iterator[LintError]:
     """Yield the findings of the checks that need only one module at a time."""
-    for kind, fields in walk(module.tree["rules"]):
+    for kind, fields in module.nodes:
         if kind not in KNOWN:
             yield module.finding(
                 fields["span"]["start"], "S20", "this check does not support this syntax. Use simpler syntax"
@@ -129,7 +152,7 @@ def _parse_modules(engine: EmbeddedEngine, modules: Mapping[str, str], all_findi
         else:
             try:
                 parsed.append(parse(path, safe[path], tree))
-            except (RecursionError, LookupError, TypeError, ValueError, AttributeError):
+            except _UNEXPECTED_TREE:
                 all_findings.append(LintError(path, 0, 0, "S20", _UNREADABLE))
     return parsed
 
@@ -139,7 +162,7 @@ def _collect_findings(module: Module, findings: Iterable[LintError]) -> list[Lin
     result: list[LintError] = []
     try:
         result.extend(findings)  # keeps the findings before an exception
-    except (RecursionError, LookupError, TypeError, ValueError, AttributeError):
+    except _UNEXPECTED_TREE:
         result.append(LintError(module.path, 0, 0, "S20", _UNREADABLE))
     return result
 

@@ -32,7 +32,7 @@ _ROUNDING = frozenset({"round", "floor", "ceil"})
 
 def check_calls(module: Module, functions: AbstractSet[tuple[str, ...]]) -> Iterator[LintError]:
     """Yield the findings of one module. `functions` contains the paths of the functions in all modules."""
-    for use in uses(module.tree["rules"]):
+    for use in module.references:
         if use.arguments is None:
             continue
         yield from _check_call(module, use, functions)
@@ -42,12 +42,13 @@ def check_calls(module: Module, functions: AbstractSet[tuple[str, ...]]) -> Iter
             yield from _sprintf(module, use)
         if use.name in PATTERN_ARGUMENT:
             yield from _pattern(module, use)
-    yield from _division(module, module.tree["rules"], rounded=False)
+    if any(kind == "ArithExpr" for kind, _ in module.nodes):
+        yield from _division(module, module.tree["rules"], rounded=False)
 
 
 def review(module: Module) -> Iterator[LintError]:
     """Yield the calls that are correct only for ASCII text (S11)."""
-    for use in uses(module.tree["rules"]):
+    for use in module.references:
         if use.arguments is not None and use.name in _REVIEWED:
             yield module.finding(
                 use.start,
@@ -58,7 +59,7 @@ def review(module: Module) -> Iterator[LintError]:
 
 def patterns(module: Module) -> Iterator[tuple[str, int]]:
     """Yield each literal regular expression with its position."""
-    for use in uses(module.tree["rules"]):
+    for use in module.references:
         if (
             use.arguments is not None
             and use.name in PATTERN_ARGUMENT

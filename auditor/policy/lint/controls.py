@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 
 from auditor.errors import LintError
 from auditor.policy.fold import FAILURE_KEYS, OPTIONAL_KEYS
-from auditor.policy.lint.tree import Module, Rule, split, uses
+from auditor.policy.lint.tree import Module, Rule, split
 
 EXPORTED = frozenset({"subjects", "failures"})
 EvidencePaths = Callable[[tuple[str, ...]], str]
@@ -81,7 +81,7 @@ def check_evidence(module: Module, evidence: EvidencePaths) -> Iterator[LintErro
     """Check the literal part of all paths below `input`. Tests are not checked, because they define their own input."""
     if module.test:
         return
-    for use in uses(module.tree["rules"]):
+    for use in module.references:
         if use.root == "input":
             fixed: list[str] = []
             for step in use.path:
@@ -97,7 +97,7 @@ def check_parameters(modules: Collection[Module], declared: Mapping[str, Collect
     its METADATA."""
     read: set[tuple[str, str]] = set()
     for module in modules:
-        for use in uses(module.tree["rules"]):
+        for use in module.references:
             if use.root != "data" or use.path[:1] != ("parameters",):
                 continue
             control, name = (*use.path[1:3], None, None)[:2]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field
+from functools import cached_property
 
 from auditor.errors import LintError
 from auditor.policy.engine.builtins import TAKEN
@@ -31,7 +32,7 @@ class Program:
             for length in range(1, len(path)):
                 self.prefixes.setdefault(path[:length], set()).add(path)
 
-    @property
+    @cached_property
     def functions(self) -> set[Path]:
         return {path for path, defined in self.rules.items() if any(rule.shape == "Func" for _, rule in defined)}
 
@@ -120,7 +121,7 @@ def check_references(program: Program, module: Module) -> Iterator[LintError]:
     """Report references to rules that do not exist. In Rego, they are undefined without an error, so that findings
     would be missing."""
     roots = {path[0] for path in program.rules} | OWN_ROOTS
-    for use in uses(module.tree):
+    for use in (*uses({**module.tree, "rules": []}), *module.references):
         if use.root != "data" or use.arguments is not None:
             continue
         if use.path[:1] == ("parameters",):
@@ -194,10 +195,9 @@ def _on_cycles(graph: dict[Path, set[Path]]) -> list[Path]:
     remaining = graph
     while True:
         referenced = set().union(*remaining.values()) if remaining else set()
+        nodes = set(remaining)
         connected = {
-            node: targets & set(remaining)
-            for node, targets in remaining.items()
-            if targets & set(remaining) and node in referenced
+            node: targets & nodes for node, targets in remaining.items() if targets & nodes and node in referenced
         }
         if connected == remaining:
             return sorted(node for node in remaining if _is_recursive(remaining, node))

@@ -33,7 +33,7 @@ def check_scopes(module: Module, rule_names: frozenset[str]) -> Iterator[LintErr
 
 def _check_not_import(module: Module) -> Iterator[LintError]:
     """Report a module that uses `not` without the import for it."""
-    first = next((fields for kind, fields in walk(module.tree["rules"]) if kind == "NotExpr"), None)
+    first = next((fields for kind, fields in module.nodes if kind == "NotExpr"), None)
     if first is not None and not any(
         import_name(module, statement) == NOT_IMPORT for statement in module.tree["imports"]
     ):

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any
 
 from auditor.errors import LintError
@@ -61,7 +62,7 @@ class Rule:
         return self.path[0]
 
 
-@dataclass(slots=True)
+@dataclass
 class Module:
     """A parsed module."""
 
@@ -75,6 +76,16 @@ class Module:
     def test(self) -> bool:
         """Return whether the module contains tests. They can use `with` and export any rule."""
         return self.path.endswith("_test.rego")
+
+    @cached_property
+    def references(self) -> list[Use]:
+        """Return the references in all rules."""
+        return list(uses(self.tree["rules"]))
+
+    @cached_property
+    def nodes(self) -> list[tuple[str, Any]]:
+        """Return kind and fields of all nodes in the rules, depth first."""
+        return list(walk(self.tree["rules"]))
 
     def finding(self, start: int, rule: str, message: str) -> LintError:
         """Return a finding at a position in bytes."""
@@ -136,7 +147,7 @@ def _gather(value: Any, nodes: list[Node]) -> None:
         if isinstance(part, dict):
             if len(part) == 1 and next(iter(part))[:1].isupper():
                 nodes.append(part)
-            else:
+            elif "start" not in part:  # not a span
                 _gather(part, nodes)
         elif isinstance(part, list):
             _gather(part, nodes)
