@@ -31,6 +31,8 @@ def option(command: Callable[..., Any]) -> Callable[..., Any]:
 
 def read_imports(paths: Sequence[Path], folder: Path) -> list[ImportedRun]:
     """Return the findings in SARIF files. Locations in `folder` become relative. Raises EvidenceError."""
+    if not paths:
+        return []
     from auditor.readers import sarif
 
     runs: list[ImportedRun] = []

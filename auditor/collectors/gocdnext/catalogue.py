@@ -161,7 +161,7 @@ def _parse_manifests(table: str) -> dict[str, PluginManifest]:
         name, category = head.split()
         inputs: dict[str, Input] = {}
         words, _, written = rest.partition(" > ")
-        for word in shlex.split(words):
+        for word in shlex.split(words) if '"' in words or "'" in words else words.split():  # shlex is slow
             label, _, default = word.partition("=")
             inputs[label.rstrip("*")] = Input(label.endswith("*"), default)
         outputs = None if written.strip() == "?" else frozenset(written.split())
