@@ -104,7 +104,7 @@ def test_help_imports_nothing_heavy(arguments):
 
 def test_a_small_audit_loads_little(tmp_path):
     """What few repositories need is not imported for one without it, and classes that every audit makes are Structs:
-    each dataclass costs a millisecond."""
+    each dataclass costs a millisecond. Most patterns are compiled on first use."""
     heavy = [
         "multiprocessing",
         "tomllib",
@@ -115,19 +115,32 @@ def test_a_small_audit_loads_little(tmp_path):
         "sarif_om",
         "regorus",
         "helm_python",
+        "tarfile",
+        "auditor.analysis.migrations.folder_facts",
+        "auditor.analysis.migrations.dialects",
+        "auditor.analysis.migrations.steps",
+        "auditor.collectors.kubernetes.kyverno",
+        "auditor.collectors.terraform.collecting",
+        "auditor.policy.lint",
+        "auditor.readers.http.client",
+        "auditor.readers.sarif",
+        "auditor.reports.html",
+        "auditor.reports.xlsx",
     ]
     code = (
-        "import dataclasses, sys; from auditor.cli import run; run(['audit', '--offline', '-q', '--format', 'json=report.json'])\n"
+        "import dataclasses, re, sys; from auditor.cli import run; run(['audit', '--offline', '-q', '--format', 'json=report.json'])\n"
         "ours = [module for name, module in sys.modules.items() if name.startswith('auditor')]\n"
         "made = {each for module in ours for each in vars(module).values() if isinstance(each, type) and dataclasses.is_dataclass(each)}\n"
-        f"print([name for name in {heavy} if name in sys.modules], len(made))"
+        "patterns = {each for module in ours for each in vars(module).values() if isinstance(each, re.Pattern)}\n"
+        f"print([name for name in {heavy} if name in sys.modules], len(made), len(patterns), sep='|')"
     )
     folder = auditing.lay(auditing.FIXTURES / "base/flow", None, tmp_path / "tree")
     got = subprocess.run([sys.executable, "-c", code], cwd=folder, capture_output=True, text=True, check=True)
-    loaded, _, made = got.stdout.strip().rpartition(" ")
+    loaded, made, patterns = got.stdout.strip().split("|")
     assert (folder / "report.json").exists()
     assert loaded == "[]"
-    assert int(made) <= 40, "make them of msgspec.Struct"
+    assert int(made) <= 20, "make them of msgspec.Struct"
+    assert int(patterns) <= 110, "use `compile_lazily` for patterns that few repositories need"
 
 
 def test_top_level_folders_are_the_agreed_ones():

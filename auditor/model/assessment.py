@@ -4,8 +4,6 @@ For each criterion, an assessor needs to know what was tested, on which populati
 Whether a criterion is met is the assessor's decision, and is not part of these records.
 """
 
-from __future__ import annotations
-
 from typing import Any, Literal, get_args
 
 from auditor.model.cause import Cause

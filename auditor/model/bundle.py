@@ -1,8 +1,6 @@
 """The evidence bundle: runs from the store and their reports, in one file that an assessor can verify.
 `auditor/runs/bundle/__init__.py` describes the files in it."""
 
-from __future__ import annotations
-
 from typing import Annotated, Any, Literal
 
 from msgspec import Meta

@@ -1,7 +1,5 @@
 """Why results or rules differ between two audits. One cause explains any number of results."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.control import Key

@@ -1,7 +1,5 @@
 """The differences between two reports: changed results, and the facts that caused them."""
 
-from __future__ import annotations
-
 from typing import Literal, get_args
 
 from auditor.model.cause import Cause

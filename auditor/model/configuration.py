@@ -1,7 +1,5 @@
 """The configuration from `auditor.yaml`, as other packages and the evidence use it. `auditor.config` reads the file."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Controls: their METADATA, and the terms that it uses."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal

@@ -1,7 +1,5 @@
 """The evidence: one immutable document with everything that controls evaluate."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Mapping
 from typing import Any

@@ -4,8 +4,6 @@ The mapping is information only and never changes a result. It states which evid
 clause is met is decided by the assessor, so there is no relationship `satisfies`.
 """
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.record import Record

@@ -1,7 +1,5 @@
 """Evidence that could not be read."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.record import Record

@@ -3,8 +3,6 @@
 A run shows the state at one moment. This state is assumed to last until the next run is due, but not longer.
 """
 
-from __future__ import annotations
-
 from typing import Literal, get_args
 
 from msgspec import UNSET, UnsetType

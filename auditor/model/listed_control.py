@@ -1,7 +1,5 @@
 """The output of `auditor controls --format json`."""
 
-from __future__ import annotations
-
 from auditor.model.control import Control
 
 CONTROLS_VERSION = "1"

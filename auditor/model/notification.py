@@ -1,7 +1,5 @@
 """A message to the webhook in AUDITOR_NOTIFY_URL. It contains no messages of findings and no source lines."""
 
-from __future__ import annotations
-
 from typing import Literal, get_args
 
 from auditor.model.cause import CauseKind, Commit

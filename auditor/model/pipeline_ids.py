@@ -1,7 +1,5 @@
 """Take apart the IDs of pipelines in GitHub Actions, which change when a workflow gets or loses an event."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Sources, and locations in them."""
 
-from __future__ import annotations
-
 import hashlib
 from typing import Literal
 

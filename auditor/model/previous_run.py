@@ -1,7 +1,5 @@
 """The previous run, as input for the collector `schedule`."""
 
-from __future__ import annotations
-
 from auditor.model.record import Record
 from auditor.model.run import Run
 

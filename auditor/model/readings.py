@@ -3,8 +3,6 @@
 They state what happened. `auditor.model.register` contains the tests of each change. Times are RFC 3339 in UTC.
 """
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.record import Record

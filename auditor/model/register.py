@@ -1,7 +1,5 @@
 """The register of changes: one row for each change to a production branch, with its tests. All formats render it."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.assessment import Sample

@@ -1,7 +1,5 @@
 """Former names of repositories, clusters and namespaces (`store.renamed` in `auditor.yaml`)."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 

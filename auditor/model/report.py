@@ -1,8 +1,6 @@
 """A report: the results, with the controls and sources that they refer to. It contains everything that the report
 formats show."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Sequence
 from typing import Any, Literal

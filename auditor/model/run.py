@@ -1,7 +1,5 @@
 """The record of a run in the store. It refers to the contents of the run and to the previous record by their hashes."""
 
-from __future__ import annotations
-
 from typing import Any, Literal
 
 from auditor.model.readings import Reading

@@ -123,10 +123,7 @@ def records(kind: type) -> list[type]:
 def descriptions(record: type) -> dict[str, str]:
     """Return the text below each field, including inherited fields."""
     return {
-        name: text
-        for base in reversed(record.__mro__)
-        if "__annotations__" in vars(base)
-        for name, text in _texts(base)
+        name: text for base in reversed(record.__mro__) if inspect.get_annotations(base) for name, text in _texts(base)
     }
 
 

@@ -8,7 +8,6 @@ import io
 import json
 import os
 import stat
-import tarfile
 import zlib
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -126,6 +125,8 @@ def parse_mapping(name: str, data: bytes) -> Node:
 
 def _unpack(chart: ChartFiles, path: str) -> None:
     """Read the files of a packed subchart. Nothing is written to disk. Links are skipped, as by Helm."""
+    import tarfile
+
     remaining, count = MAX_TOTAL_SIZE, 0
     try:
         with tarfile.open(fileobj=io.BytesIO(chart.files[path]), mode="r:gz") as archive:

@@ -1,8 +1,6 @@
 """Accounts that can deploy to production, and Secrets in production namespaces. Manifests provide only
 `cluster_access` and `cluster_user`; the other facts require a running cluster."""
 
-from __future__ import annotations
-
 from auditor.model.record import Fact, Remark
 
 

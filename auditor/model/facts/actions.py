@@ -1,7 +1,5 @@
 """Records that describe what a `job` does."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.place import At

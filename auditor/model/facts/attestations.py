@@ -1,7 +1,5 @@
 """Attestations that admission policies require for images."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.facts.kubernetes import NearMiss

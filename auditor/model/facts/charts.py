@@ -1,7 +1,5 @@
 """Helm charts, rendered with the values that they are deployed with."""
 
-from __future__ import annotations
-
 from auditor.model.facts.kubernetes import RolledOut
 from auditor.model.place import At
 from auditor.model.record import Fact, Record

@@ -1,7 +1,5 @@
 """The state of a gocdnext server: its settings, the pipelines that it runs, and the people who can approve."""
 
-from __future__ import annotations
-
 from auditor.model.facts.pipelines import Start
 from auditor.model.record import Fact, Remark
 

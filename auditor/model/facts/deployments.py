@@ -1,8 +1,6 @@
 """Past deployments to production, with the people who started, wrote and approved them. The records are the same for
 all CI systems."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.facts.pipelines import CiProduct

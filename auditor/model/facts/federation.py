@@ -1,7 +1,5 @@
 """Cloud trust policies: which external identities, such as CI jobs, can access a cloud account."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.place import At

@@ -1,8 +1,6 @@
 """Settings and activity of repositories on GitHub. Each rule is recorded as configured. A change must meet the
 requirements of all rules, so a rule that could not be read can only add requirements."""
 
-from __future__ import annotations
-
 from typing import Annotated, Literal
 
 from auditor.model.place import At

@@ -1,7 +1,5 @@
 """Images in registries, with their signatures and attestations."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.record import Fact, Record

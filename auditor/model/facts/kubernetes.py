@@ -1,7 +1,5 @@
 """Objects in Kubernetes manifests and running clusters, and what the admission policies of a cluster enforce."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.place import At

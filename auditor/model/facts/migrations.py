@@ -1,7 +1,5 @@
 """Database migrations, their changes and the releases that contain them."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.record import Fact, Remark

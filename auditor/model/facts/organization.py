@@ -1,7 +1,5 @@
 """Configuration and previous runs of the audit itself."""
 
-from __future__ import annotations
-
 from auditor.model.place import At
 from auditor.model.record import Fact
 

@@ -3,8 +3,6 @@ as missing.
 
 A workflow of GitHub Actions has one `pipeline` for each group of events that run the same steps."""
 
-from __future__ import annotations
-
 from typing import Annotated, Literal
 
 from auditor.model.facts.actions import (

@@ -1,7 +1,5 @@
 """Repositories, and the owners of their files."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.place import At

@@ -1,7 +1,5 @@
 """Progressive delivery with Argo Rollouts and Flagger, in manifests, charts and running clusters."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.place import At

@@ -1,7 +1,5 @@
 """How many people it takes to change production. These facts are derived from the facts of all sources."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.place import At
