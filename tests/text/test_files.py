@@ -81,3 +81,15 @@ def test_git_lfs_pointers_are_not_the_content(tmp_path):
     assert "git lfs pull" in caught.value.hint
     (tmp_path / "policy.yaml").write_text("# " + pointer)
     assert files.read(tmp_path / "policy.yaml")
+
+
+def test_a_file_that_is_larger_than_its_reported_size(tmp_path, monkeypatch):
+    """A file that grows while it is read is read completely, up to the limit."""
+    path = tmp_path / "growing"
+    path.write_bytes(b"1")
+    before = path.stat()
+    path.write_bytes(b"12345")
+    monkeypatch.setattr(files.os, "fstat", lambda _: before)
+    assert files.read(path, limit=5) == b"12345"
+    with pytest.raises(files.Unreadable, match="larger than"):
+        files.read(path, limit=4)
