@@ -22,7 +22,6 @@ from auditor.collectors.helm import sdk_process, worker
 from auditor.collectors.helm.chart import ChartFiles
 from auditor.collectors.helm.sdk_process import HelmExited
 from auditor.readers.text import memo, redact
-from auditor.readers.text.regex import compile_lazily
 
 KUBERNETES_VERSION = "v1.36.0"
 """The Kubernetes version that the SDK assumes. The executable uses the same one."""
@@ -30,10 +29,10 @@ NOT_INSTALLED = "Helm is not installed"
 HINT_INSTALL = "Run `pip install helm-python-sdk`."
 HINT_EXECUTABLE = "Put the `helm` executable on the PATH."
 
-_TEMPLATE_LINE = compile_lazily(
+_TEMPLATE_LINE = re.compile(
     r"(?P<template>[\w.+-]{1,200}(?:/[\w.+-]{1,200}){0,12}/templates/[\w./+-]{1,300}?):(?P<line>\d{1,7})\b"
 )
-_SOURCE_COMMENT = compile_lazily(r"^---\n# Source: ([^\n]{1,500})\n", re.MULTILINE)
+_SOURCE_COMMENT = re.compile(r"^---\n# Source: ([^\n]{1,500})\n", re.MULTILINE)
 
 
 @dataclass(frozen=True, slots=True)
