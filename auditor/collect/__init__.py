@@ -15,6 +15,7 @@ from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import EvidenceBuilder, Task, create_tasks, find_file_server
 from auditor.collectors import chart_renderer
 from auditor.config import Configuration
+from auditor.evidence.collected import gaps_of_searches
 from auditor.evidence.context import CollectContext
 from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import Assumed, Evidence, Period
@@ -78,9 +79,11 @@ def _read_sources(
     gathered, remaining = (parallel if collector_cache is None else collector_cache).read(tasks, context)
     needing_images = [task for task in remaining if "workload" in task.collector.NEEDS]
     steps.run_collectors([task for task in remaining if task not in needing_images], context, gathered)
+    gathered.gaps += gaps_of_searches(gathered.searches)
     if not any("design" in task.aspects for task in tasks):
         context = archives.settle_scope(context, gathered)
     tasks += archives.read(context, gathered, configured)  # repositories without a checkout
+    gathered.assumed = list(dict.fromkeys(gathered.assumed))  # several parts can make the same assumption
     steps.read_immutable_releases(context, gathered)
     steps.close_collectors(tasks)
     return context, gathered, needing_images

@@ -15,7 +15,7 @@ from auditor.collect.unread_files import UnreadFiles
 from auditor.collectors import Collector
 from auditor.config import Configuration
 from auditor.errors import AuditorError, ConfigurationError, UsageError
-from auditor.evidence.collected import Archive, HostedRepository, Output, ReleaseTags
+from auditor.evidence.collected import Archive, HostedRepository, Output, ReleaseTags, Search
 from auditor.evidence.compressed import PackedRecords
 from auditor.evidence.consistency import ASPECTS, locations
 from auditor.evidence.context import CollectContext, FileServer
@@ -61,6 +61,12 @@ class Task(Struct, frozen=True):
         if self.options is None:
             return [kind for kind in self.collector.KINDS if not can_be_in_files(kind)]
         return self.collector.excluded_kinds(self.options)
+
+    def divide(self, context: CollectContext) -> list[tuple[str, Task]]:
+        """Return the parts of a task that reads files, each with the name of its repository ("" for none)."""
+        if self.collector.divide is None:
+            return [("", self)]
+        return [(name, Task(self.collector, options)) for name, options in self.collector.divide(self.options, context)]
 
     @property
     def reads_server(self) -> bool:
@@ -178,6 +184,8 @@ class EvidenceBuilder(Struct):
     """Repository -> its newest Git tags, as in `ReleaseTags`."""
     archives: list[Archive] = []
     """Repositories without a checkout, whose files are read after all others."""
+    searches: list[Search] = []
+    """Results of the parts of a divided collector. They become gaps after all parts were read."""
     unread: UnreadFiles = field(default_factory=UnreadFiles)
     """Files of products that are not supported."""
     unsupported_texts: list[tuple[str, str | None]] = []
@@ -191,7 +199,10 @@ class EvidenceBuilder(Struct):
         After an internal error, everything that the collector reads becomes a gap, and the audit continues. Raises
         ConfigurationError if two sources define the same resource.
         """
-        context = self._context(task, context, where)
+        self.run_prepared(task, self.prepare(task, context, where), where)
+
+    def run_prepared(self, task: Task, context: CollectContext, where: str = ORGANIZATION) -> None:
+        """Like `run`, with a context that `prepare` returned."""
         kinds = {kind for kind in task.kinds if can_be_in_files(kind)} if "implementation" in task.aspects else set()
         try:
             for item in task.collector.collect(task.options, context):
@@ -219,19 +230,20 @@ class EvidenceBuilder(Struct):
                 "Run the command again with `-vv` and report the output.",
             )
 
-    def _context(self, task: Task, context: CollectContext, where: str) -> CollectContext:
+    def prepare(self, task: Task, context: CollectContext, where: str = ORGANIZATION) -> CollectContext:
         """Return the context with everything that earlier collectors found and this one needs."""
         context = msgspec.structs.replace(context, collector=task.name, tags=self.tags)
         if task.uses_changes:
             context = msgspec.structs.replace(context, changes=self.facts["change"])
         if "job" not in task.collector.NEEDS:
             return context
+        repositories = context.by_name
         unread = {
             prefix
             for gap in self.gaps
             if gap.kind in {"job", "job.releases"} and not gap.unapplied
             for prefix in prefixes(gap.path)
-            if prefix in context.by_name
+            if prefix in repositories
         }
         deployed = resolve.deployments_of(self.facts["job"], context.scope, where, unread)
         return msgspec.structs.replace(context, deployed=deployed)
@@ -246,6 +258,8 @@ class EvidenceBuilder(Struct):
                 self.tags[item.repository] = item.commits
             case Archive():
                 self.archives.append(item)
+            case Search():
+                self.searches.append(item)
 
     def merge(self, other: EvidenceBuilder) -> bool:
         """Add the output of collectors that ran separately.
@@ -257,12 +271,14 @@ class EvidenceBuilder(Struct):
         self.hosted_repositories |= other.hosted_repositories
         self.tags |= other.tags
         self.archives += other.archives
+        self.searches += other.searches
         for path, kinds in other.observed.items():
             self.observed.setdefault(path, set()).update(kinds)
         return all(
             own_facts[kind].join(facts)
             for own_facts, other_facts in ((self.facts, other.facts), (self.live, other.live))
             for kind, facts in other_facts.items()
+            if facts
         )
 
     def add_gaps(self, task: Task, where: str, reason: str, hint: str = "") -> None:

@@ -143,6 +143,10 @@ class Collector(Struct, frozen=True):
     """The key in auditor.yaml that enables it, for a collector without an entry under `sources`."""
     DIVISIBLE: bool = False
     """Whether it only reads the repositories in `context.mine(...)`, so that several processes can share them."""
+    divide: Callable[[Any, CollectContext], list[tuple[str, Any]]] | None = None
+    """Returns parts that can be read separately, in order: the name of a repository ("" for none) and the options that
+    read only this repository. Together, they yield the same as the undivided options. The options of a part must not
+    depend on other repositories, so that its output can be reused if those change."""
     JOINT: tuple[str, ...] = ()
     """Globs of file names, for a collector that reads the files of all repositories together, such as those of a
     cluster."""

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from msgspec import Struct
 
 from auditor.model.evidence import Assumed
+from auditor.model.gap import Gap
 from auditor.readers.text.files import Unreadable
 
 
@@ -46,4 +47,19 @@ class Archive(Struct, frozen=True):
     """Whether the repository has no commit."""
 
 
-Output = Assumed | HostedRepository | ReleaseTags | Archive
+class Search(Struct, frozen=True):
+    """The result of a search in one repository, for something that at least one of several repositories must contain."""
+
+    key: str
+    """What was searched for."""
+    gaps: list[Gap]
+    """The gaps if no repository contains it. Empty if this repository does."""
+
+
+def gaps_of_searches(searches: Sequence[Search]) -> list[Gap]:
+    """Return the gaps for everything that no repository contains."""
+    found = {search.key for search in searches if not search.gaps}
+    return [gap for search in searches if search.key not in found for gap in search.gaps]
+
+
+Output = Assumed | HostedRepository | ReleaseTags | Archive | Search

@@ -20,6 +20,8 @@ from datetime import UTC, timedelta
 from pathlib import Path
 from typing import Literal
 
+from msgspec.structs import replace
+
 from auditor.collectors import Notice
 from auditor.discovery.base import Discovery, Tree
 from auditor.evidence.context import CollectContext
@@ -85,6 +87,14 @@ def repositories(config: Config, root: Path) -> list[tuple[Path, bool]]:
 
     is_named = not globs.has_pattern(config.path, root)
     return [(files.repository_folder(path), is_named) for path in globs.expand_path(config.path, root)]
+
+
+def divide(config: Config, context: CollectContext) -> list[tuple[str, Config]]:
+    """Return the options for each folder that the path matches."""
+    from auditor.readers.text import globs
+
+    matches = globs.literal_paths(config.path, context.root)
+    return [(context.place_of(match).name, replace(config, path=path)) for match, path in matches] or [("", config)]
 
 
 def paths(config: Config) -> list[str]:

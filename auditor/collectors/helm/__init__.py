@@ -61,6 +61,13 @@ def merge(configs: list[Config]) -> list[Config]:
     return [Config(charts=[chart for config in configs for chart in config.charts])]
 
 
+def divide(config: Config, context: CollectContext) -> list[tuple[str, Config]]:
+    """Return the options for each chart."""
+    from auditor.collectors.helm import collecting
+
+    return collecting.divide(config, context)
+
+
 def paths(config: Config) -> list[str]:
     """Return the paths of the charts."""
     return [chart.path for chart in config.charts]

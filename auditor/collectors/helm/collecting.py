@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
@@ -67,6 +68,24 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
             seen.add(identity)
             facts = _chart_facts(variant, folder, identity, context)
             yield from clear_exposure(facts) if is_uncertain and variant.production is True else facts
+
+
+def divide(config: Config, context: CollectContext) -> list[tuple[str, Config]]:
+    """Return the options for each chart. The entries of one chart stay together, because they number its IDs."""
+    start = f"{context.root.absolute()}{os.sep}"
+    parts: list[tuple[str, Config]] = []
+    by_identity: dict[str, Config] = {}
+    for spec in config.charts:
+        folders = _find_charts(context.root, spec.path)
+        if not folders:
+            parts.append(("", Config(charts=[spec])))
+        for folder in folders:
+            identity = context.fact_id(folder)
+            if identity not in by_identity:
+                by_identity[identity] = Config(charts=[])
+                parts.append((context.place_of(folder).name, by_identity[identity]))
+            by_identity[identity].charts.append(msgspec.structs.replace(spec, path=str(folder).removeprefix(start)))
+    return parts
 
 
 def _find_charts(root: Path, path: str) -> list[Path]:

@@ -10,7 +10,8 @@ from pathlib import Path
 from auditor.analysis import migrations
 from auditor.analysis.migrations.declared import Declaration
 from auditor.discovery.base import Discovery, Tree
-from auditor.evidence.context import CollectContext
+from auditor.evidence.collected import Search
+from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, Record
@@ -19,6 +20,7 @@ from auditor.readers.text.decode import Mismatch
 from auditor.readers.text.yaml import Node
 
 KINDS = ("repository", "code_owners", "risk_path", "rule_file", *migrations.KINDS)
+DIVISIBLE = True
 ELSEWHERE = {"implementation": "", "operation": ""}
 
 
@@ -36,6 +38,20 @@ class MergedConfig(Config, frozen=True, kw_only=True):
     """Several entries that are read together, so that no repository is read twice."""
 
     entries: list[Config]
+
+
+class Part(Config, frozen=True, kw_only=True):
+    """The options that read one repository, or that report the folders that do not exist."""
+
+    repository: RepositoryRoot | None = None
+    nested: list[Path] = []
+    """The roots of the repositories inside of it."""
+    entries: dict[int, list[Declaration]] = {}
+    """Number of an entry that applies to it -> the migrations that this entry configures."""
+    only_rule_files: bool = False
+    """Whether to read only the files of the audit itself."""
+    absent: list[tuple[str, str]] = []
+    """The repository and the configured path of each folder that does not exist."""
 
 
 def check(config: Config, node: Node) -> None:
@@ -83,6 +99,13 @@ def merge(configs: list[Config]) -> list[Config]:
     return [MergedConfig(path=paths, entries=configs)]
 
 
+def divide(config: Config, context: CollectContext) -> list[tuple[str, Part]]:
+    """Return the options for each repository."""
+    from auditor.collectors.repository import dividing
+
+    return dividing.divide(config, context)
+
+
 def discover(tree: Tree) -> Discovery:
     """Return the discovery of repositories for a folder without auditor.yaml."""
     from auditor.collectors.repository.discovery import Repositories
@@ -90,7 +113,7 @@ def discover(tree: Tree) -> Discovery:
     return Repositories(tree)
 
 
-def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap | Assumed]:
+def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap | Assumed | Search]:
     """Yield the facts of all repositories below `config.path`."""
     from auditor.collectors.repository import collecting
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import posixpath
 import re
-from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
@@ -16,13 +15,15 @@ from auditor.analysis.migrations import MADE
 from auditor.analysis.migrations.collecting import facts
 from auditor.analysis.migrations.declared import Declaration, Declarations, resolve
 from auditor.collectors import pipeline_folders
-from auditor.collectors.repository import KINDS, Config, MergedConfig, repositories
+from auditor.collectors.repository import KINDS, Config, Part
 from auditor.collectors.repository.content import find_by_content
+from auditor.collectors.repository.dividing import divide
 from auditor.collectors.repository.locations import PATHS
 from auditor.collectors.repository.owners import RepositoryOwners, read_owners
 from auditor.collectors.repository.patterns import PatternError
 from auditor.collectors.repository.risk_paths import Hit, find_hits
 from auditor.discovery import unsupported_ci
+from auditor.evidence.collected import Search, gaps_of_searches
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model import At, Fact, Gap
 from auditor.model.evidence import Assumed
@@ -73,105 +74,67 @@ class _RepositoryFiles(Struct):
         return ""
 
 
-def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap | Assumed]:
-    """Yield the facts of all repositories below `config.path`."""
-    yield from _missing_folder_gaps(config, context)
-    roots = {folder for folder, _ in repositories(config, context.root)}
-    by_root = {
-        repository.root: repository
-        for repository in context.places
-        if repository.root.is_dir() and _is_below(repository.root, roots)
-    }
-    nested_roots = _nested_repositories(context.places)
-    declarations = _declared_migrations(config, list(by_root), context.root)
-    declared: dict[Path, Declarations] = {}
-    for repository in by_root.values():
-        tree = _list_files(repository, nested_roots[repository.root])
-        owned = read_owners(repository, context)
+def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap | Assumed | Search]:
+    """Yield the facts of all repositories below `config.path`, or those of one part."""
+    if isinstance(config, Part):
+        yield from _collect_part(config, context)
+        return
+    searches = []
+    for _, part in context.mine(divide(config, context)):
+        for item in _collect_part(part, context):
+            if isinstance(item, Search) and context.share == (0, 1):
+                searches.append(item)
+            else:
+                yield item
+    yield from gaps_of_searches(searches)
+
+
+def _collect_part(part: Part, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap | Assumed | Search]:
+    for name, path in part.absent:
+        hint = "Correct `sources.repository.path`, or remove the source."
+        yield from (Gap(kind=kind, path=name, reason=f"There is no folder at {path}.", hint=hint) for kind in KINDS)
+    repository = part.repository
+    if repository is None:
+        return
+    tree = _list_files(repository, part.nested)
+    owned = read_owners(repository, context)
+    if not part.only_rule_files:
         yield from _repository_facts(repository, context)
         yield from _code_owners_facts(tree, owned)
         yield from _risk_path_facts(tree, owned, context)
-        own_declarations = [
-            declaration for entry, roots in declarations if repository.root in roots for declaration in entry
-        ]
-        unreadable = tree.unreadable | tree.empty_submodules
-        declared[repository.root] = resolve(own_declarations, tree.files)
-        yield from facts(repository, tree.files, unreadable, tree.folder_links, context, declared[repository.root])
-        for path in tree.submodules:
-            yield from _submodule_migrations(tree, path, own_declarations, declared[repository.root], context)
-        yield from _rule_file_facts(tree, owned, context)
-    yield from _missing_migration_gaps(declarations, declared, by_root)
-    config_repository = context.place_of(context.root)
-    if config_repository.root not in by_root and _is_below(context.root.absolute(), roots):
-        yield from _rule_file_facts(
-            _list_files(config_repository, nested_roots[config_repository.root]),
-            read_owners(config_repository, context),
-            context,
+        yield from _migration_facts(tree, part.entries, context)
+    yield from _rule_file_facts(tree, owned, context)
+
+
+def _migration_facts(
+    tree: _RepositoryFiles, entries: Mapping[int, list[Declaration]], context: CollectContext
+) -> Iterator[tuple[str, Fact] | Gap | Assumed | Search]:
+    """Yield the migrations of a repository, and whether it contains those that the entries configure."""
+    declarations = [declaration for entry in entries.values() for declaration in entry]
+    declared = resolve(declarations, tree.files)
+    unreadable = tree.unreadable | tree.empty_submodules
+    yield from facts(tree.repository, tree.files, unreadable, tree.folder_links, context, declared)
+    for path in tree.submodules:
+        yield from _submodule_migrations(tree, path, declarations, declared, context)
+    for number, entry in entries.items():
+        for position, declaration in enumerate(entry):
+            if declaration.tool != "none":
+                gaps = [] if declaration in declared.met else _missing_migration_gaps(declaration, tree.repository)
+                yield Search(f"migrations {number}.{position}", gaps)
+
+
+def _missing_migration_gaps(declaration: Declaration, repository: RepositoryRoot) -> list[Gap]:
+    """Return the gaps of a repository if no repository contains the configured migrations."""
+    tool = f"{declaration.tool} " if declaration.tool not in {None, "sql", "code"} else ""
+    return [
+        Gap(
+            kind=kind,
+            path=posixpath.normpath(f"{repository.name}/{declaration.path}"),
+            reason=f"There is no {tool}migration at {declaration.path}.",
+            hint="Correct `sources.repository.migrations`, or remove the entry.",
         )
-
-
-def _is_below(path: Path, folders: Collection[Path]) -> bool:
-    """Return whether the path is one of the folders, or inside of one."""
-    return any(folder in folders for folder in (path, *path.parents))
-
-
-def _declared_migrations(
-    config: Config, roots: Iterable[Path], base: Path
-) -> list[tuple[list[Declaration], list[Path]]]:
-    """Return the configured migrations of each entry, and the roots of the repositories that it applies to."""
-    roots = list(roots)
-    declarations = []
-    for entry in config.entries if isinstance(config, MergedConfig) else [config]:
-        if entry.migrations:
-            folders = {folder for folder, _ in repositories(entry, base)}
-            declarations.append((entry.migrations, [root for root in roots if _is_below(root, folders)]))
-    return declarations
-
-
-def _missing_migration_gaps(
-    declarations: Iterable[tuple[list[Declaration], list[Path]]],
-    declared: Mapping[Path, Declarations],
-    by_root: Mapping[Path, RepositoryRoot],
-) -> Iterator[Gap]:
-    """Yield the gaps of configured migrations that no repository contains."""
-    for declaration, roots in ((declaration, roots) for entry, roots in declarations for declaration in entry):
-        if declaration.tool == "none" or any(declaration in declared[root].met for root in roots):
-            continue
-        tool = f"{declaration.tool} " if declaration.tool not in {None, "sql", "code"} else ""
-        for root in roots:
-            for kind in MADE:
-                yield Gap(
-                    kind=kind,
-                    path=posixpath.normpath(f"{by_root[root].name}/{declaration.path}"),
-                    reason=f"There is no {tool}migration at {declaration.path}.",
-                    hint="Correct `sources.repository.migrations`, or remove the entry.",
-                )
-
-
-def _nested_repositories(roots: Iterable[RepositoryRoot]) -> dict[Path, list[Path]]:
-    """Return for each folder the roots of the repositories inside of it."""
-    nested: dict[Path, list[Path]] = defaultdict(list)
-    for repository in roots:
-        for folder in repository.root.parents:
-            nested[folder].append(repository.root)
-    return nested
-
-
-def _missing_folder_gaps(config: Config, context: CollectContext) -> Iterator[Gap]:
-    """Yield the gaps of globs without a match, and of configured folders that do not exist."""
-    for path in [config.path] if isinstance(config.path, str) else config.path:
-        folders = [folder for folder, _ in repositories(Config(path=path), context.root)]
-        absent = [context.place_of(folder).name for folder in folders if not folder.is_dir()] or (
-            [] if folders else [context.place_of(context.root).name]
-        )
-        for name in absent:
-            for kind in KINDS:
-                yield Gap(
-                    kind=kind,
-                    path=name,
-                    reason=f"There is no folder at {path}.",
-                    hint="Correct `sources.repository.path`, or remove the source.",
-                )
+        for kind in MADE
+    ]
 
 
 def _list_files(repository: RepositoryRoot, nested_roots: Collection[Path]) -> _RepositoryFiles:

@@ -32,6 +32,12 @@ def expand_path(path: str, root: Path) -> list[Path]:
     return [match.absolute() for match in find(path, root, hidden=True)]
 
 
+def literal_paths(path: str, root: Path) -> list[tuple[Path, str]]:
+    """Return the result of `expand_path`, each with a path for auditor.yaml that names only this file or folder."""
+    start = f"{root.absolute()}{os.sep}"
+    return [(match, str(match).removeprefix(start)) for match in expand_path(path, root)]
+
+
 def may_exist(path: Path) -> bool:
     """Return whether the path exists. Return True if that cannot be determined."""
     try:
