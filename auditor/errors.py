@@ -12,6 +12,7 @@
     │   ├── LintError           outside the subset on which both engines agree
     │   ├── CompileError        an engine cannot compile it
     │   └── EvaluationError     it failed while running
+    ├── WorkerError             a Dask scheduler or worker that cannot be used
     └── EngineError             the Rego engine: missing, too old, timed out or crashed
 
 Data of a source that cannot be read is no error. It becomes a gap (`auditor.model.gap`).
@@ -40,6 +41,10 @@ class EvidenceError(AuditorError):
 
 class EngineError(AuditorError):
     """The Rego engine is missing or too old, exceeded its time or memory limit, or crashed."""
+
+
+class WorkerError(AuditorError):
+    """A Dask scheduler is unreachable, or a worker lacks something that it needs for the same results."""
 
 
 class PolicyError(AuditorError):

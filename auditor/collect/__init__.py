@@ -20,6 +20,7 @@ from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import Assumed, Evidence, Period
 from auditor.policy.library import Library
 from auditor.readers.http.response_store import ResponseStore, default_folder
+from auditor.workers import Workers
 
 Progress = Callable[[str], None]
 
@@ -37,13 +38,15 @@ def collect(
     collector_cache: CollectorCache | None = None,
     probe: bool = False,
     cache: RunCache | None = None,
+    workers: Workers | None = None,
 ) -> Evidence:
     """Return everything that the configured sources contain. Unreadable sources become gaps.
 
     `only`: names of the sources to read, all if empty. `assumed`: assumptions that the configuration contains.
     `earlier_evidence`: replaces all sources except files. `collector_cache`: reuses what collectors read in a similar
     folder. `probe`: send test Pods to clusters, if the configuration defines them. `cache`: reuses what an earlier
-    audit read in repositories that did not change.
+    audit read in repositories that did not change. `workers`: read files in other processes (default: on all usable
+    processors).
 
     Raises ConfigurationError, and UsageError for unusable options.
     """
@@ -58,7 +61,11 @@ def collect(
     context = _context(configuration, library, selected, as_of, progress, answers)
     tasks = [task for task in selected if earlier is None or "design" in task.aspects]
 
-    context, gathered, needing_images = _read_sources(tasks, configured, context, collector_cache)
+    workers = workers or Workers()
+    try:
+        context, gathered, needing_images = _read_sources(tasks, configured, context, collector_cache, workers)
+    finally:
+        workers.end_processes()
     if earlier is not None:
         replaced = [task for task in selected if task not in tasks]
         tasks += replaced
@@ -70,12 +77,18 @@ def collect(
 
 
 def _read_sources(
-    tasks: list[Task], configured: list[Task], context: CollectContext, collector_cache: CollectorCache | None
+    tasks: list[Task],
+    configured: list[Task],
+    context: CollectContext,
+    collector_cache: CollectorCache | None,
+    workers: Workers,
 ) -> tuple[CollectContext, EvidenceBuilder, list[Task]]:
     """Run the collectors, and add the tasks for repositories without a checkout to `tasks`. Return the context with the
     final scope, the facts, and the tasks that have not run because they need the images in production."""
     context = msgspec.structs.replace(context, file_server=find_file_server(tasks, context.answers))
-    gathered, remaining = (parallel if collector_cache is None else collector_cache).read(tasks, context)
+    gathered, remaining = (
+        parallel.read(tasks, context, workers) if collector_cache is None else collector_cache.read(tasks, context)
+    )
     needing_images = [task for task in remaining if "workload" in task.collector.NEEDS]
     steps.run_collectors([task for task in remaining if task not in needing_images], context, gathered)
     if not any("design" in task.aspects for task in tasks):

@@ -8,116 +8,153 @@ from __future__ import annotations
 
 import itertools
 import logging
-import os
-import signal
 import threading
-from collections.abc import Iterator
-from typing import Any
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import Any, TypeVar
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor import collectors
 from auditor.collect.runner import EvidenceBuilder, Task
+from auditor.collect.shared_paths import SharedPaths
+from auditor.errors import WorkerError
 from auditor.evidence.context import CollectContext
 from auditor.evidence.ledger import SourceLedger
+from auditor.workers import Workers
 
-MIN_REPOSITORIES = 100
-"""Repositories from which on it takes less time to start processes than they save."""
-PARTS = 8
-"""How many parts a collector is divided into: more than there are processes, because parts take different times."""
+P = TypeVar("P")
+R = TypeVar("R")
+
+REPOSITORIES_PER_PROCESS = 50
+"""Repositories from which on it takes less time to start a process than it saves."""
+PARTS_PER_JOB = 4
+"""Parts of a collector for each process: more than one, because parts take different times."""
+
+COLLECTING = threading.Lock()
+"""Held while a worker runs collectors. They are not thread-safe, and a Dask worker can have several threads."""
 
 log = logging.getLogger("auditor")
 
 
 class _Part(Struct, frozen=True):
     """Collectors, by name and with their options, and the part of the repositories that they read (number, of how
-    many)."""
+    many; None if they cannot be divided)."""
 
     tasks: list[tuple[str, Any]]
-    share: tuple[int, int]
+    share: tuple[int, int] | None
 
 
-def read(tasks: list[Task], context: CollectContext, jobs: int = 0) -> tuple[EvidenceBuilder, list[Task]]:
-    """Run the collectors that read files in `jobs` processes (0: two, or one on a single processor).
+def useful_jobs(workers: Workers, repositories: int) -> int:
+    """Return how many workers read this many repositories, 0 if the main process reads them."""
+    if workers.scheduler:
+        return workers.jobs
+    jobs = 0 if log.isEnabledFor(logging.DEBUG) else workers.jobs_for(repositories, REPOSITORIES_PER_PROCESS)
+    return jobs if jobs > 1 else 0
+
+
+def read(tasks: list[Task], context: CollectContext, workers: Workers) -> tuple[EvidenceBuilder, list[Task]]:
+    """Run the collectors that read files on the workers. Raises WorkerError.
 
     Return the evidence and the remaining tasks. These are all tasks if several processes would take longer.
     """
-    jobs = jobs or min(2, os.cpu_count() or 1)
+    jobs = useful_jobs(workers, len(context.places))
     files = [task for task in tasks if list(task.aspects) == ["design"] and not task.collector.NEEDS]
     if context.file_server is not None:
         files = [task for task in files if not task.collector.USES_FILE_SERVER]
-    if jobs < 2 or len(context.places) < MIN_REPOSITORIES or not files or log.isEnabledFor(logging.DEBUG):
+    if not jobs or not files:
         return EvidenceBuilder(), tasks
     context.progress(", ".join(dict.fromkeys(task.name for task in files)))
+    parts = list(_parts(files, min(PARTS_PER_JOB * jobs, len(context.places))))
     gathered = EvidenceBuilder()
     ledgers = []
     try:
-        for evidence, ledger in _run_parts(list(_parts(files)), context, jobs):
+        for evidence, ledger in read_parts(
+            _read_part, parts, context, workers, files, jobs=jobs, is_long=lambda part: part.share is None
+        ):
             if evidence.stopped or not gathered.merge(evidence):
                 return EvidenceBuilder(), tasks
             ledgers.append(ledger)
+    except WorkerError:
+        raise
     except Exception as error:  # a single process reads everything again and reports the first error
         log.info("read again by one process: %s", type(error).__name__)
         return EvidenceBuilder(), tasks
     for ledger in ledgers:
         context.ledger.merge(ledger)
-    return gathered, [task for task in tasks if task not in files]
+    done = set(map(id, files))
+    return gathered, [task for task in tasks if id(task) not in done]
 
 
-def _parts(files: list[Task]) -> Iterator[_Part]:
-    """Yield about PARTS parts of each collector, in the order in which one process would read them."""
+def _parts(files: list[Task], wanted: int) -> Iterator[_Part]:
+    """Yield about `wanted` parts of each collector, in the order in which one process would read them."""
     for _, group in itertools.groupby(files, key=lambda task: task.name):
         tasks = list(group)
         if tasks[0].collector.DIVISIBLE:
-            count = -(-PARTS // len(tasks))
-            size = -(-len(tasks) // PARTS)
+            count = -(-wanted // len(tasks))
+            size = -(-len(tasks) // wanted)
             for start in range(0, len(tasks), size):
                 named = [(task.name, task.options) for task in tasks[start : start + size]]
                 yield from (_Part(named, (number, count)) for number in range(count))
         else:
-            yield _Part([(task.name, task.options) for task in tasks], (0, 1))
+            yield _Part([(task.name, task.options) for task in tasks], None)
 
 
-def _run_parts(
-    parts: list[_Part], context: CollectContext, jobs: int
-) -> Iterator[tuple[EvidenceBuilder, SourceLedger]]:
-    """Yield the evidence and sources of each part, in order. Undivided parts start first, because they take longest."""
-    import multiprocessing
-    from concurrent.futures import ProcessPoolExecutor
-
-    context = replace(context, file_server=None)  # its connections belong to this process
-    pool = ProcessPoolExecutor(jobs, multiprocessing.get_context("spawn"), _prepare_process)
-    try:
-        order = sorted(range(len(parts)), key=lambda number: parts[number].share[1])
-        futures = {
-            number: pool.submit(_read_part, parts[number], context.separate(parts[number].share)) for number in order
-        }
-        for number in range(len(parts)):
-            yield futures.pop(number).result()
-    finally:
-        pool.shutdown(wait=False, cancel_futures=True)
-        for process in multiprocessing.active_children():
-            process.terminate()
-
-
-def _prepare_process() -> None:
-    """Prepare a process: an interrupt ends it without a message, and so does the end of its parent process."""
-    import multiprocessing
-
-    signal.signal(signal.SIGINT, signal.SIG_DFL)
-    parent = multiprocessing.parent_process()
-
-    def watch() -> None:
-        if parent is not None:
-            parent.join()
-            os._exit(1)
-
-    threading.Thread(target=watch, daemon=True).start()
-
-
-def _read_part(part: _Part, context: CollectContext) -> tuple[EvidenceBuilder, SourceLedger]:
-    gathered = EvidenceBuilder()
+def _read_part(context: CollectContext, part: _Part) -> tuple[EvidenceBuilder, SourceLedger]:
+    gathered, context = EvidenceBuilder(), context.separate(part.share or (0, 1))
     for name, options in part.tasks:
         gathered.run(Task(collectors.load(name), options), context)
     return gathered, context.ledger
+
+
+def read_parts(
+    read_part: Callable[[CollectContext, P], R],
+    parts: Sequence[P],
+    context: CollectContext,
+    workers: Workers,
+    entries: Iterable[Task],
+    *,
+    jobs: int,
+    is_long: Callable[[P], bool] = lambda _: False,
+) -> Iterator[R]:
+    """Yield `read_part(context, part)` for each part, in order. Raises WorkerError, and the errors of `read_part`.
+
+    `read_part` is defined at the top level of a module, and calls `context.separate()` because parts share the context.
+    It has no file server. `entries`: the collectors of the parts, whose paths the workers must share. `jobs`: from
+    `useful_jobs`. Long parts start first, and the others are sent in batches, so a part can be one repository.
+    """
+    long = [[number] for number, part in enumerate(parts) if is_long(part)]
+    short = [number for number, part in enumerate(parts) if not is_long(part)]
+    size = max(1, len(short) // (2 * PARTS_PER_JOB * jobs))
+    batches = long + [short[start : start + size] for start in range(0, len(short), size)]
+    paths = SharedPaths.of(context, entries) if workers.scheduler else None
+    results = workers.map(
+        _read_batch,
+        (read_part, for_workers(context), paths),
+        ([parts[number] for number in batch] for batch in batches),
+        jobs=jobs,
+    )
+    waiting: dict[int, R] = {}
+    yielded = 0
+    for batch, values in zip(batches, results, strict=True):
+        waiting.update(zip(batch, values, strict=True))
+        while yielded in waiting:
+            yield waiting.pop(yielded)
+            yielded += 1
+
+
+def for_workers(context: CollectContext) -> CollectContext:
+    """Return the context without the connections, credentials and responses of this process."""
+    return replace(
+        context.separate(), file_server=None, answers=replace(context.answers, used=None, requested_files={})
+    )
+
+
+def _read_batch(
+    shared: tuple[Callable[[CollectContext, P], R], CollectContext, SharedPaths | None], parts: list[P]
+) -> list[R]:
+    read_part, context, paths = shared
+    with COLLECTING:
+        if paths is not None:
+            paths.check()
+        return [read_part(context, part) for part in parts]

@@ -1,0 +1,68 @@
+"""Workers that are processes on this machine."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import multiprocessing
+import os
+import signal
+import tempfile
+import threading
+from collections.abc import Callable, Iterator
+from concurrent.futures import Executor, Future, ProcessPoolExecutor
+from pathlib import Path
+from typing import Any
+
+from auditor.workers.calls import call
+
+
+class LocalPool:
+    """Up to `jobs` processes. Each one starts when a task finds no idle process."""
+
+    def __init__(self, jobs: int) -> None:
+        self.jobs = jobs
+        self._pool: ProcessPoolExecutor | None = None
+
+    @property
+    def executor(self) -> Executor:
+        if self._pool is None:
+            self._pool = ProcessPoolExecutor(self.jobs, multiprocessing.get_context("spawn"), _prepare_process)
+        return self._pool
+
+    @contextlib.contextmanager
+    def share(self, data: bytes) -> Iterator[Callable[[bytes], Any]]:
+        """Write the data to a file that only this user can read, and return a task that loads it."""
+        with tempfile.TemporaryDirectory(prefix="auditor-") as folder:
+            path = Path(folder, "shared")
+            path.write_bytes(data)
+            yield functools.partial(call, path)
+
+    def result(self, future: Future[Any]) -> Any:
+        return future.result()
+
+    def check(self) -> None:
+        """Do nothing, because the executor detects a lost process."""
+
+    def cancel(self) -> None:
+        """End the processes without waiting for their tasks."""
+        pool, self._pool = self._pool, None
+        if pool is not None:
+            for process in list((pool._processes or {}).values()):  # noqa: SLF001 - `kill_workers` needs Python 3.14
+                process.kill()
+            pool.shutdown(cancel_futures=True)
+
+    close = cancel
+
+
+def _prepare_process() -> None:
+    """Prepare a process: an interrupt ends it without a message, and so does the end of its parent process."""
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+    parent = multiprocessing.parent_process()
+
+    def watch() -> None:
+        if parent is not None:
+            parent.join()
+            os._exit(1)
+
+    threading.Thread(target=watch, daemon=True).start()
