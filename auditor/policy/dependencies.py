@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 
 from auditor.model.evidence import KINDS
 
@@ -40,9 +40,19 @@ class Rules:
         """Return the settings of `scope.production` that a control reads in the same way, such as `namespaces`."""
         return {name for text in self._texts_of(control) for name in _PRODUCTION.findall(text)}
 
+    def texts_at(self, paths: Iterable[str]) -> list[str]:
+        """Return the source text of the rules at, below or around paths such as `lib.ci`, and of all rules to which
+        they refer. "" stands for all rules."""
+        below = tuple({f"{path}." if path else "" for path in paths})
+        around = {path[:end] for path in below for end, letter in enumerate(path) if letter == "."}
+        return self._texts_from([name for name in self._texts if name in around or name.startswith(below)])
+
     def _texts_of(self, control: str) -> list[str]:
         """Return the source text of `subjects` and `failures` of a control, and of all rules to which they refer."""
-        pending, visited = [f"controls.{control}.subjects", f"controls.{control}.failures"], set[str]()
+        return self._texts_from([f"controls.{control}.subjects", f"controls.{control}.failures"])
+
+    def _texts_from(self, pending: list[str]) -> list[str]:
+        visited = set[str]()
         while pending:
             name = pending.pop()
             if name not in visited:
