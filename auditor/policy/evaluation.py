@@ -15,6 +15,7 @@ from auditor.policy.parameters import resolve
 
 if TYPE_CHECKING:
     from auditor.policy.engine import Engine, Policies
+    from auditor.policy.reused_answers import ReusingPolicies
 
 Progress = Callable[[str], None]
 
@@ -57,7 +58,8 @@ def evaluate(
     progress: Progress = lambda _: None,
     cache: RunCache | None = None,
 ) -> Report:
-    """Return the report of the evidence. Raises PolicyError, EngineError."""
+    """Return the report of the evidence. With `cache`, the engine evaluates only what changed since the last call.
+    Raises PolicyError, EngineError."""
     from auditor.policy import assemble, missing_production
     from auditor.policy.baseline import with_baseline
     from auditor.policy.former_subjects import FormerSubjects
@@ -70,17 +72,21 @@ def evaluate(
                 evidence, library, loaded=new, engine=engine, timeout=timeout, jobs=jobs, progress=progress, cache=cache
             )
     parameters = resolve(library.controls, evidence.configuration.controls.parameters)
-    rego, policies = loaded.load(engine, library, msgspec.json.encode({"parameters": parameters}, order="sorted"))
+    data = msgspec.json.encode({"parameters": parameters}, order="sorted")
+    rego, policies = loaded.load(engine, library, data)
+    reusing = None if cache is None else _with_earlier_answers(policies, cache, rego, library, data)
     evaluation = ask(
         evidence,
         library.controls,
-        policies,
+        reusing or policies,
         parameters,
         in_production=controls_of_production(library.controls.values(), library.rules),
         timeout=timeout,
         jobs=jobs,
         progress=progress,
     )
+    if reusing is not None:
+        reusing.save()
     missing = missing_production.find(evidence)
     if missing is not None:
         evaluation, missing = missing_production.without_guesses(evaluation, missing, library.rules)
@@ -99,3 +105,15 @@ def evaluate(
         for entry in evidence.known
     ]
     return with_baseline(report, baseline) if baseline else report
+
+
+def _with_earlier_answers(
+    policies: Policies, cache: RunCache, engine: Engine, library: Library, data: bytes
+) -> ReusingPolicies:
+    """Return policies that reuse the answers in the cache. `data` contains the parameters."""
+    from auditor import package_data
+    from auditor.policy.reused_answers import ReusingPolicies
+    from auditor.policy.time_dependence import controls_reading_time
+
+    identity = [package_data.build_hash(), engine.identity(), library.sha256, data]
+    return ReusingPolicies(policies, cache, msgspec.json.encode(identity, order="sorted"), controls_reading_time(library))
