@@ -15,6 +15,8 @@ R = TypeVar("R", bound=msgspec.Struct)
 
 BLOCK = 32 * 1024
 """Bytes of JSON in a block: what it costs to look one record up, at most, for what it saves."""
+OPEN_BLOCKS = 6
+"""Blocks that stay decompressed. The records of one repository are in a few blocks, but not in the order of their IDs."""
 PIECE = 32
 """Records in a piece of the whole."""
 
@@ -65,7 +67,7 @@ class PackedRecords(Mapping[str, R]):
         self._blocks = blocks or []
         self._filling: dict[str, msgspec.Raw] = {}
         self._size = 0
-        self._opened: tuple[int, dict[str, msgspec.Raw]] = (-1, {})
+        self._opened: dict[int, dict[str, msgspec.Raw]] = {}
 
     def add(self, identity: str, record: R) -> None:
         """Add a record. Its ID must be new."""
@@ -90,10 +92,8 @@ class PackedRecords(Mapping[str, R]):
         other._compress_block()
         first = len(self._blocks)
         self._blocks += other._blocks
-        self._block_of = {
-            **{identity: first + number for identity, number in other._block_of.items()},
-            **self._block_of,
-        }
+        for identity, number in other._block_of.items():
+            self._block_of.setdefault(identity, first + number)
         self._sorted = False
         return True
 
@@ -116,9 +116,12 @@ class PackedRecords(Mapping[str, R]):
         number = self._block_of[identity]
         if number == len(self._blocks):
             return self._filling[identity]
-        if self._opened[0] != number:
-            self._opened = (number, _raw(zlib.decompress(self._blocks[number])))
-        return self._opened[1][identity]
+        block = self._opened.get(number)
+        if block is None:
+            if len(self._opened) >= OPEN_BLOCKS:
+                del self._opened[next(iter(self._opened))]
+            block = self._opened[number] = _raw(zlib.decompress(self._blocks[number]))
+        return block[identity]
 
     def pieces(self) -> Iterator[bytes]:
         """Yield the canonical JSON of the mapping in parts."""
