@@ -14,6 +14,7 @@ from msgspec import Struct
 
 from auditor.changes.compare.pipelines import find_siblings, match_pipelines
 from auditor.changes.compare.renames import Leaves, find_successors, leaves
+from auditor.evidence.compressed import has_same_record
 from auditor.model import pipeline_ids
 from auditor.model.comparison import FactChange
 from auditor.model.evidence import KINDS, Evidence
@@ -81,6 +82,8 @@ class Changes:
         for old, new in ((getattr(self.old, kind), getattr(self.new, kind)), self._live_facts(kind)):
             before = {self.current_id(identity): identity for identity in old}
             for identity in sorted({*before, *new}):
+                if before.get(identity) == identity and has_same_record(old, new, identity):
+                    continue
                 was = old[before[identity]] if identity in before else None
                 now = new.get(identity)
                 latest = now or was
