@@ -15,7 +15,6 @@ from auditor.cli import common, runs
 from auditor.cli.stamping import add_timestamp
 from auditor.config import Configuration
 from auditor.errors import EvidenceError, StoreError, UsageError
-from auditor.evidence.chunks import hash_pieces
 from auditor.model.comparison import Comparison
 from auditor.model.configuration import StoreSettings
 from auditor.model.evidence import Evidence
@@ -28,6 +27,7 @@ from auditor.readers.text.times import now, seconds_between
 from auditor.runs.provenance import MAX_DELAY, describe_delay, find_timing
 from auditor.runs.store import NewRun, Store
 from auditor.runs.store import configuration as configured
+from auditor.runs.store.divided import Divided
 from auditor.runs.store.objects import BUCKETS
 from auditor.runs.store.previous_run import find_previous_run
 from auditor.runs.store.pruning import prune
@@ -52,6 +52,8 @@ class Runs(Struct, frozen=True):
     """Path -> text of auditor.yaml and the files that it refers to."""
     root: Path | None = None
     """Folder of auditor.yaml."""
+    divided: list[Divided] = []
+    """Parts of the evidence and the report of this run. The comparison creates them, and `save` uses them again."""
 
     def with_previous_schedule(self, configuration: Configuration) -> Configuration:
         """Return the configuration with the previous run, if auditor.yaml contains a schedule."""
@@ -102,7 +104,7 @@ class Runs(Struct, frozen=True):
         from auditor.changes.compare import Changes, Sides, compare
         from auditor.policy.former_subjects import current_ids
 
-        old, old_evidence = self.store.report(previous, report), self.store.evidence(previous)
+        old_evidence, old, self.divided[:] = self.store.documents_before(previous, evidence, report)
         renamed = {**self.settings.renamed, **current_ids(evidence)}
         changes, policies = Changes(old_evidence, evidence, renamed), (self.store.policies(previous), library.modules)
         name = f"run {previous.number}"
@@ -127,8 +129,9 @@ class Runs(Struct, frozen=True):
             NewRun(
                 evidence=evidence,
                 report=alone,
-                evidence_sha256=hash_pieces(documents.pieces(evidence)),
+                evidence_sha256=documents.file_sha256(evidence, report.evidence_sha256),
                 report_sha256=json.sha256(alone),
+                divided=self.divided,
                 policies=library.modules,
                 configuration=self.configuration,
                 causes=report.comparison.causes if report.comparison is not None else (),

@@ -14,6 +14,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from itertools import chain, groupby
+from operator import attrgetter
 from typing import Any
 
 import msgspec
@@ -45,7 +46,7 @@ _GAP_HASH = re.compile(rb'"gap":"([0-9a-f]{16})"')
 _COUNT = re.compile(rb'(?<="population":\{"count":)\d+')
 _Raw = msgspec.Raw
 _Records = dict[str, _Raw]
-_Read = Callable[[Iterable[str]], Iterable[bytes]]
+Read = Callable[[Iterable[str]], Iterable[bytes]]
 """Returns contents by their hashes, in the same order."""
 
 
@@ -92,7 +93,7 @@ def divide(document: Evidence | Report, keep: Callable[[bytes], str]) -> tuple[s
             else _entries(lists[name], keys, gaps)
             for name, keys in by_container[container].items()
         }
-        referenced = {match.decode() for match in _SOURCE.findall(encode(part))} if container else set(sources)
+        referenced = set(map(bytes.decode, set(_SOURCE.findall(encode(part))))) if container else set(sources)
         if container == ORGANIZATION:
             referenced |= {identity for identity in sources if _CHANGING_SOURCE in bytes(_record(sources, identity))}
         part["sources"] = {
@@ -131,9 +132,9 @@ def _group(
     for name, records in maps.items():
         for identity in records:
             by_container[container_of(identity, containers)].setdefault(name, []).append(identity)
+    find_container = cache(lambda path: container_of(path, containers))
     containers_of_entries = {
-        name: [container_of(getattr(entry, _LISTS[name]), containers) for entry in entries]
-        for name, entries in lists.items()
+        name: list(map(find_container, map(attrgetter(_LISTS[name]), entries))) for name, entries in lists.items()
     }
     for name, containers_of_list in containers_of_entries.items():
         for index, container in enumerate(containers_of_list):
@@ -145,12 +146,10 @@ def _record(records: Mapping[str, Any], identity: str) -> _Raw:
     return records.raw_json(identity) if isinstance(records, PackedRecords) else _Raw(encode(records[identity]))
 
 
-def _entries(entries: Sequence[Any], indexes: Iterable[int], gaps: Sequence[str]) -> list[_Raw]:
+def _entries(entries: Sequence[Any], indexes: Iterable[int], gaps: Sequence[str]) -> _Raw:
     """Return entries of a list by their indexes, with hashes instead of the numbers of gaps."""
-    encoded = (encode(entries[index]) for index in indexes)
-    if gaps:
-        encoded = (_GAP_NUMBER.sub(lambda match: f'"gap":"{gaps[int(match[1])]}"'.encode(), data) for data in encoded)
-    return [_Raw(data) for data in encoded]
+    data = encode([entries[index] for index in indexes])
+    return _Raw(_GAP_NUMBER.sub(lambda match: f'"gap":"{gaps[int(match[1])]}"'.encode(), data) if gaps else data)
 
 
 def _read_times(as_of: str) -> tuple[bytes, bytes]:
@@ -158,7 +157,7 @@ def _read_times(as_of: str) -> tuple[bytes, bytes]:
     return f'"read_at":"{as_of}"'.encode(), f'"read_at":"{AS_OF}"'.encode()
 
 
-def join_evidence(tree: Tree, head: Mapping[str, Any], read: _Read) -> Evidence:
+def join_evidence(tree: Tree, head: Mapping[str, Any], read: Read) -> Evidence:
     """Return the evidence that `divide` stored. Raises msgspec.ValidationError if another version stored it in a
     different format."""
     fields, parts = _read_parts(tree, head, read)
@@ -178,10 +177,17 @@ def join_evidence(tree: Tree, head: Mapping[str, Any], read: _Read) -> Evidence:
     return msgspec.structs.replace(evidence, gaps=_restore_order(tree, "gaps", gaps), live=Facts(**live), **maps)
 
 
-def join_report(tree: Tree, head: Mapping[str, Any], read: _Read, beside: Report | None = None) -> Report:
+def join_report(
+    tree: Tree,
+    head: Mapping[str, Any],
+    read: Read,
+    beside: Report | None = None,
+    complete_gaps: Callable[[list[bytes]], list[bytes]] = list,
+) -> Report:
     """Return the report that `divide` stored. Raises msgspec.ValidationError, like `join_evidence`.
 
     `beside` is a report that is already in memory. Both share equal results, because these need most of the memory.
+    `complete_gaps` adds the encoded gaps of the parts that `tree` omits.
     """
     fields, parts = _read_parts(tree, head, read)
     if COUNTS in fields:
@@ -194,9 +200,9 @@ def join_report(tree: Tree, head: Mapping[str, Any], read: _Read, beside: Report
         sources |= msgspec.json.decode(part["sources"], type=dict[str, SourceLine])
         gaps_by_part.append(msgspec.json.decode(part.get("gaps", b"[]"), type=list[msgspec.Raw]))
         encoded_results.append(bytes(part.get("results", b"[]")))
-    encoded_gaps = _restore_order(tree, "gaps", gaps_by_part)
-    numbers = {hash_gap(bytes(gap)): number for number, gap in enumerate(encoded_gaps)}  # as stored: fields can be new
-    shared = {result.key: result for result in beside.results} if beside is not None else {}
+    encoded_gaps = complete_gaps([bytes(gap) for gap in _restore_order(tree, "gaps", gaps_by_part)])
+    numbers = {hash_gap(gap): number for number, gap in enumerate(encoded_gaps)}  # as stored: fields can be new
+    shared = {result.key: result for result in beside.results if result.container in tree.pieces} if beside else {}
     results_by_part = []
     for data in encoded_results:
         numbered = _GAP_HASH.sub(lambda match: f'"gap":{numbers[match[1].decode()]}'.encode(), data)
@@ -218,7 +224,7 @@ def _decoder(name: str) -> msgspec.json.Decoder[dict[str, Any]]:
     return msgspec.json.Decoder(dict[str, kind])
 
 
-def _read_parts(tree: Tree, head: Mapping[str, Any], read: _Read) -> tuple[dict[str, Any], Iterator[_Records]]:
+def _read_parts(tree: Tree, head: Mapping[str, Any], read: Read) -> tuple[dict[str, Any], Iterator[_Records]]:
     """Return the fields that belong to no container, and the parts with the time of the run."""
     contents = iter(read([*tree.members.values(), *tree.pieces.values()]))
     fields: dict[str, Any] = dict(head)

@@ -31,7 +31,8 @@ from msgspec import Struct
 
 from auditor import package_data
 from auditor.errors import StoreError
-from auditor.evidence.chunks import divide, hash_content, join_evidence, join_report
+from auditor.evidence.chunks import Read, divide, hash_content, join_evidence, join_report
+from auditor.evidence.earlier import earlier_evidence, earlier_report
 from auditor.model.cause import Cause
 from auditor.model.evidence import SCHEMA_VERSION, Evidence
 from auditor.model.report import REPORT_VERSION, Report
@@ -41,6 +42,7 @@ from auditor.readers.text.excluded_store import FILE as FILE
 from auditor.readers.text.times import now
 from auditor.runs.store import answers, bucket_errors, contents, objects, origin
 from auditor.runs.store.contents import CONTENTS as CONTENTS
+from auditor.runs.store.divided import Divided
 
 D = TypeVar("D", Evidence, Report)
 
@@ -62,6 +64,8 @@ class NewRun(Struct, frozen=True, kw_only=True):
     """SHA-256 of the evidence as a file."""
     report_sha256: str = ""
     """SHA-256 of the report as a file."""
+    divided: Sequence[Divided] = ()
+    """Parts of the evidence and the report, if `Store.documents_before` has created them."""
     policies: Mapping[str, str]
     """Path -> text."""
     configuration: Mapping[str, str] = {}
@@ -210,7 +214,11 @@ class Store:
         writing = contents.ContentWriter(self.objects, self._contents_month(moment))
         documents = []
         for document, digest in ((new.evidence, new.evidence_sha256), (report, new.report_sha256)):
-            tree, head = divide(document, writing.add)
+            parts = next((parts for parts in new.divided if parts.is_of(document)), None)
+            if parts is not None and writing.add_compressed(parts.contents):
+                tree, head = parts.tree_name, parts.head
+            else:
+                tree, head = divide(document, writing.add)
             documents.append(Document(sha256=digest, tree=tree, head=head))
         responses, left_out_count = (
             answers.keep_responses(new.answers, writing.add) if new.answers is not None else ("", 0)
@@ -274,6 +282,20 @@ class Store:
         `beside` is a report that is already in memory. Both then share equal parts, which saves memory.
         """
         return self._join_document(run, run.report, partial(join_report, beside=beside), REPORT_VERSION)
+
+    def documents_before(self, run: Run, evidence: Evidence, report: Report) -> tuple[Evidence, Report, list[Divided]]:
+        """Return the evidence and the report of a run, and the parts of the newer documents for `NewRun.divided`. Only
+        the parts that differ from the newer documents are read. Raises StoreError."""
+        divided: list[Divided] = []
+
+        def join(earlier: Callable[..., D], newer: D, tree: Tree, head: Mapping[str, Any], read: Read) -> D:
+            parts = Divided(newer, {*tree.pieces.values(), *tree.members.values()})
+            divided.append(parts)
+            return earlier(tree, head, partial(parts.read, read), newer, parts.tree)
+
+        old_report = self._join_document(run, run.report, partial(join, earlier_report, report), REPORT_VERSION)
+        old_evidence = self._join_document(run, run.evidence, partial(join, earlier_evidence, evidence), SCHEMA_VERSION)
+        return old_evidence, old_report, divided
 
     def _join_document(self, run: Run, stored: Document, join: Callable[..., D], version: str) -> D:
         """Assemble a document from its parts."""
