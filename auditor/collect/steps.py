@@ -12,6 +12,7 @@ from auditor.collect.document import repository_folders
 from auditor.collect.immutable_releases import mark_immutable_releases
 from auditor.collect.runner import EvidenceBuilder, Task
 from auditor.discovery import unsupported_ci
+from auditor.evidence.compressed import candidates
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import KINDS, is_from_github
 from auditor.model.gap import Gap
@@ -147,7 +148,8 @@ def resolve_services(context: CollectContext, gathered: EvidenceBuilder, hosting
 
 def _has_workflows(gathered: EvidenceBuilder) -> bool:
     """Return whether a workflow of GitHub Actions was read. Other audits skip the steps that decode all jobs for them."""
-    return any(pipeline.product == "GitHub Actions" for pipeline in gathered.facts["pipeline"].values())
+    pipelines = candidates(gathered.facts["pipeline"], "product", "GitHub Actions")
+    return any(pipeline.product == "GitHub Actions" for _, pipeline in pipelines)
 
 
 def _mark_unconfigured(gap: Gap) -> Gap:

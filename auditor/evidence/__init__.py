@@ -25,6 +25,8 @@ OPTIONAL = ("known", "unread_environments", "world")
 """Written only where there is something in them."""
 PACKED: dict[str, type[Any]] = {"sources": Source, **KINDS}
 """Fields that can contain many records, with the type of the records. They are compressed in memory."""
+_FILE_HASH: dict[str, str] = {}
+"""The last result of `sha256` -> the hash of the same JSON with a line feed."""
 
 
 def members(evidence: Evidence) -> dict[str, Any]:
@@ -74,7 +76,17 @@ def sha256(evidence: Evidence) -> str:
         digest.update(last)
         last = piece
     digest.update(last.removesuffix(b"\n"))
-    return digest.hexdigest()
+    content_hash = digest.hexdigest()
+    digest.update(b"\n")
+    _FILE_HASH.clear()
+    _FILE_HASH[content_hash] = digest.hexdigest()
+    return content_hash
+
+
+def file_sha256(evidence: Evidence, content_hash: str) -> str:
+    """Return the hash of the canonical JSON with the final line feed. `content_hash`: its `sha256`, which usually saves
+    reading the evidence again."""
+    return _FILE_HASH.get(content_hash) or _FILE_HASH[sha256(evidence)]
 
 
 def decode(data: bytes) -> Evidence:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import zlib
 from collections.abc import Iterator, Mapping
 from functools import cache
@@ -107,6 +108,20 @@ class PackedRecords(Mapping[str, R]):
         self._compress_block()
         return PackedRecords, (self._kind, self._block_of, self._blocks)
 
+    def copy(self) -> PackedRecords[R]:
+        """Return an independent mapping that shares the compressed blocks."""
+        self._compress_block()
+        return PackedRecords(self._kind, dict(self._block_of), list(self._blocks))
+
+    def has_same(self, other: PackedRecords[R], identity: str) -> bool:
+        """Return whether both mappings contain the same record with this ID. It is not decoded."""
+        own, others = self._block_of.get(identity), other._block_of.get(identity)
+        if own is None or others is None:
+            return False
+        if own < len(self._blocks) and others < len(other._blocks) and self._blocks[own] is other._blocks[others]:
+            return True
+        return self.raw_json(identity) == other.raw_json(identity)
+
     def discard(self, identity: str) -> None:
         """Remove a record if it exists."""
         self._block_of.pop(identity, None)
@@ -148,3 +163,22 @@ class PackedRecords(Mapping[str, R]):
 
     def __len__(self) -> int:
         return len(self._block_of)
+
+
+def has_same_record(first: Mapping[str, R], second: Mapping[str, R], identity: str) -> bool:
+    """Return whether both mappings contain the same record with this ID."""
+    if isinstance(first, PackedRecords) and isinstance(second, PackedRecords):
+        return first.has_same(second, identity)
+    return identity in first and first[identity] == second.get(identity)
+
+
+def candidates(records: Mapping[str, R], field: str, *values: str) -> Iterator[tuple[str, R]]:
+    """Yield the records that may have one of these values in a field of this name, at any depth. This only avoids
+    decoding the others: the caller must still check the field."""
+    if not isinstance(records, PackedRecords):
+        yield from records.items()
+        return
+    search = re.compile(b"%s:(?:%s)" % (encode(field), b"|".join(re.escape(encode(value)) for value in values))).search
+    for identity in records:
+        if search(records.raw_json(identity)):
+            yield identity, records[identity]

@@ -57,11 +57,16 @@ def is_within(path: str, place: str) -> bool:
 def prefixes(path: str) -> Iterator[str]:
     """Return the path itself and all paths that contain it, the longest first."""
     yield path
-    for index in range(len(path) - 1, 0, -1):
-        if path[index] in SEPARATORS:
-            yield path[:index]
+    find_last = path.replace("#", "/").replace("@", "/").replace("|", "/").rfind  # faster than a loop over SEPARATORS
+    end = find_last("/")
+    while end > 0:
+        yield path[:end]
+        end = find_last("/", 0, end)
 
 
 def container_of(path: str, containers: Collection[str]) -> str:
     """Return the innermost container of a resource, "" if it is in none of them."""
-    return next((prefix for prefix in prefixes(path) if prefix in containers), "")
+    for prefix in prefixes(path):
+        if prefix in containers:
+            return prefix
+    return ""

@@ -11,7 +11,7 @@ import msgspec
 
 from auditor import evidence as documents
 from auditor.analysis.production.declared import matches_any
-from auditor.evidence.compressed import encode
+from auditor.evidence.compressed import candidates, encode
 from auditor.evidence.ledger import CONTEXT
 from auditor.model.configuration import WaiverSpec
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, STATUSES, Control
@@ -149,8 +149,8 @@ def _namespaces(evidence: Evidence) -> tuple[list[str], list[str]]:
     jobs, workloads, production = evidence.job, evidence.workload, evidence.scope.production
     plain: set[str | None] = {workloads[name].namespace for name in workloads}
     secret: set[str | None] = set()
-    for name in jobs:
-        for touch in jobs[name].touches or ():
+    for _, job in candidates(jobs, "verb", "deploy"):
+        for touch in job.touches or ():
             if touch.verb == "deploy":
                 (secret if matches_any(production.secrets, touch.credential) else plain).add(touch.namespace)
     called = {name for name in {*plain, *secret} if name and matches_any(production.namespaces, name)} | {None, ""}

@@ -10,6 +10,7 @@ import msgspec
 
 from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import names_other_environment, names_production
+from auditor.evidence.compressed import candidates
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ImageSetting
 from auditor.model.facts.kubernetes import Workload, WorkloadContainer
@@ -30,6 +31,7 @@ _APPLIES = re.compile(r"\b(?:apply|set\s+image|app\s+(?:sync|set))\b")
 _PLACE = re.compile(
     r"(?:\benvironment:\s*(?:name:\s*)?|\b(?:overlays|env(?:ironment)?s?|clusters?)/|\s(?:-n|--namespace|--context)[ =])([\w-]+)"
 )
+_TOOLS = ("kubectl", "argocd")
 _AROUND = 600
 """Number of characters before and after a command that are searched for its deployment target."""
 HINT = "Write the digest into the file in the repository."
@@ -116,9 +118,9 @@ def _with_unknown_image(
 
 def _production_settings(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str, ImageSetting]]:
     """Yield the image settings of jobs that deploy manifests to production."""
-    for identity, job in jobs.items():
+    for identity, job in candidates(jobs, "tool", *_TOOLS):
         for touch in job.touches or ():
-            if touch.verb == "deploy" and touch.tool in {"kubectl", "argocd"} and on_production(touch, scope):
+            if touch.verb == "deploy" and touch.tool in _TOOLS and on_production(touch, scope):
                 yield from ((identity, setting) for setting in touch.images or () if not setting.why)
 
 
