@@ -18,7 +18,7 @@ from auditor.evidence.compressed import PackedRecords
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed, Evidence, Facts
 from auditor.model.gap import Gap
-from auditor.model.record import ORGANIZATION, is_within, prefixes
+from auditor.model.record import ORGANIZATION, container_of, is_within, prefixes
 from auditor.readers.git.checkout import find_checkout
 from auditor.readers.text.sentence import sentence
 
@@ -173,10 +173,11 @@ def _check_repositories(configuration: Configuration, context: CollectContext, h
 
 def _is_outside_containers(path: str, containers: dict[str, str], own: str) -> bool:
     """Return whether a path is in the configuration's folder, but in no repository or cluster below it."""
-    return is_within(path, own) and not any(prefix in containers for prefix in prefixes(path))
+    return is_within(path, own) and not container_of(path, containers)
 
 
 def repository_folders(context: CollectContext) -> dict[Path, str]:
     """Return the folders of the checked out repositories, with the prefix of their files in reports."""
     roots = {root for place in context.places for root in (place.root, place.codeowners_root)}
-    return {root: "" if root.resolve() == context.root.resolve() else f"{context.uri(root)}/" for root in sorted(roots)}
+    top = context.root.resolve()
+    return {root: "" if root.resolve() == top else f"{context.uri(root)}/" for root in sorted(roots)}

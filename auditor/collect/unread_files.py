@@ -24,8 +24,9 @@ class UnreadFiles(Struct):
     def add_repository(self, root: Path, prefix: str, products: Collection[str]) -> None:
         """Add the pipelines of a repository. `prefix`: text before their paths. `products`: CI systems that are
         read."""
-        self._add(unsupported_ci.find(root, prefix, read=products))
-        self.environments |= unsupported_ci.environments(root, products)
+        if found := unsupported_ci.find(root, prefix, read=products):
+            self._add(found)
+            self.environments |= unsupported_ci.environments(root, products)
 
     def add_deployments(self, root: Path, prefix: str) -> None:
         """Add the files of deployment tools in an audited folder."""

@@ -40,15 +40,17 @@ def find(
     """
     files = {}
     unread = {} if unread is None else unread
+    listed: dict[str, list[str]] = {}
     for product, patterns in PRODUCTS.items():
         if product in read:
             continue
-        names = {
-            f"{folder}{name}"
-            for folder, pattern in map(_split_pattern, patterns)
-            for name in _list_files(root, folder, unread)
-            if fnmatchcase(name, pattern)
-        }
+        names: set[str] = set()
+        for folder, pattern in map(_split_pattern, patterns):
+            if folder not in listed:
+                listed[folder] = _list_files(root, folder, unread)
+            for name in listed[folder]:
+                if fnmatchcase(name, pattern):
+                    names.add(folder + name)
         if names:
             files[product] = [f"{prefix}{name}" for name in sorted(names)]
     return files
@@ -98,7 +100,7 @@ def _split_pattern(pattern: str) -> tuple[str, str]:
 def _list_files(root: Path, folder: str, unread: dict[str, str]) -> list[str]:
     """Return the files in a folder, or an empty list if it does not exist."""
     try:
-        with os.scandir(root / folder) as entries:
+        with os.scandir(f"{root}/{folder}") as entries:
             return [entry.name for entry in entries if not entry.is_dir()]
     except (FileNotFoundError, NotADirectoryError):
         return []

@@ -10,12 +10,15 @@ from typing import Any, TypeVar
 
 import msgspec
 
+from auditor.model.place import Source
 from auditor.readers.text.files import escape_undecodable
 
 R = TypeVar("R", bound=msgspec.Struct)
 
 BLOCK = 32 * 1024
 """Bytes of JSON in a block: what it costs to look one record up, at most, for what it saves."""
+SOURCE_BLOCK = 1024
+"""The same for sources. Their IDs are hashes, so consecutive lookups rarely use the same block."""
 OPEN_BLOCKS = 6
 """Blocks that stay decompressed. The records of one repository are in a few blocks, but not in the order of their IDs."""
 PIECE = 32
@@ -80,7 +83,7 @@ class PackedRecords(Mapping[str, R]):
         self._block_of[identity] = len(self._blocks)
         self._sorted = False
         self._size += len(identity) + len(data)
-        if self._size >= BLOCK:
+        if self._size >= (SOURCE_BLOCK if self._kind is Source else BLOCK):
             self._compress_block()
 
     def join(self, other: PackedRecords[R]) -> bool:

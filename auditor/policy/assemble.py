@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-import functools
 import hashlib
 from collections.abc import Collection, Mapping
+from operator import attrgetter
 from typing import Any
 
 import msgspec
@@ -14,7 +14,7 @@ from auditor.analysis.production.declared import matches_any
 from auditor.evidence.compressed import candidates, encode
 from auditor.evidence.ledger import CONTEXT
 from auditor.model.configuration import WaiverSpec
-from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, STATUSES, Control
+from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, STATUSES, Control, Status
 from auditor.model.evidence import Evidence
 from auditor.model.facts.services import Service
 from auditor.model.place import At, Source, SourceLine
@@ -67,7 +67,8 @@ def report(
 ) -> Report:
     """Return the report of an evaluation."""
     configuration = evidence.configuration
-    ci_systems = ci_examples.used_ci_systems(evidence.sources.values())
+    sources = {identity: _line(evidence.sources[identity]) for identity in sorted(evidence.sources)}
+    ci_systems = ci_examples.used_ci_systems(sources.values())
     reported_controls = {
         identity: _reported_control(control, evaluation, evidence, parameters.get(identity, {}), ci_systems)
         for identity, control in controls.items()
@@ -109,7 +110,7 @@ def report(
             ),
             containers={**dict(sorted(evidence.containers.items())), ORGANIZATION: ORGANIZATION},
             controls=reported_controls,
-            sources={identity: _line(evidence.sources[identity]) for identity in sorted(evidence.sources)},
+            sources=sources,
             gaps=gaps,
             results=results,
             services=services,
@@ -210,7 +211,13 @@ def _reported_control(
 def _results(evidence: Evidence, evaluation: Evaluation, controls: Mapping[str, AskedControl]) -> list[Result]:
     rows = [(entry, row, waiver) for entry in evaluation.results for row, waiver in entry.rows]
     object_ids = objects.object_ids(evidence, (failure.at for _, row, _ in rows for failure in row.failures))
-    results = [_result(evidence, entry, row, waiver, controls, object_ids) for entry, row, waiver in rows]
+    described = {*evidence.change, *evidence.deployment, *evidence.live.image, *evidence.image}
+    results = [
+        _result(evidence, entry, row, waiver, controls, object_ids)
+        if row.status != "pass" or row.subject in described
+        else _plain_pass(entry, row, controls[entry.control.id].enforced)
+        for entry, row, waiver in rows
+    ]
     for identity, skipped in evaluation.skipped.items():
         if selection.is_required(identity, skipped.values(), evidence.configuration.controls):
             for aspect, reason in skipped.items():
@@ -236,6 +243,20 @@ def _results(evidence: Evidence, evaluation: Evaluation, controls: Mapping[str, 
 _NONE: list[Any] = []
 """One list for all results without findings or reasons: in a large audit these are a hundred thousand. Nothing is
 added to a report's lists."""
+
+
+def _plain_pass(entry: ControlResults, row: SubjectResult, enforced: bool) -> Result:
+    """Return a passed result without a description, which most results are."""
+    return Result(
+        control=entry.control.id,
+        aspect=entry.aspect,
+        subject=row.subject,
+        container=row.container,
+        status="pass",
+        enforced=enforced,
+        findings=_NONE,
+        reasons=_NONE,
+    )
 
 
 def _result(
@@ -342,15 +363,8 @@ def _line(source: Source) -> SourceLine:
 
 def _sort_results(results: list[Result], controls: Mapping[str, AskedControl]) -> list[Result]:
     """Sort results by status, then by severity, then by name. The most severe are first."""
-    rank = functools.cache(
-        lambda status, control, aspect: (
-            STATUSES.index(status),
-            -SEVERITIES.index(controls[control].severity),
-            control,
-            aspect,
-        )
-    )
-    return sorted(
-        sorted(results, key=lambda result: result.subject),
-        key=lambda result: rank(result.status, result.control, result.aspect),
-    )
+    groups: dict[tuple[Status, str, str], list[Result]] = {}
+    for result in results:
+        groups.setdefault((result.status, result.control, result.aspect), []).append(result)
+    order = sorted(groups, key=lambda key: (STATUSES.index(key[0]), -SEVERITIES.index(controls[key[1]].severity), key))
+    return [result for key in order for result in sorted(groups[key], key=attrgetter("subject"))]

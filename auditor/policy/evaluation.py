@@ -113,7 +113,6 @@ def _with_earlier_answers(
     """Return policies that reuse the answers in the cache. `data` contains the parameters."""
     from auditor import package_data
     from auditor.policy.reused_answers import ReusingPolicies
-    from auditor.policy.time_dependence import controls_reading_time
 
     identity = [package_data.build_hash(), engine.identity(), library.sha256, data]
-    return ReusingPolicies(policies, cache, msgspec.json.encode(identity, order="sorted"), controls_reading_time(library))
+    return ReusingPolicies(policies, cache, library, msgspec.json.encode(identity, order="sorted"))

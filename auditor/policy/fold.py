@@ -8,15 +8,17 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable
+from functools import cached_property
 
 from msgspec import Struct
 
 from auditor.model.control import ABSENT, Control, Status
 from auditor.model.gap import Gap, contains_kind
 from auditor.model.place import At
-from auditor.model.record import ORGANIZATION, prefixes
+from auditor.model.record import ORGANIZATION, container_of, prefixes
 
 EVERYWHERE = "*"
+ALL_REPOSITORIES = "**"
 OPTIONAL_KEYS = frozenset({"absent", "risk", "fix", "example"})
 FAILURE_KEYS = frozenset({"subject", "message", "at"}) | OPTIONAL_KEYS
 """Keys of the failures that a policy returns."""
@@ -67,7 +69,7 @@ class ControlOutput(Struct):
             self.uncertain_passes |= other.passing_resources() - passing_without_rejected
 
 
-class SubjectResult(Struct, frozen=True):
+class SubjectResult(Struct, frozen=True, gc=False):
     """The status of one resource."""
 
     subject: str
@@ -106,21 +108,21 @@ class EvidenceIndex:
         """Return the innermost container of a path, or the organization if it is in none."""
         container = self._container_by_path.get(path)
         if container is None:
-            container = self._container_by_path[path] = next(
-                (prefix for prefix in prefixes(path) if prefix in self.containers), ORGANIZATION
-            )
+            container = self._container_by_path[path] = container_of(path, self.containers) or ORGANIZATION
         return container
 
     def unapplied_gaps(self, subject: str) -> list[int]:
         """Return the gaps for rejected files that contain a resource. If there are none, return those in its container,
         otherwise all."""
         containing = [self.unapplied[path] for path in prefixes(subject) if path in self.unapplied]
-        container = self.container(subject)
-        return (
-            containing
-            or [number for path, number in self.unapplied.items() if self.container(path) == container]
-            or list(self.unapplied.values())
-        )
+        return containing or self._unapplied_by_container.get(self.container(subject)) or list(self.unapplied.values())
+
+    @cached_property
+    def _unapplied_by_container(self) -> dict[str, list[int]]:
+        numbers: dict[str, list[int]] = {}
+        for path, number in self.unapplied.items():
+            numbers.setdefault(self.container(path), []).append(number)
+        return numbers
 
     def container_type(self, container: str) -> str:
         """Return `repository`, `cluster` or `organization`."""
@@ -133,12 +135,14 @@ class _AffectingGaps:
     def __init__(self) -> None:
         self.by_subject: dict[str, dict[int, str]] = defaultdict(dict)
         self.by_container: dict[str, dict[int, str]] = defaultdict(dict)
-        """The key EVERYWHERE contains the gaps that affect all containers."""
+        """The key EVERYWHERE contains the gaps that affect all containers, and ALL_REPOSITORIES those that affect all
+        repositories."""
 
-    def find_gaps(self, subject: str, container: str) -> dict[int, str]:
+    def find_gaps(self, subject: str, container: str, container_type: str) -> dict[int, str]:
         """Return the gaps that can affect a resource in this container."""
         return {
             **self.by_container.get(EVERYWHERE, {}),
+            **(self.by_container.get(ALL_REPOSITORIES, {}) if container_type == "repository" else {}),
             **self.by_container.get(container, {}),
             **self.by_subject.get(subject, {}),
         }
@@ -157,7 +161,11 @@ def fold(control: Control, output: ControlOutput, index: EvidenceIndex) -> list[
     failures: dict[str, list[Failure]] = defaultdict(list)
     for failure in output.failures:
         failures[failure.subject].append(failure)
+    special = output.subjects if affecting.by_container else {*failures, *affecting.by_subject, *output.uncertain_passes}
     for subject in output.subjects | failures.keys():
+        if subject not in special and subject not in failures:
+            results[subject] = SubjectResult(subject, index.container(subject), "pass")
+            continue
         results[subject] = _subject_result(
             control, subject, failures[subject], affecting, index, uncertain_pass=subject in output.uncertain_passes
         )
@@ -174,11 +182,13 @@ def _affecting_gaps(control: Control, subjects: set[str], index: EvidenceIndex) 
     """Find the gaps that can affect each resource. `subjects` also contains the paths of gaps that can be resources."""
     affecting = _AffectingGaps()
     reads, looks_up = ([name.removeprefix(ABSENT) for name in names] for names in (control.reads, control.looks_up))
-    subjects_and_parents = {parent for subject in subjects for parent in prefixes(subject)}
+    subjects_and_parents: set[str] | None = None
     for kind, gaps in index.gaps.items():
         read, looked_up = contains_kind(reads, kind), contains_kind(looks_up, kind)
         if not read and not looked_up:
             continue
+        if subjects_and_parents is None:
+            subjects_and_parents = {parent for subject in subjects for parent in prefixes(subject)}
         for number, path in gaps:
             containing = [parent for parent in prefixes(path) if parent in subjects] if read else []
             for subject in containing:
@@ -199,7 +209,7 @@ def _affected_containers(control: Control, container: str, index: EvidenceIndex)
     if container_type == "repository":
         return [container]
     if container_type == "cluster":  # repositories also read facts of clusters
-        return [container, *(name for name, other in index.containers.items() if other == "repository")]
+        return [container, ALL_REPOSITORIES]
     return [EVERYWHERE]
 
 
@@ -214,7 +224,7 @@ def _subject_result(
 ) -> SubjectResult:
     """Return the result of a resource. `uncertain_pass`: it passes only because of a file that the product rejects."""
     container = index.container(subject)
-    gaps = affecting.find_gaps(subject, container)
+    gaps = affecting.find_gaps(subject, container, index.container_type(container))
     kinds = set(gaps.values())
     certain: list[Failure] = []
     uncertain: list[Failure] = []

@@ -10,7 +10,7 @@ from __future__ import annotations
 import hashlib
 import zlib
 from collections import deque
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 
 import msgspec
@@ -18,7 +18,8 @@ from msgspec import Struct
 
 from auditor.evidence.reuse import RunCache
 from auditor.policy.engine import Answers, Outcome, Policies, Value
-from auditor.policy.time_dependence import TIME_FIELDS
+from auditor.policy.library import Library
+from auditor.policy.time_dependence import TIME_FIELDS, controls_reading_time
 
 CACHE_NAME = "answers"
 
@@ -40,14 +41,17 @@ class _Document(Struct):
 class ReusingPolicies(Policies):
     """Policies that pass only changed documents to the engine. Call `save` after the last query."""
 
-    def __init__(self, policies: Policies, cache: RunCache, identity: bytes, reading_time: Collection[str]) -> None:
-        """`identity`: everything besides the query that answers depend on. `reading_time`: IDs of controls."""
-        self._policies, self._cache, self._identity, self._reading_time = policies, cache, identity, reading_time
+    def __init__(self, policies: Policies, cache: RunCache, library: Library, identity: bytes) -> None:
+        """`identity`: everything besides the query that answers depend on, including the library."""
+        self._policies, self._cache, self._identity = policies, cache, hashlib.sha256(identity).digest()
         self._earlier: dict[bytes, bytes] = {}
         self._used: dict[bytes, bytes] = {}
         """Key -> compressed JSON of the answers, for the queries of this audit."""
         with suppress(msgspec.MsgspecError):
             self._earlier = msgspec.msgpack.decode(cache.load(CACHE_NAME) or b"", type=dict[bytes, bytes])
+        names = self._earlier.get(self._identity) or " ".join(sorted(controls_reading_time(library))).encode()
+        self._used[self._identity] = names  # finding them takes longer than reusing the answers of 100 repositories
+        self._reading_time = set(names.decode().split())
 
     def save(self) -> None:
         """Replace the cache with the answers that this audit used."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
+from functools import lru_cache
 
 from auditor.analysis.production.names import ends_with_other_environment, names_production
 from auditor.model.configuration import Scope
@@ -12,6 +13,11 @@ from auditor.model.facts.actions import Touch
 
 def matches_any(patterns: Iterable[str], name: str) -> bool:
     """Return whether one of the globs matches the name."""
+    return _matches_any(tuple(patterns), name)
+
+
+@lru_cache(maxsize=1024)
+def _matches_any(patterns: tuple[str, ...], name: str) -> bool:
     return any(fnmatchcase(name, pattern) for pattern in patterns)
 
 

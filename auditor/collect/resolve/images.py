@@ -74,6 +74,11 @@ class _ImageSettings:
             for job, setting in _production_settings(jobs, scope)
             if "tag" not in {setting.form, setting.trace.kind}
         ]
+        self._first: dict[str, int] = {}
+        """Name of an image -> index of its first setting."""
+        for number, (_, setting) in enumerate(self._set):
+            for name in (setting.key, split(setting.trace.text)[0]):
+                self._first.setdefault(name, number)
         self._lost = next((gap for gap in gaps if gap.kind in {"job", "job.touches"} and not gap.unapplied), None)
         read = list(texts())
         self._unjudged = [
@@ -83,9 +88,8 @@ class _ImageSettings:
 
     def resolve(self, container: WorkloadContainer) -> tuple[WorkloadContainer, Gap | None]:
         """Return a container with the image that runs, and a gap if this image is unknown."""
-        job, setting = next(
-            ((job, candidate) for job, candidate in self._set if _applies_to(candidate, container)), ("", None)
-        )
+        numbers = [self._first[name] for name in _image_names(container) if name in self._first]
+        job, setting = self._set[min(numbers)] if numbers else ("", None)
         if container.digest is None:
             return container, None
         if not container.digest and setting is not None:
@@ -95,7 +99,7 @@ class _ImageSettings:
                 return msgspec.structs.replace(container, **fields), None
             return _with_unknown_image(container, f"{job} sets it to `{text}`", setting.at.source, setting.at.line)
         for name, by_digest, file, source in self._unjudged:
-            if _names_image(name, container) and by_digest is not bool(container.digest):
+            if name in _image_names(container) and by_digest is not bool(container.digest):
                 return _with_unknown_image(container, f"{file}, which is not supported, sets it", source)
         if self._unread is not None:
             return _with_unknown_image(
@@ -124,14 +128,10 @@ def _production_settings(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tupl
                 yield from ((identity, setting) for setting in touch.images or () if not setting.why)
 
 
-def _applies_to(setting: ImageSetting, container: WorkloadContainer) -> bool:
-    return _names_image(setting.key, container) or _names_image(split(setting.trace.text)[0], container)
-
-
-def _names_image(name: str, container: WorkloadContainer) -> bool:
-    """Return whether `name` is the image of the container, or the name that a kustomization replaces with it."""
+def _image_names(container: WorkloadContainer) -> set[str]:
+    """Return the image of the container, and the name that a kustomization replaces with it."""
     own = split(container.image)[0]
-    return bool(name) and (name == own or ("/" not in name and name == basename(own)))
+    return {own, basename(own)} - {""}
 
 
 def sets_images(text: str) -> bool:

@@ -59,7 +59,8 @@ def select_jobs(jobs: Mapping[str, Job], audit: Audit) -> list[SelectedJob]:
         if changes := list_changes(job, audit.scope):
             selected.append(SelectedJob(identity, job, changes, unread=_find_rejection(job, audit)))
     selected.sort(key=lambda item: all(touch.verb != "deploy" for touch in item.changes))
-    others = {identity: job for identity, job in jobs.items() if not list_changes(job, audit.scope)}
+    changing = {item.identity for item in selected}
+    others = {identity: job for identity, job in jobs.items() if identity not in changing}
     possible = [
         SelectedJob(identity, job, unread=unread)
         for identity, job in others.items()
