@@ -57,8 +57,9 @@ def command(
             copy_default_register(configuration.root, runs.store, runs.store.organization)
             configuration = runs.with_previous_schedule(configuration)
         cache = None if runs is None or no_reuse else StoreCache(runs.store)
+        files_cache = None if common.setting("record") else cache  # a recording must contain all archives
         with common.Progress() as progress:
-            evidence = running.collect(configuration, library, assumed, progress, probe=probe, cache=cache)
+            evidence = running.collect(configuration, library, assumed, progress, probe=probe, cache=files_cache)
             report = running.evaluate(evidence, library, progress, cache=cache)
             if runs is not None:
                 report = runs.with_earlier_runs(report, evidence, library)

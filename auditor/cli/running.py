@@ -204,6 +204,11 @@ def collect(
     If a server that auditor.yaml does not configure rejects the credentials, print a note and read only files.
     """
 
+    def note(message: str) -> None:
+        if isinstance(progress, common.Progress):
+            progress.__exit__()  # clears the line
+        common.print_note(message)
+
     def read(configuration: Configuration, assumed: Sequence[Assumed]) -> Evidence:
         return pipeline.collect(
             configuration,
@@ -214,6 +219,7 @@ def collect(
             assumed=assumed,
             answers=common.response_store(),
             probe=probe,
+            note=note,
             cache=cache,
         )
 

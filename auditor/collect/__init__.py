@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from functools import partial
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import msgspec
 
@@ -23,6 +25,9 @@ from auditor.policy.library import Library
 from auditor.readers.http.response_store import ResponseStore, default_folder
 from auditor.workers import Workers
 
+if TYPE_CHECKING:
+    from auditor.collect.reuse import Reuse
+
 Progress = Callable[[str], None]
 
 
@@ -40,6 +45,7 @@ def collect(
     probe: bool = False,
     cache: RunCache | None = None,
     workers: Workers | None = None,
+    note: Callable[[str], None] = lambda _: None,
 ) -> Evidence:
     """Return everything that the configured sources contain. Unreadable sources become gaps.
 
@@ -47,7 +53,7 @@ def collect(
     `earlier_evidence`: replaces all sources except files. `collector_cache`: reuses what collectors read in a similar
     folder. `probe`: send test Pods to clusters, if the configuration defines them. `cache`: reuses what an earlier
     audit read in repositories that did not change. `workers`: read files in other processes (default: on all usable
-    processors).
+    processors). `note`: receives a message about the reused repositories.
 
     Raises ConfigurationError, and UsageError for unusable options.
     """
@@ -63,10 +69,15 @@ def collect(
     tasks = [task for task in selected if earlier is None or "design" in task.aspects]
 
     workers = workers or Workers()
+    reuse = None if cache is None else _open_reuse(cache, context, workers)
     try:
-        context, gathered, needing_images = _read_sources(tasks, configured, context, collector_cache, workers)
+        context, gathered, needing_images = _read_sources(tasks, configured, context, collector_cache, workers, reuse)
     finally:
         workers.end_processes()
+    if reuse is not None:
+        reuse.entries.save()
+        if summary := reuse.summary():
+            note(summary)
     if earlier is not None:
         replaced = [task for task in selected if task not in tasks]
         tasks += replaced
@@ -77,25 +88,47 @@ def collect(
     return document if earlier is None else earlier.complete(document)
 
 
+def _open_reuse(cache: RunCache, context: CollectContext, workers: Workers) -> Reuse | None:
+    from auditor.collect.reuse import Reuse, file_access
+
+    return Reuse(cache, context, workers) if file_access.IS_SUPPORTED else None
+
+
 def _read_sources(
     tasks: list[Task],
     configured: list[Task],
     context: CollectContext,
     collector_cache: CollectorCache | None,
     workers: Workers,
+    reuse: Reuse | None,
 ) -> tuple[CollectContext, EvidenceBuilder, list[Task]]:
     """Run the collectors, and add the tasks for repositories without a checkout to `tasks`. Return the context with the
     final scope, the facts, and the tasks that have not run because they need the images in production."""
     context = msgspec.structs.replace(context, file_server=find_file_server(tasks, context.answers))
-    gathered, remaining = (
-        parallel.read(tasks, context, workers) if collector_cache is None else collector_cache.read(tasks, context)
+    needing_images = [task for task in tasks if "workload" in task.collector.NEEDS]
+    independent = set(map(id, parallel.independent_tasks(tasks, context)))
+    # the order must not depend on whether other processes read the independent tasks
+    ordered = sorted(
+        (task for task in tasks if task not in needing_images), key=lambda task: id(task) not in independent
     )
-    needing_images = [task for task in remaining if "workload" in task.collector.NEEDS]
-    steps.run_collectors([task for task in remaining if task not in needing_images], context, gathered)
+    find_mentions, create_unpacked = None, None
+    if reuse is None:
+        gathered, remaining = (
+            parallel.read(ordered, context, workers)
+            if collector_cache is None
+            else collector_cache.read(ordered, context)
+        )
+        steps.run_collectors(remaining, context, gathered)
+    else:
+        from auditor.collect.reuse import archives as reused
+
+        gathered = EvidenceBuilder()
+        reuse.read(ordered, msgspec.structs.replace(context, reusable_commits=reuse.entries.old_commits), gathered)
+        find_mentions, create_unpacked = partial(reused.find_mentions, reuse), partial(reused.ReusedRepositories, reuse)
     gathered.gaps += gaps_of_searches(gathered.searches)
     if not any("design" in task.aspects for task in tasks):
-        context = archives.settle_scope(context, gathered)
-    tasks += archives.read(context, gathered, configured)  # repositories without a checkout
+        context = archives.settle_scope(context, gathered, find_mentions)
+    tasks += archives.read(context, gathered, configured, create_unpacked)  # repositories without a checkout
     gathered.assumed = list(dict.fromkeys(gathered.assumed))  # several parts can make the same assumption
     steps.read_immutable_releases(context, gathered)
     steps.close_collectors(tasks)

@@ -12,6 +12,7 @@ import logging
 import os
 import shutil
 import tempfile
+from collections.abc import Callable
 from fnmatch import fnmatchcase
 from pathlib import Path
 
@@ -56,7 +57,9 @@ def _is_inherited(task: Task, root: Path) -> bool:
     return paths == list(collector.paths(collector.Config())) and not any((root / path).exists() for path in paths)
 
 
-def settle_scope(context: CollectContext, gathered: EvidenceBuilder) -> CollectContext:
+def settle_scope(
+    context: CollectContext, gathered: EvidenceBuilder, find_mentions: Callable[[Archive], Mentions] | None = None
+) -> CollectContext:
     """Return the context with the production names that the files of all archives use.
 
     They replace the usual names where `auditor.yaml` configures no namespaces or no environments.
@@ -68,7 +71,7 @@ def settle_scope(context: CollectContext, gathered: EvidenceBuilder) -> CollectC
     mentions = Mentions()
     for archive in gathered.archives:
         try:
-            mentions.merge(_mentions(archive))
+            mentions.merge((find_mentions or read_mentions)(archive))
         except Exception:  # `read` reports the same error as a gap
             log.debug("names in %s", archive.name, exc_info=True)
     production = mentions.assume_production([], whole=False)
@@ -90,7 +93,7 @@ def settle_scope(context: CollectContext, gathered: EvidenceBuilder) -> CollectC
     return msgspec.structs.replace(context, scope=msgspec.structs.replace(scope, production=production, stage=stage))
 
 
-def _mentions(archive: Archive) -> Mentions:
+def read_mentions(archive: Archive) -> Mentions:
     """Return the names of environments in the files of a repository. Raises Unreadable."""
     with tempfile.TemporaryDirectory(prefix="auditor-") as name:
         folder = Path(name).resolve() / "names"
@@ -109,11 +112,16 @@ def _mentions(archive: Archive) -> Mentions:
         return result.tree.mentions
 
 
-def read(context: CollectContext, gathered: EvidenceBuilder, tasks: list[Task]) -> list[Task]:
+def read(
+    context: CollectContext,
+    gathered: EvidenceBuilder,
+    tasks: list[Task],
+    create: Callable[..., UnpackedRepositories] | None = None,
+) -> list[Task]:
     """Read the files of all archives. `tasks`: those in the configuration. Return the tasks that this took."""
     done: dict[str, Task] = {}
     with tempfile.TemporaryDirectory(prefix="auditor-") as name:
-        trees = UnpackedRepositories(Path(name).resolve() / "files", context, gathered, tasks)
+        trees = (create or UnpackedRepositories)(Path(name).resolve() / "files", context, gathered, tasks)
         trees.base.mkdir()
         for number, archive in enumerate(gathered.archives, 1):
             context.progress(f"files of {archive.name}, {number} of {len(gathered.archives)}")
@@ -168,8 +176,7 @@ class UnpackedRepositories:
         folder = self.base / uri
         folder.mkdir(parents=True)
         try:
-            archive.unpack(folder)
-            _write_git_metadata(folder, archive)
+            self.unpack(archive, folder)
         except Unreadable as trouble:
             shutil.rmtree(folder)
             return self.add_gaps(archive, trouble)
@@ -192,8 +199,13 @@ class UnpackedRepositories:
         kept_patterns = self._take_joint_sources(document, archive, page)
         tasks = self._tasks(document)
         self._run(tasks, archive, page)
-        _delete_except(folder, kept_patterns)
+        delete_except(folder, kept_patterns)
         return {task.name: task for task in tasks}
+
+    def unpack(self, archive: Archive, folder: Path) -> None:
+        """Write the files and the Git metadata of a repository to an empty folder. Raises Unreadable."""
+        archive.unpack(folder)
+        _write_git_metadata(folder, archive)
 
     def _take_joint_sources(self, document: dict[str, object], archive: Archive, page: dict[str, str]) -> list[str]:
         """Move the sources that are read together from `document` to `joint`. Return the patterns of the files that
@@ -297,7 +309,7 @@ def _write_git_metadata(folder: Path, archive: Archive) -> None:
     (git / "shallow").write_text(f"{archive.commit}\n", encoding="utf-8")
 
 
-def _delete_except(folder: Path, patterns: list[str]) -> None:
+def delete_except(folder: Path, patterns: list[str]) -> None:
     """Delete all files except those whose names match one of the patterns."""
     if not patterns:
         shutil.rmtree(folder)

@@ -53,15 +53,19 @@ def useful_jobs(workers: Workers, repositories: int) -> int:
     return jobs if jobs > 1 else 0
 
 
+def independent_tasks(tasks: list[Task], context: CollectContext) -> list[Task]:
+    """Return the tasks that need neither a server nor the facts of other tasks."""
+    files = [task for task in tasks if not task.reads_server and not task.collector.NEEDS]
+    return [task for task in files if context.file_server is None or not task.collector.USES_FILE_SERVER]
+
+
 def read(tasks: list[Task], context: CollectContext, workers: Workers) -> tuple[EvidenceBuilder, list[Task]]:
     """Run the collectors that read files on the workers. Raises WorkerError.
 
     Return the evidence and the remaining tasks. These are all tasks if several processes would take longer.
     """
     jobs = useful_jobs(workers, len(context.places))
-    files = [task for task in tasks if list(task.aspects) == ["design"] and not task.collector.NEEDS]
-    if context.file_server is not None:
-        files = [task for task in files if not task.collector.USES_FILE_SERVER]
+    files = independent_tasks(tasks, context)
     if not jobs or not files:
         return EvidenceBuilder(), tasks
     context.progress(", ".join(dict.fromkeys(task.name for task in files)))

@@ -334,10 +334,12 @@ class EvidenceBuilder(Struct):
     def add_sources(self, ledger: SourceLedger) -> None:
         """Add the recorded sources, with the lines that facts refer to."""
         for identity, source in ledger.excerpts():
-            existing = self.sources.get(identity)
-            if existing is not None:
-                self.sources.discard(identity)
-            self.sources.add(
-                identity,
-                source if existing is None else msgspec.structs.replace(existing, lines=existing.lines | source.lines),
-            )
+            self.add_source(identity, source)
+
+    def add_source(self, identity: str, source: Source) -> None:
+        """Add a source, or its lines if it exists."""
+        existing = self.sources.get(identity)
+        if existing is not None:
+            self.sources.discard(identity)
+            source = msgspec.structs.replace(existing, lines=existing.lines | source.lines)
+        self.sources.add(identity, source)

@@ -3,7 +3,7 @@ deployment tools."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path
 
 from msgspec import Struct
@@ -20,6 +20,21 @@ class UnreadFiles(Struct):
     """Product -> paths of its files."""
     environments: set[str] = set()
     """Deployment environments that pipelines name."""
+    checkouts: set[str] = set()
+    """The prefixes of the checkouts whose files were added."""
+
+    def add_checkout(self, root: Path, prefix: str, is_outermost: bool, products: Collection[str]) -> None:
+        """Add the files of a folder from `list_checkouts`."""
+        self.checkouts.add(prefix)
+        self.add_repository(root, prefix, products)
+        if is_outermost:
+            self.add_deployments(root, prefix)
+
+    def merge(self, other: UnreadFiles) -> None:
+        """Add the files of other repositories."""
+        self._add(other.by_product)
+        self.environments |= other.environments
+        self.checkouts |= other.checkouts
 
     def add_repository(self, root: Path, prefix: str, products: Collection[str]) -> None:
         """Add the pipelines of a repository. `prefix`: text before their paths. `products`: CI systems that are
@@ -32,7 +47,7 @@ class UnreadFiles(Struct):
         """Add the files of deployment tools in an audited folder."""
         self._add(unsupported_deployments.find(root, prefix))
 
-    def _add(self, files_by_product: dict[str, list[str]]) -> None:
+    def _add(self, files_by_product: Mapping[str, Iterable[str]]) -> None:
         for product, names in files_by_product.items():
             self.by_product.setdefault(product, set()).update(names)
 
@@ -48,15 +63,22 @@ class UnreadFiles(Struct):
 
 def add_checkouts(unread_files: UnreadFiles, context: CollectContext, folders: dict[Path, str]) -> None:
     """Add the files of all checked out repositories. `folders`: their roots, with the prefix of their files."""
-    for root, prefix in folders.items():
-        unread_files.add_repository(root, prefix, context.products)
+    added = set(unread_files.checkouts)
+    if not added.issuperset(folders.values()):
+        for root, prefix, is_outermost in list_checkouts(context, folders):
+            if prefix not in added:
+                unread_files.add_checkout(root, prefix, is_outermost, context.products)
+
+
+def list_checkouts(context: CollectContext, folders: dict[Path, str]) -> list[tuple[Path, str, bool]]:
+    """Return each folder with its prefix, and whether it is audited and not inside another audited folder."""
     audited = {
         place.root
         for place in context.places
         if place.root.is_relative_to(context.root) or (place.root / ".git").exists()
     }
-    for root in sorted(_outermost(audited)):
-        unread_files.add_deployments(root, folders[root])
+    outermost = set(_outermost(audited))
+    return [(root, prefix, root in outermost) for root, prefix in folders.items()]
 
 
 def _outermost(folders: Collection[Path]) -> Iterable[Path]:

@@ -111,6 +111,11 @@ class PackedRecords(Mapping[str, R]):
         self._compress_block()
         return PackedRecords, (self._kind, self._block_of, self._blocks)
 
+    def blocks(self) -> tuple[dict[str, int], list[bytes]]:
+        """Return the arguments that create the same mapping."""
+        self._compress_block()
+        return self._block_of, self._blocks
+
     def copy(self) -> PackedRecords[R]:
         """Return an independent mapping that shares the compressed blocks."""
         self._compress_block()

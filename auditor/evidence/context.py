@@ -6,6 +6,7 @@ import hashlib
 import json
 import os
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from datetime import datetime
 from pathlib import Path
 from typing import Any, Literal, Protocol, TypeVar
 from urllib.parse import quote
@@ -20,12 +21,15 @@ from auditor.model.facts.hosting import Change
 from auditor.model.place import At, Source, source_id
 from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import ResponseStore, StoredResponse, default_folder
+from auditor.readers.inputs import Moment
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.yaml import Node
 
 T = TypeVar("T")
+
+DEFAULT_PERIOD = 28
 
 
 class RepositoryRoot(Struct, frozen=True):
@@ -176,6 +180,8 @@ class CollectContext(Struct, frozen=True):
     """Recorded responses of servers."""
     file_server: FileServer | None = None
     """Provides the files of other repositories. None if no server is configured, or without credentials."""
+    reusable_commits: frozenset[str] = frozenset()
+    """`OWNER/NAME@COMMIT` of the archives that an earlier audit has read. They are downloaded only if they are needed."""
     progress: Callable[[str], None] = _no_progress
     ledger: SourceLedger = field(default_factory=SourceLedger)
     """Records what is read."""
@@ -195,6 +201,17 @@ class CollectContext(Struct, frozen=True):
     def by_name(self) -> dict[str, RepositoryRoot]:
         """Return `places` and `own` by name."""
         return {place.name: place for place in (*self.places, self.own) if place is not None}
+
+    def time(self) -> Moment:
+        """Return the time of the audit for comparisons, 0 if it is not set."""
+        return Moment.of(int(datetime.fromisoformat(self.as_of).timestamp()) if self.as_of else 0, "as_of")
+
+    def period_start(self) -> Moment:
+        """Return the start of the audit period for comparisons. If no source covers activity, it starts DEFAULT_PERIOD
+        days before the audit."""
+        if self.period is None:
+            return Moment.of(int(self.time()) - DEFAULT_PERIOD * 86_400, "period")
+        return Moment.of(int(datetime.fromisoformat(self.period.start).timestamp()), "period")
 
     def find_checkout(self, name: str) -> RepositoryRoot | None:
         """Return the checkout of the repository `OWNER/NAME`. A folder without a remote of its own has the name of the
@@ -248,6 +265,11 @@ class CollectContext(Struct, frozen=True):
         self.ledger.add(identity, self._source(uri, "rendered", data, query=query), data)
         return Document(identity, uri, data)
 
+    def assumed_source(self, identity: str, uri: str, kind: Literal["default", "configuration"]) -> At:
+        """Record a source that stands for a value that no file contains."""
+        self.ledger.add(identity, self._source(uri, kind, None, status="assumed"))
+        return At(source=identity)
+
     def answered(self, answer: StoredResponse, value: Any, *, uri: str, page: str = "") -> ResponseDocument:
         """Record the response of a server. `value`: its JSON. `uri`: the requested URL without credentials."""
         identity = source_id(uri)
@@ -258,7 +280,13 @@ class CollectContext(Struct, frozen=True):
         self.ledger.add(identity, source, _indented(value))
         return ResponseDocument(identity, value)
 
-    def _source(self, uri: str, kind: Literal["file", "live", "rendered"], data: bytes | None, **fields: Any) -> Source:
+    def _source(
+        self,
+        uri: str,
+        kind: Literal["file", "live", "rendered", "default", "configuration"],
+        data: bytes | None,
+        **fields: Any,
+    ) -> Source:
         if kind == "file":
             fields["page"] = next(
                 (page + quote(uri.removeprefix(start)) for start, page in self.pages.items() if uri.startswith(start)),
@@ -285,12 +313,10 @@ class CollectContext(Struct, frozen=True):
 
     def place_of(self, path: Path) -> RepositoryRoot:
         """Return the innermost repository that contains `path`, or `own`."""
-        folder = path.absolute()
-        found = next(
-            (self._by_folder[str(parent)] for parent in (folder, *folder.parents) if str(parent) in self._by_folder),
-            self.own,
-        )
-        return found or RepositoryRoot(self.scope.organization, self.root, self.root)
+        folder = str(path.absolute())
+        while folder not in self._by_folder and (parent := os.path.dirname(folder)) != folder:  # noqa: PTH120 - faster
+            folder = parent
+        return self._by_folder.get(folder, self.own) or RepositoryRoot(self.scope.organization, self.root, self.root)
 
     def fact_id(self, path: Path) -> str:
         """Return the ID of a file: `REPOSITORY/PATH`."""
@@ -311,4 +337,7 @@ def _indented(value: Any) -> bytes:
 
 
 def _relative(path: Path, root: Path) -> str:
+    name, start = str(path), f"{root}/"
+    if name.startswith(start) and ".." not in name and root.is_absolute():
+        return files.escape_undecodable(name[len(start) :])
     return files.escape_undecodable(Path(os.path.relpath(path, root)).as_posix())

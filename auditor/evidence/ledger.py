@@ -2,21 +2,34 @@
 
 from __future__ import annotations
 
+import hashlib
 import sys
 import zlib
 from array import array
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
+from pathlib import Path
 
 import msgspec
 from msgspec import Struct
 
 from auditor.model.place import At, Source
-from auditor.readers.text import redact
+from auditor.readers.text import files, redact
 from auditor.readers.text.yaml import TextError, decode, split_lines
 
 CONTEXT = 2
 """Number of lines that an excerpt contains before and after each line that a fact refers to."""
 _YAML = (".yaml", ".yml", ".json")
+
+
+class Excerpt(Struct, frozen=True, array_like=True):
+    """What remains of a source without its text."""
+
+    source: Source
+    """The source with the redacted lines around `quoted`, and without `read_at`."""
+    quoted: list[int] = []
+    """The lines that facts refer to."""
+    was_read: bool = False
+    """Whether its text was recorded."""
 
 
 class SourceLedger(Struct):
@@ -28,6 +41,10 @@ class SourceLedger(Struct):
     """Identity of a running cluster -> the name under which it was read first."""
     _texts: dict[str, bytes] = {}
     _quoted_lines: dict[str, array[int]] = {}
+    _excerpts: dict[str, list[Excerpt]] = {}
+    """The sources that were read, but whose text is not available."""
+    _root: Path | None = None
+    """The folder that the files in `_excerpts` are relative to."""
 
     def add(self, identity: str, source: Source, text: bytes | None = None) -> None:
         """Add a source. Without `text`, an existing source with the same ID remains."""
@@ -48,6 +65,43 @@ class SourceLedger(Struct):
         for identity, numbers in other._quoted_lines.items():
             self._quoted_lines.setdefault(identity, array("Q")).extend(numbers)
 
+    def to_excerpts(self) -> dict[str, Excerpt]:
+        """Return the sources without their texts, which can contain secrets."""
+        excerpts = {
+            identity: Excerpt(
+                msgspec.structs.replace(source, read_at=""),
+                sorted(set(self._quoted_lines.get(identity, ()))),
+                identity in self._texts,
+            )
+            for identity, source in self.excerpts()
+        }
+        elsewhere = Source(uri="", kind="file", collector="", read_at="")
+        for identity in sorted(self._quoted_lines.keys() - excerpts.keys()):
+            excerpts[identity] = Excerpt(elsewhere, sorted(set(self._quoted_lines[identity])))
+        return excerpts
+
+    def can_add(self, excerpts: Mapping[str, Excerpt], hashes: dict[str, str]) -> bool:
+        """Return whether no source was read with another text, whose lines would then have to be quoted. `hashes`
+        collects the sources of the excerpts that are added together."""
+        for identity, excerpt in excerpts.items():
+            if excerpt.was_read:
+                is_known = identity in self._texts or identity in self._excerpts
+                first = self.sources[identity] if is_known else excerpt.source
+                if hashes.setdefault(identity, first.sha256) != excerpt.source.sha256:
+                    return False
+        return True
+
+    def add_excerpts(self, excerpts: Mapping[str, Excerpt], root: Path, read_at: str) -> None:
+        """Add the result of `to_excerpts`, as if the sources had been read now in the folder `root`."""
+        self._root = root
+        for identity, excerpt in excerpts.items():
+            if excerpt.was_read:
+                self._excerpts.setdefault(identity, []).append(excerpt)
+            if excerpt.was_read or (excerpt.source.uri and identity not in self.sources):
+                self.sources[identity] = msgspec.structs.replace(excerpt.source, read_at=read_at, lines={})
+            if excerpt.quoted:
+                self._quoted_lines.setdefault(identity, array("Q")).extend(excerpt.quoted)
+
     def quote(self, locations: Iterable[At]) -> None:
         """Include these lines in the excerpts of their sources."""
         for at in locations:
@@ -58,11 +112,17 @@ class SourceLedger(Struct):
         """Yield each source by ID, with its quoted lines and the lines around them. Secrets are redacted."""
         for identity, source in sorted(self.sources.items()):
             quoted, packed = self._quoted_lines.get(identity), self._texts.get(identity)
-            if not quoted or packed is None:
+            data = zlib.decompress(packed) if quoted and packed is not None else None
+            if quoted and data is None and (earlier := self._excerpts.get(identity)):
+                lines = {number: line for excerpt in earlier for number, line in excerpt.source.lines.items()}
+                source = msgspec.structs.replace(source, lines=lines)  # noqa: PLW2901
+                if set(quoted).difference(*(excerpt.quoted for excerpt in earlier)):
+                    data = self._read_again(source)  # another collector refers to further lines
+            if not quoted or data is None:
                 yield identity, source
                 continue
             try:
-                text = redact.remove_secrets(decode(zlib.decompress(packed)))
+                text = redact.remove_secrets(decode(data))
             except TextError:
                 yield identity, source
                 continue
@@ -77,6 +137,16 @@ class SourceLedger(Struct):
             )
             excerpt = {sys.intern(str(number)): content[number - 1].rstrip("\r")[:400] for number in numbers}
             yield identity, msgspec.structs.replace(source, lines=excerpt)
+
+    def _read_again(self, source: Source) -> bytes | None:
+        """Return the text of a file, None if it is not a file or has changed."""
+        if source.kind != "file" or self._root is None:
+            return None
+        try:
+            data = files.read(self._root / source.uri, limit=source.size)
+        except files.Unreadable:
+            return None
+        return data if hashlib.sha256(data).hexdigest() == source.sha256 else None
 
 
 def _split(text: str, source: Source) -> list[str]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 from collections.abc import Collection, Iterator, Mapping
-from datetime import datetime
 from pathlib import Path
 
 from auditor.analysis.migrations import KINDS, MADE, assumptions, documents, scripts
@@ -36,8 +35,6 @@ from auditor.readers.text.files import Unreadable
 from auditor.readers.text.sentence import sentence
 from auditor.readers.text.yaml import TextError, decode
 
-PERIOD = 28
-"""Days that are evaluated if no audit period is configured."""
 MAX_TOTAL = 96 * 1024 * 1024
 _HINT = "Audit a clone that contains the tags and their history (`git fetch --tags --unshallow`)."
 _READABLE = "Make it readable for the user who runs the audit."
@@ -139,7 +136,7 @@ def _collect_repository(
     changelog_cache = ChangelogCache(declared_dialect=declared.dialect)
     folders = list(_folders(locations, paths, reader, declared, changelog_cache))
     readings = Readings()
-    since = _period_start(context)
+    since = context.period_start()
     releases = _releases(place, context, since)
     pasts = FolderHistories(History(releases, readings, since, changelog_cache), [folder.path for folder in folders])
     for folder in folders:
@@ -251,26 +248,13 @@ def _is_unclear(folder: Folder) -> bool:
     return any(step.troubles for step in folder.steps)
 
 
-def _period_start(context: CollectContext) -> int:
-    """Return the start of the audit period, in seconds since 1970. Without a configured period, it starts PERIOD days
-    before the audit."""
-    if context.period is not None:
-        return int(datetime.fromisoformat(context.period.start).timestamp())
-    return _now(context) - PERIOD * 86_400
-
-
-def _now(context: CollectContext) -> int:
-    """Return the time of the audit in seconds since 1970, 0 if it is not set."""
-    return int(datetime.fromisoformat(context.as_of).timestamp()) if context.as_of else 0
-
-
 def _releases(place: RepositoryRoot, context: CollectContext, since: int) -> Releases:
     root = git_root(place.root)
     inner = "" if root is None else Path(os.path.relpath(place.root.resolve(), root)).as_posix()
     names = frozenset(
         name.lower() for name in (*place.name.split("/"), *(inner.split("/") if inner != "." else ())) if name
     )
-    return Releases(root, "" if inner in {"", "."} else inner + "/", names, _now(context), since)
+    return Releases(root, "" if inner in {"", "."} else inner + "/", names, context.time(), since)
 
 
 def _folders(

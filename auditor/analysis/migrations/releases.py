@@ -15,6 +15,7 @@ from typing import Any, BinaryIO
 
 from auditor.analysis.migrations.deployment_tags import find_other_tags
 from auditor.analysis.migrations.dumps import MAX_DUMP
+from auditor.readers import inputs
 from auditor.readers.git.checkout import find_default_branch
 from auditor.readers.git.tags import list_tags
 from auditor.readers.text.files import Unreadable
@@ -363,10 +364,12 @@ class Releases:
         except Unreadable:
             raise
         except KeyError:
+            inputs.prevent_reuse()
             raise Unreadable(f"the object {identity[:12]} is missing, as in a partial clone") from None
         except Exception as error:  # dulwich raises various errors for a damaged repository
             if isinstance(error, zlib.error) and "maximum size" in str(error):
                 raise TooLarge(f"the object {identity[:12]} is larger than {MAX_OBJECT // 1024} KiB") from None
+            inputs.prevent_reuse()
             raise Unreadable(f"the object {identity[:12]} cannot be read: {type(error).__name__}") from None
         if kind and entry[0] != kind:
             raise Unreadable(f"the object {identity[:12]} is not a {_KINDS[kind]}")

@@ -34,7 +34,7 @@ def repository_archive(repository: GithubRepository) -> Archive:
     RequestError."""
     commit = repository.head
     file_hashes = _list_files(repository) if commit else {}
-    if commit:
+    if commit and f"{repository.name}@{commit}" not in repository.api.context.reusable_commits:
         repository.api.archive(repository.name, commit)
     page = repository.page()
     address = urlsplit(page)

@@ -13,6 +13,7 @@ import sys
 import tempfile
 import threading
 import time
+import zlib
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -21,6 +22,7 @@ from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm import sdk_process, worker
 from auditor.collectors.helm.chart import ChartFiles
 from auditor.collectors.helm.sdk_process import HelmExited
+from auditor.readers import inputs
 from auditor.readers.text import memo, redact
 
 KUBERNETES_VERSION = "v1.36.0"
@@ -32,6 +34,8 @@ HINT_EXECUTABLE = "Put the `helm` executable on the PATH."
 _TEMPLATE_LINE = re.compile(
     r"(?P<template>[\w.+-]{1,200}(?:/[\w.+-]{1,200}){0,12}/templates/[\w./+-]{1,300}?):(?P<line>\d{1,7})\b"
 )
+_CLOCK = re.compile(rb"(?:^|[\s(|-])(?:now|ago)(?:$|[\s)|.])")
+_MAX_SEARCHED = 32 * 1024 * 1024
 _SOURCE_COMMENT = re.compile(r"^---\n# Source: ([^\n]{1,500})\n", re.MULTILINE)
 
 
@@ -93,9 +97,33 @@ def render(request: Request) -> RenderResult:
     """Render a chart, or return the result of an earlier equal request. Raises RenderError."""
     cache: dict[str, RenderResult] = memo.get_cache("renderings")
     key = _cache_key(request)
+    inputs.depend_on("program", "helm")
+    if inputs.state.recorder is not None and any(_reads_clock(data) for _, data in request.chart.all_files()) | any(
+        _reads_clock(text.encode(errors="replace")) for text in request.values
+    ):
+        inputs.prevent_reuse()
     if key not in cache:
-        cache[key] = _render_uncached(request)
+        try:
+            with inputs.unrecorded():  # the result depends only on the request and on the version of Helm
+                cache[key] = _render_uncached(request)
+        except RenderError as error:
+            if not (error.template or error.not_installed):  # such as a timeout
+                inputs.prevent_reuse()
+            raise
     return cache[key]
+
+
+def _reads_clock(data: bytes) -> bool:
+    """Return whether a template, or an archive of templates, may use the current time."""
+    if data.startswith(b"\x1f\x8b"):
+        decompressor = zlib.decompressobj(wbits=31)
+        try:
+            data = decompressor.decompress(data, _MAX_SEARCHED)
+        except zlib.error:
+            return False
+        if not decompressor.eof or b".tgz\0" in data:
+            return True
+    return any(_CLOCK.search(action.partition(b"}}")[0]) for action in data.split(b"{{")[1:])
 
 
 def _cache_key(request: Request) -> str:

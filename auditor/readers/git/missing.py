@@ -7,6 +7,7 @@ import os
 from collections.abc import Iterator
 from pathlib import Path
 
+from auditor.readers import inputs
 from auditor.readers.git.remotes import remote_name
 from auditor.readers.git.repository import find_common_folder, find_git_folder, git_info, parse_config, read_text
 from auditor.readers.text.files import PRUNED, Unreadable, git_root
@@ -92,6 +93,7 @@ def _index_time(root: Path) -> int:
                     (section, key, value.lower() in {"true", "yes", "on", "1"}) == ("core", "sparsecheckout", True)
                     for section, key, value in parse_config(read_text(folder / name, _MAX_CONFIG))
                 ):
+                    inputs.prevent_reuse()  # `_omitted_files` does not read the index each time
                     return (git_folder / "index").stat().st_mtime_ns
     except (Unreadable, OSError):
         pass

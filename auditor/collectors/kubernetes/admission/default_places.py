@@ -4,17 +4,13 @@ from __future__ import annotations
 
 from auditor.collectors.kubernetes.engines import ENGINES, KYVERNO
 from auditor.evidence.context import CollectContext
-from auditor.model.place import At, Source, source_id
+from auditor.model.place import At, source_id
 
 
 def default_location(context: CollectContext, engine: str = KYVERNO) -> At:
     """Return the location for a default of an admission controller."""
     uri = f"defaults of {ENGINES[engine]}"
-    identity = source_id("default:" + uri)
-    context.ledger.add(
-        identity, Source(uri=uri, kind="default", collector=context.collector, read_at=context.as_of, status="assumed")
-    )
-    return At(source=identity)
+    return context.assumed_source(source_id("default:" + uri), uri, "default")
 
 
 def declared_location(context: CollectContext, *names: str) -> At:
@@ -23,15 +19,4 @@ def declared_location(context: CollectContext, *names: str) -> At:
     for name in names:
         if name in context.scope.places:
             return context.scope.places[name]
-    identity = source_id("configuration")
-    context.ledger.add(
-        identity,
-        Source(
-            uri="configuration",
-            kind="configuration",
-            collector=context.collector,
-            read_at=context.as_of,
-            status="assumed",
-        ),
-    )
-    return At(source=identity)
+    return context.assumed_source(source_id("configuration"), "configuration", "configuration")

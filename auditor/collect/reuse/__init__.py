@@ -1,0 +1,189 @@
+"""Reuse what the collectors of files yielded in the previous audit.
+
+Each collector is divided into parts, usually one for each repository. While a part is read, `recording` notes each
+input that it uses: files, folders, links, other repositories, fields of the context, comparisons with the date. The next
+audit determines the same inputs again (`outcomes`), and reads the part only if one of them differs. Times of files are
+never compared, so the entries remain valid in new clones and in other folders.
+"""
+
+from __future__ import annotations
+
+import functools
+import logging
+from collections.abc import Iterator
+from typing import Any
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor import collectors
+from auditor.collect import parallel, unread_files
+from auditor.collect.document import repository_folders
+from auditor.collect.reuse import file_access
+from auditor.collect.reuse.entries import Entries, Entry
+from auditor.collect.reuse.outcomes import Folder, Outcomes
+from auditor.collect.reuse.recording import Recording
+from auditor.collect.runner import EvidenceBuilder, Task
+from auditor.errors import WorkerError
+from auditor.evidence.context import CollectContext
+from auditor.evidence.reuse import RunCache
+from auditor.workers import Workers
+
+log = logging.getLogger("auditor")
+
+
+class _Work(Struct, frozen=True):
+    """What a process needs to read a part."""
+
+    collector: str
+    """"" to list the files that no collector reads. `options` are then the arguments of `UnreadFiles.add_checkout`."""
+    options: Any
+
+
+class _Part(Struct):
+    repository: str
+    """"" if the part does not belong to one repository."""
+    work: _Work
+    key: bytes
+    entry: Entry | None
+    is_reused: bool
+
+
+class Reuse:
+    """Reads the parts that have changed, and takes the others from the cache."""
+
+    def __init__(self, cache: RunCache, context: CollectContext, workers: Workers) -> None:
+        self.folder = Folder(context)
+        self.entries = Entries(cache, self.folder)
+        self.repositories: dict[str, bool] = {}
+        """Name -> whether all of its parts were reused."""
+        self._workers = workers
+        self._names = frozenset(place.name for place in context.places)
+
+    def read(self, tasks: list[Task], context: CollectContext, gathered: EvidenceBuilder) -> None:
+        """Run collectors in order, and list the files that none of them reads. Raises ConfigurationError."""
+        early = parallel.independent_tasks(tasks, context)
+        outcomes = Outcomes(context, self.folder)
+        parts = {id(task): self._parts(task, context, outcomes) for task in early}
+        unread = self._unread_parts(context, outcomes)
+        self._read_on_workers([*(part for some in parts.values() for part in some), *unread], early, context)
+        for task in tasks:
+            context.progress(task.name)
+            if task.reads_server:
+                gathered.run(task, context)
+                continue
+            prepared = gathered.prepare(task, context)
+            own = parts.pop(id(task), None) or self._parts(task, prepared, Outcomes(prepared, self.folder))
+            self._add(task, own, prepared, gathered)
+        for part in unread:
+            if (entry := self._entry(part, context)) is not None:
+                entry.add_to(gathered)
+
+    def count(self, repository: str, *, is_reused: bool) -> None:
+        """Count a part of a repository."""
+        self.repositories[repository] = self.repositories.get(repository, True) and is_reused
+
+    def summary(self) -> str:
+        """Return how many repositories were reused, "" if none was."""
+        reused, total = sum(self.repositories.values()), len(self.repositories)
+        return f"Reused {reused:,} of {total:,} {'repository' if total == 1 else 'repositories'}." if reused else ""
+
+    def _parts(self, task: Task, context: CollectContext, outcomes: Outcomes) -> list[_Part]:
+        return [self._find(name, _Work(task.name, part.options), outcomes) for name, part in task.divide(context)]
+
+    def _unread_parts(self, context: CollectContext, outcomes: Outcomes) -> list[_Part]:
+        checkouts = unread_files.list_checkouts(context, repository_folders(context))
+        return [self._find("", _Work("", checkout), outcomes) for checkout in checkouts]
+
+    def _find(self, repository: str, work: _Work, outcomes: Outcomes) -> _Part:
+        """Return a part, with its entry if its inputs are unchanged."""
+        key = self.entries.key(work)
+        entry = self.entries.find(key)
+        if entry is None or entry.inputs is None or not entry.inputs.is_current(outcomes, self.folder):
+            return _Part(repository, work, key, None, is_reused=False)
+        return _Part(repository, work, key, entry, is_reused=True)
+
+    def _read_on_workers(self, parts: list[_Part], tasks: list[Task], context: CollectContext) -> None:
+        """Read the changed parts, if there are enough for other processes. Those that fail remain unread."""
+        changed = [part for part in parts if part.entry is None]
+        jobs = parallel.useful_jobs(self._workers, len({part.repository for part in changed} - {""}))
+        if not jobs or not changed:
+            return
+        context.progress(", ".join(dict.fromkeys(task.name for task in tasks)))
+        entries: Iterator[Entry | None] = parallel.read_parts(
+            _read_part,
+            [(self.folder, part.work) for part in changed],
+            context,
+            self._workers,
+            tasks,
+            jobs=jobs,
+            is_long=lambda part: _is_undivided(part[1]),
+        )
+        try:
+            for part, entry in zip(changed, entries, strict=True):
+                part.entry = entry
+        except WorkerError:
+            raise
+        except Exception as error:  # this process reads the rest and reports the first error
+            log.info("read again by one process: %s", type(error).__name__)
+
+    def _add(self, task: Task, parts: list[_Part], context: CollectContext, gathered: EvidenceBuilder) -> None:
+        """Add the output of a task. After an error or a conflict, run it undivided, so that it is reported as usual."""
+        entries = [entry for part in parts if (entry := self._entry(part, context)) is not None]
+        hashes: dict[str, str] = {}
+        is_usable = len(entries) == len(parts) and all(
+            context.ledger.can_add(entry.sources, hashes) for entry in entries
+        )
+        for entry in entries if is_usable else ():
+            context.ledger.add_excerpts(entry.sources, context.root, context.as_of)
+            if not entry.add_to(gathered):
+                is_usable = False
+                break
+        if not is_usable:
+            gathered.run_prepared(task, context)
+        for part in parts:
+            if part.repository in self._names:
+                self.count(part.repository, is_reused=part.is_reused and is_usable)
+
+    def _entry(self, part: _Part, context: CollectContext) -> Entry | None:
+        """Return the output of a part, and keep it for the next audit. None after an error."""
+        entry = part.entry
+        if part.is_reused and entry is not None and entry.inputs is not None:
+            if entry.inputs.has_same_hosted_files(context):
+                self.entries.keep(part.key)
+                return entry
+            entry, part.is_reused = None, False
+        if entry is None:
+            log.debug("read %s of %s", part.work.collector or "other files", part.repository or "all repositories")
+            entry = _read_part(context, (self.folder, part.work))
+        if entry is not None:
+            self.entries.add(part.key, entry)
+        return entry
+
+
+@functools.cache
+def _load(name: str) -> collectors.Collector:
+    return collectors.load(name)
+
+
+def _is_undivided(work: _Work) -> bool:
+    return bool(work.collector) and _load(work.collector).divide is None
+
+
+def _read_part(context: CollectContext, part: tuple[Folder, _Work]) -> Entry | None:
+    """Read a part and record its inputs. Return None after an internal error."""
+    folder, work = part
+    recording = Recording(Outcomes(context, folder), folder, context)
+    observed = recording.observe(replace(context.separate(), collector=work.collector))
+    if not work.collector:
+        unread = unread_files.UnreadFiles()
+        with file_access.watch(recording):
+            unread.add_checkout(*work.options, observed.products)
+        return Entry(recording.finish(), unread=unread)
+    gathered, task = EvidenceBuilder(), Task(collectors.load(work.collector), work.options)
+    recording.add("field", "pages")
+    if task.collector.JOINT:  # the name of the folder can indicate that it contains environments
+        recording.add("field", "root")
+    with file_access.watch(recording):
+        gathered.run_prepared(task, observed)
+    return Entry.of(gathered, recording.finish(), observed.ledger.to_excerpts())

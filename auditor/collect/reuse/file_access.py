@@ -1,0 +1,76 @@
+"""Report each access to the file system to the active recorder, whichever module or library makes it.
+
+Python raises audit events when code opens a file, lists a folder, starts a process or connects to a server. It has none
+for `stat` and `readlink`, so these functions of `os` are wrapped while a recorder is active.
+"""
+
+from __future__ import annotations
+
+import functools
+import os
+import sys
+import threading
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from typing import Any
+
+from auditor.readers import inputs
+from auditor.readers.inputs import FileQuery
+
+IS_SUPPORTED = os.name == "posix"
+"""On Windows, `os.path` does not use the wrapped functions."""
+_WRAPPED: dict[str, FileQuery] = {"stat": "stat", "lstat": "lstat", "readlink": "link"}
+_EVENTS: dict[str, FileQuery] = {"open": "content", "os.scandir": "list", "os.listdir": "list"}
+_GLOBS = {"pathlib.Path.glob": "", "pathlib.Path.rglob": "**/"}
+_UNREPEATABLE = frozenset({"subprocess.Popen", "os.system", "os.posix_spawn", "os.fork", "socket.connect"})
+_WATCHED = frozenset({*_EVENTS, *_GLOBS, *_UNREPEATABLE})
+_lock = threading.RLock()
+
+
+@contextmanager
+def watch(recorder: inputs.Recorder) -> Iterator[None]:
+    """Report the file access of this thread. Other threads that call this function wait."""
+    with _lock:
+        _add_hook()
+        originals = {name: getattr(os, name) for name in _WRAPPED}
+        try:
+            for name, function in originals.items():
+                setattr(os, name, _wrap(function, _WRAPPED[name]))
+            with inputs.recorded_by(recorder):
+                yield
+        finally:
+            for name, function in originals.items():
+                setattr(os, name, function)
+
+
+@functools.cache
+def _add_hook() -> None:
+    sys.addaudithook(_on_event)
+
+
+def _wrap(function: Callable[..., Any], query: FileQuery) -> Callable[..., Any]:
+    def wrapper(path: Any, **options: Any) -> Any:
+        if inputs.state.recorder is not None:
+            if options.get("dir_fd") is not None:
+                inputs.prevent_reuse()
+            _report(query if options.get("follow_symlinks", True) else "lstat", path)
+        return function(path, **options)
+
+    return wrapper
+
+
+def _on_event(event: str, arguments: tuple[Any, ...]) -> None:
+    if event not in _WATCHED or inputs.state.recorder is None:
+        return
+    if event in _UNREPEATABLE:
+        inputs.prevent_reuse()
+    elif event in _GLOBS:
+        _report("glob", arguments[0], f"{_GLOBS[event]}{arguments[1]}")
+    elif not sys._getframe(1).f_code.co_filename.startswith("<frozen importlib"):  # noqa: SLF001 - imports are no input
+        _report(_EVENTS[event], "." if arguments[0] is None else arguments[0])
+
+
+def _report(query: FileQuery, path: Any, detail: str = "") -> None:
+    if not isinstance(path, int):  # a descriptor was reported when it was opened
+        name = os.fsdecode(path)
+        inputs.depend_on(query, name if name.startswith("/") else f"{os.getcwd()}/{name}", detail)  # noqa: PTH109

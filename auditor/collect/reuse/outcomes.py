@@ -1,0 +1,191 @@
+"""Determine the current value of each input of a collector, in a form that does not depend on the audited folder."""
+
+from __future__ import annotations
+
+import functools
+import hashlib
+import os
+import shutil
+import stat
+from collections.abc import Callable, Iterable
+from pathlib import Path
+from typing import Any
+
+import msgspec
+from msgspec.structs import replace
+
+from auditor.analysis.production.names import ENVIRONMENT_PARENTS
+from auditor.evidence.context import CollectContext
+from auditor.readers.git.commits import find_objects
+from auditor.readers.git.repository import parse_config
+from auditor.readers.text.files import Unreadable, git_root
+
+MAX_HASHED = 64 * 1024 * 1024
+"""Bytes of the largest file that is compared. Collectors do not read files of this size."""
+_GIT_CONFIG = "/.git/config"
+_UNUSED_GIT_SECTIONS = frozenset({"http", "credential", "includeif", "gc", "maintenance", "user", "branch", "safe"})
+"""No collector uses these settings, and CI systems write other values into each clone."""
+
+Input = tuple[str, str, str]
+"""The type of a query, its subject, and details. A path as subject is relative to `Folder.base` if it is inside."""
+
+
+class Folder:
+    """The location of an audit. `base` is the innermost folder that contains the configuration and all repositories."""
+
+    def __init__(self, context: CollectContext) -> None:
+        self.root = str(context.root.absolute())
+        self.base = os.path.commonpath([self.root, *(os.path.normpath(p.codeowners_root) for p in context.places)])
+        self._start = os.path.join(self.base, "")  # noqa: PTH118
+        self._names = (os.fsencode(self.base), os.fsencode(f"../{Path(self.base).name}"))
+
+    def relative(self, path: str) -> str:
+        """Return a path from `base`, or the absolute path if it is outside. `..` remains, because of symbolic links."""
+        return "." if path == self.base else path.removeprefix(self._start) or "."
+
+    def absolute(self, path: str) -> str:
+        """Return the absolute path for a result of `relative`."""
+        return self.base if path == "." else path if path.startswith("/") else self._start + path
+
+    def is_above(self, path: str) -> bool:
+        """Return whether a path is a folder that contains `base`, or Git data there. `layout` covers these paths."""
+        return self._start.startswith(path.removesuffix("/HEAD").removesuffix("/.git").rstrip("/") + "/")
+
+    def is_named_in(self, data: bytes) -> bool:
+        """Return whether a text may refer to `base` by its name, so that it has another meaning in another folder."""
+        return self._names[0] in data or self._names[1] in data
+
+    def layout(self) -> tuple[str, ...]:
+        """Return everything about the location that affects all collectors."""
+        real, top = os.path.realpath(self.root), git_root(Path(self.base))
+        return (
+            self.relative(self.root),
+            "" if real == self.root else f"{self.root}\0{real}",
+            "" if top is None else os.path.relpath(top, self.base),
+        )
+
+    def encode(self, value: object) -> bytes:
+        """Return the JSON of options or of a part of the context, with relative paths. Raises TypeError and ValueError."""
+        return msgspec.json.encode(value, enc_hook=self._encode_path, order="deterministic")
+
+    def _encode_path(self, path: object) -> str:
+        if not isinstance(path, Path):
+            raise TypeError(type(path).__name__)
+        return ascii(self.relative(str(path.absolute())))
+
+
+class Outcomes:
+    """The values of inputs for one context."""
+
+    def __init__(self, context: CollectContext, folder: Folder) -> None:
+        self._context, self._folder = context, folder
+        self._fields: dict[str, bytes] = {}
+        self._of_files: dict[str, Callable[[str, str], object]] = {
+            "stat": lambda path, _: _status(os.stat(path), path),  # noqa: PTH116 - there are many
+            "lstat": lambda path, _: _status(os.lstat(path), path),
+            "link": lambda path, _: self._hash(os.readlink(os.fsencode(path))),  # noqa: PTH115
+            "list": lambda path, _: _list(path),
+            "content": lambda path, _: self._content(path),
+            "glob": lambda path, pattern: sorted(folder.relative(str(match)) for match in Path(path).glob(pattern)),
+            "objects": lambda path, prefix: find_objects(Path(path), prefix),
+            "place": lambda path, _: folder.encode(context.place_of(Path(path))),
+        }
+        self._of_context: dict[str, Callable[[str, str], object]] = {
+            "checkout": lambda name, _: folder.encode(context.find_checkout(name)),
+            "field": lambda name, _: self._field(name),
+            "deployed": lambda chart, _: folder.encode(context.deployed(chart)),
+            "time": self._compare_time,
+            "program": lambda name, _: _hash_program(shutil.which(name)),
+        }
+
+    def of(self, item: Input) -> object:
+        """Return the value of an input. Raises TypeError if it cannot be compared."""
+        query, subject, detail = item
+        try:
+            if (function := self._of_files.get(query)) is not None:
+                return function(self._folder.absolute(subject), detail)
+            return self._of_context[query](subject, detail)
+        except OSError as error:
+            return error.errno
+        except (ValueError, NotImplementedError, RuntimeError) as error:
+            raise TypeError(type(error).__name__) from None
+
+    def _content(self, path: str) -> object:
+        descriptor = os.open(path, os.O_RDONLY | os.O_NONBLOCK | os.O_CLOEXEC)
+        try:
+            status = os.fstat(descriptor)
+            if not stat.S_ISREG(status.st_mode):
+                return _status(status, path)
+            if status.st_size > MAX_HASHED:
+                raise TypeError("a large file")
+            with open(descriptor, "rb", buffering=0, closefd=False) as file:
+                data = file.read()
+        finally:
+            os.close(descriptor)
+        return self._hash(_used_git_settings(data) if path.endswith(_GIT_CONFIG) else data)
+
+    def _hash(self, data: bytes) -> object:
+        return hashlib.sha256(data).digest(), self._folder.base if self._folder.is_named_in(data) else ""
+
+    def _field(self, name: str) -> bytes:
+        if name not in self._fields:
+            self._fields[name] = hashlib.sha256(self._folder.encode(self._field_value(name))).digest()
+        return self._fields[name]
+
+    def _field_value(self, name: str) -> Any:
+        context = self._context
+        match name:
+            case "scope":  # the lines of its settings change when a repository is added to auditor.yaml
+                return replace(context.scope, places={})
+            case "scope.places":
+                return context.scope.places
+            case "answers":
+                return context.answers.replay
+            case "file_server":
+                return context.file_server is None
+            case "root":
+                return context.root.name in ENVIRONMENT_PARENTS, context.root.name == "helmfile.d"
+        return getattr(context, name)
+
+    def _compare_time(self, field: str, seconds: str) -> object:
+        start, now = self._context.period_start(), self._context.time()
+        difference = int(now if field == "as_of" else start) - int(seconds)
+        return (difference > 0) - (difference < 0)
+
+
+def digest(values: Iterable[object]) -> bytes:
+    """Return the hash of the values of several inputs."""
+    return hashlib.sha256(ascii(list(values)).encode()).digest()
+
+
+def _status(status: os.stat_result, path: str) -> object:
+    """Return the type of a file, its size, and whether it is executable. Times and owners differ in each clone."""
+    if stat.S_ISREG(status.st_mode) and not path.endswith(_GIT_CONFIG):
+        return status.st_size, status.st_mode & stat.S_IXUSR
+    return stat.filemode(status.st_mode)[0]
+
+
+def _list(path: str) -> object:
+    with os.scandir(path) as entries:
+        return sorted((entry.name, entry.is_symlink(), entry.is_dir(), entry.is_file()) for entry in entries)
+
+
+def _used_git_settings(data: bytes) -> bytes:
+    try:
+        settings = parse_config(data.decode())
+    except (Unreadable, UnicodeDecodeError):
+        return data
+    return repr([item for item in settings if item[0].partition(".")[0] not in _UNUSED_GIT_SECTIONS]).encode()
+
+
+def _hash_program(path: str | None) -> bytes:
+    if path is None:
+        return b""
+    status = Path(path).stat()
+    return _hash_file(path, status.st_ino, status.st_ctime_ns)
+
+
+@functools.lru_cache(maxsize=4)
+def _hash_file(path: str, *_version: int) -> bytes:
+    with Path(path).open("rb") as file:
+        return hashlib.file_digest(file, "sha256").digest()

@@ -1,0 +1,189 @@
+"""Record the inputs of a collector while it runs, and check later whether they are unchanged."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+import sys
+from pathlib import Path
+from typing import Any, get_args
+
+from msgspec import Struct
+from msgspec.structs import asdict, replace
+
+import auditor
+from auditor.collect.reuse.outcomes import Folder, Input, Outcomes, digest
+from auditor.evidence.context import ChartDeployment, CollectContext, HostedFile, RepositoryRoot
+from auditor.model.place import At, Source
+from auditor.readers import inputs
+from auditor.readers.inputs import FileQuery, Query
+from auditor.readers.text.files import Unreadable
+
+PATH_QUERIES = frozenset({*get_args(FileQuery), "place"})
+_GIT_OBJECTS = re.compile(r"/\.git/(?!(?:.*/)?refs/)(?:modules/.+/|worktrees/[^/]+/\.\./\.\./)?objects(?:/|$)")
+"""Objects are named by their content, so the references that lead to them cover them. Packs differ in each clone."""
+_CODE = tuple(
+    f"{folder}/"
+    for folder in (Path(auditor.__file__).parent, *filter(None, sys.path))
+    if Path(folder).name in {"auditor", "site-packages", "dist-packages"}
+)
+"""Folders with the data files of this build and its libraries."""
+_NOT_INPUTS = {"root", "ledger", "collector", "progress", "share", "render_chart", "deployed"}
+_INPUT_FIELDS = frozenset(name for name in CollectContext.__struct_fields__ if name[0] != "_") - _NOT_INPUTS
+
+
+class Inputs(Struct, frozen=True, array_like=True):
+    """Everything that a result depends on."""
+
+    queries: list[Input]
+    digest: bytes
+    """Hash of their outcomes."""
+    hosted_files: list[tuple[str, str, str, str, bytes]]
+    """Collector, repository, reference, path and hash of each file that was requested from the file server, in order."""
+    folder: str
+    """The only audited folder in which the result is valid, "" for any."""
+
+    def is_current(self, outcomes: Outcomes, folder: Folder) -> bool:
+        """Return whether the inputs are unchanged, except for `hosted_files`."""
+        try:
+            return self.folder in {"", folder.root} and digest(map(outcomes.of, self.queries)) == self.digest
+        except TypeError:
+            return False
+
+    def has_same_hosted_files(self, context: CollectContext) -> bool:
+        """Request the files as the collector did, which records the responses. Return whether they are unchanged."""
+        return all(
+            _hash_hosted(_request(replace(context, collector=collector), repository, ref, path)) == expected
+            for collector, repository, ref, path, expected in self.hosted_files
+        )
+
+
+class Recording:
+    """The inputs of one result.
+
+    `server_context` requests files of other repositories, and records the responses, which are never reused.
+    `ignored`: types of queries that the key of the result covers.
+    """
+
+    def __init__(
+        self, outcomes: Outcomes, folder: Folder, server_context: CollectContext, ignored: frozenset[str] = frozenset()
+    ) -> None:
+        self.is_repeatable = True
+        self._outcomes, self._folder, self._server_context, self._ignored = outcomes, folder, server_context, ignored
+        self._seen: set[Input] = set()
+        self._values: dict[Input, object] = {}
+        self._hosted_files: list[tuple[str, str, str, str, bytes]] = []
+        self._is_pinned = False
+
+    def add(self, query: Query, subject: str, detail: str = "") -> None:
+        """Record an input with its current value."""
+        item: Input = (query, subject, detail)
+        if item in self._seen or query in self._ignored:
+            return
+        self._seen.add(item)
+        if query in PATH_QUERIES:
+            if query != "objects" and _GIT_OBJECTS.search(subject):
+                return
+            item = (query, self._folder.relative(subject), detail)
+            if item[1].startswith("/"):
+                if subject.startswith(_CODE) or (query in {"stat", "lstat"} and self._folder.is_above(subject)):
+                    return
+                self._is_pinned = True
+        with inputs.unrecorded():
+            try:
+                self._values[item] = self._outcomes.of(item)
+            except TypeError:
+                self.is_repeatable = False
+
+    def observe(self, context: CollectContext) -> CollectContext:
+        """Return a context that reports what a collector uses of it."""
+
+        def deployed(chart: str) -> list[ChartDeployment]:
+            inputs.depend_on("deployed", chart)
+            return context.deployed(chart)
+
+        observed = {
+            "scope": replace(context.scope, places=_ObservedLocations(context.scope.places)),
+            "deployed": deployed,
+            "file_server": None if context.file_server is None else self,
+        }
+        return _ObservedContext(**(asdict(context) | observed))
+
+    def read(self, repository: str, ref: str, path: str, context: CollectContext) -> HostedFile | None:
+        """See FileServer."""
+        with inputs.unrecorded():
+            file = _request(replace(self._server_context, collector=context.collector), repository, ref, path)
+        self._hosted_files.append((context.collector, repository, ref, path, _hash_hosted(file)))
+        if isinstance(file, Unreadable):
+            raise file
+        return file
+
+    def find_immutable_release(self, repository: str, tag: str, context: CollectContext) -> At | None:
+        """See FileServer."""
+        self.is_repeatable, server = False, self._server_context.file_server
+        return None if server is None else server.find_immutable_release(repository, tag, context)
+
+    def finish(self) -> Inputs | None:
+        """Return the inputs. None if the result cannot be reused, also because a file changed while it was read."""
+        folder = self._folder.root if self._is_pinned else ""
+        recorded = Inputs(list(self._values), digest(self._values.values()), self._hosted_files, folder)
+        return recorded if self.is_repeatable and recorded.is_current(self._outcomes, self._folder) else None
+
+
+class _ObservedContext(CollectContext, frozen=True):
+    """Each field that a collector reads is an input. A method that selects from a field reports only the selection."""
+
+    def __getattribute__(self, name: str) -> Any:
+        if name in _INPUT_FIELDS:
+            inputs.depend_on("field", name)
+        return object.__getattribute__(self, name)
+
+    def place_of(self, path: Path) -> RepositoryRoot:
+        inputs.depend_on("place", str(path.absolute()))
+        with inputs.unrecorded():
+            return super().place_of(path)
+
+    def find_checkout(self, name: str) -> RepositoryRoot | None:
+        inputs.depend_on("checkout", name)
+        with inputs.unrecorded():
+            return super().find_checkout(name)
+
+    def time(self) -> inputs.Moment:
+        with inputs.unrecorded():
+            return super().time()
+
+    def period_start(self) -> inputs.Moment:
+        with inputs.unrecorded():
+            return super().period_start()
+
+    def _source(self, *arguments: Any, **fields: Any) -> Source:
+        with inputs.unrecorded():  # `read_at` is replaced when the source is reused
+            return super()._source(*arguments, **fields)
+
+
+class _ObservedLocations(dict[str, At]):
+    """The locations of the settings in `scope`."""
+
+
+def _observed_method(name: str) -> Any:
+    def method(self: _ObservedLocations, *arguments: Any) -> Any:
+        inputs.depend_on("field", "scope.places")
+        return getattr(dict, name)(self, *arguments)
+
+    return method
+
+
+for _name in ("__contains__", "__getitem__", "__iter__", "__len__", "get", "items", "keys", "values"):
+    setattr(_ObservedLocations, _name, _observed_method(_name))
+
+
+def _request(context: CollectContext, repository: str, ref: str, path: str) -> HostedFile | Unreadable | None:
+    assert context.file_server is not None
+    try:
+        return context.file_server.read(repository, ref, path, context)
+    except Unreadable as error:
+        return error
+
+
+def _hash_hosted(file: HostedFile | Unreadable | None) -> bytes:
+    return hashlib.sha256(ascii((file.reason, file.hint) if isinstance(file, Unreadable) else file).encode()).digest()

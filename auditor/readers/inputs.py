@@ -1,0 +1,98 @@
+"""Declare what a result depends on, so that a later audit can decide whether to reuse it.
+
+`collect/reuse` detects access to files and to the context by itself. Code needs this module only for other inputs.
+Unless a recorder is active, the functions do nothing.
+"""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager
+from typing import Literal, Protocol
+
+FileQuery = Literal["stat", "lstat", "link", "list", "content", "glob", "objects"]
+Query = FileQuery | Literal["place", "checkout", "field", "deployed", "time", "program"]
+"""The types of inputs. `collect/reuse/outcomes.py` describes each."""
+
+
+class Recorder(Protocol):
+    """Receives the inputs of one result."""
+
+    is_repeatable: bool
+
+    def add(self, query: Query, subject: str, detail: str = "") -> None:
+        """Record an input."""
+
+
+class _State(threading.local):
+    recorder: Recorder | None = None
+
+
+state = _State()
+
+
+@contextmanager
+def recorded_by(recorder: Recorder | None) -> Iterator[None]:
+    """Pass the inputs of this thread to a recorder."""
+    previous, state.recorder = state.recorder, recorder
+    try:
+        yield
+    finally:
+        state.recorder = previous
+
+
+def unrecorded() -> AbstractContextManager[None]:
+    """Return a context for code whose inputs the caller declares."""
+    return recorded_by(None)
+
+
+def depend_on(query: Query, subject: str, detail: str = "") -> None:
+    """Declare an input."""
+    if state.recorder is not None:
+        state.recorder.add(query, subject, detail)
+
+
+def prevent_reuse() -> None:
+    """Declare that the same inputs can give another result."""
+    if state.recorder is not None:
+        state.recorder.is_repeatable = False
+
+
+class Moment(int):
+    """A time that moves with the date of the audit, in seconds since 1970.
+
+    A result depends only on the comparisons with it, so it remains valid until one of them changes. Use it only to
+    compare, and to subtract a duration.
+    """
+
+    field: str
+    """The field of the context that it is derived from: `as_of` or `period`."""
+    before: int
+    """Seconds between this time and the time in the field."""
+
+    @classmethod
+    def of(cls, seconds: int, field: str, before: int = 0) -> Moment:
+        """Return the time `before` seconds earlier than `seconds`, which is the time in `field`."""
+        moment = cls(seconds - before)
+        moment.field, moment.before = field, before
+        return moment
+
+    def __sub__(self, seconds: int) -> Moment:
+        return Moment.of(int(self) + self.before, self.field, self.before + seconds)
+
+    def _compare(self, other: int) -> int:
+        depend_on("time", self.field, str(int(other) + self.before))
+        return int(self) - int(other)
+
+    def __lt__(self, other: int) -> bool:
+        return self._compare(other) < 0
+
+    def __le__(self, other: int) -> bool:
+        return self._compare(other) <= 0
+
+    def __gt__(self, other: int) -> bool:
+        return self._compare(other) > 0
+
+    def __ge__(self, other: int) -> bool:
+        return self._compare(other) >= 0
