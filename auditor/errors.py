@@ -55,6 +55,9 @@ class PolicyError(AuditorError):
         super().__init__(f"{location}: {code}: {message}" if code else f"{location}: {message}")
         self.path, self.line, self.column, self.code, self.message = path, line, column, code, message
 
+    def __reduce__(self) -> tuple[object, ...]:
+        return type(self), (self.path, self.line, self.column, self.code, self.message), self.__dict__
+
 
 class AnnotationError(PolicyError):
     """METADATA that is missing, misplaced, incomplete or of the wrong type."""

@@ -7,7 +7,7 @@ from pathlib import Path
 import click
 from msgspec.structs import replace
 
-from auditor.cli import common, importing, output, publishing, running, storing
+from auditor.cli import common, importing, output, publishing, running, storing, workers
 from auditor.cli.alerting import Alerts
 from auditor.errors import StoreError
 from auditor.model.run import Run
@@ -19,6 +19,7 @@ from auditor.runs.store.cache import StoreCache
 @common.with_globals("config", "color", "no_progress", "offline", "replay", "record", "as_of", "engine")
 @common.option("--demo", is_flag=True, help="Evaluate the example organization.")
 @running.probe_option
+@workers.options
 @importing.option
 @storing.option
 @common.option("--no-reuse", is_flag=True, help="Read and evaluate all repositories, also those that did not change.")

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from auditor import collect as pipeline
 from auditor import evidence as documents
 from auditor.changes.check import Evaluator
-from auditor.cli import common, output, publishing, running
+from auditor.cli import common, output, publishing, running, workers
 from auditor.cli.reading import read_document, refuse_other
 from auditor.collect import baseline_evidence, cache
 from auditor.config import Configuration
@@ -48,6 +48,7 @@ from auditor.policy.library import Library
     help="Maximum age of the evidence file in days (default: 7). Older evidence gives unknown results.",
 )
 @common.option("--all", "everything", is_flag=True, help="Also report results that did not change.")
+@workers.jobs_option
 @publishing.option
 @running.report_options
 def command(
@@ -137,6 +138,7 @@ def _evaluation_steps(
             collector_cache=collector_cache,
             progress=lambda step: progress(f"Reading {step}"),
             earlier_evidence=earlier_evidence,
+            workers=workers.of_command(),
         )
 
     def evaluate_evidence(evidence: Evidence, library: Library) -> Report:

@@ -10,7 +10,7 @@ import msgspec
 
 from auditor import config
 from auditor import evidence as documents
-from auditor.cli import common, output, running
+from auditor.cli import common, output, running, workers
 from auditor.collect.runner import Task, create_tasks
 from auditor.errors import UsageError
 from auditor.evidence.compressed import encode
@@ -42,6 +42,7 @@ _URL_HINT = "Add `sources: {gocdnext: {url: https://HOST}}` to auditor.yaml, and
     help="Write only the users, groups and audit log of gocdnext, for `sources.gocdnext.admin_file`.",
 )
 @running.probe_option
+@workers.options
 @common.option("--demo", is_flag=True, help="Collect the evidence of the example organization.")
 def command(
     path: Path | None,

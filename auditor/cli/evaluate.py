@@ -9,7 +9,7 @@ import msgspec
 
 from auditor import config
 from auditor import evidence as documents
-from auditor.cli import common, output, running
+from auditor.cli import common, output, running, workers
 from auditor.cli.reading import read_document, refuse_other
 from auditor.collect import settings
 from auditor.errors import ConfigurationError, EvidenceError, UsageError
@@ -20,6 +20,7 @@ from auditor.policy.library import Library
 @click.command("evaluate")
 @click.argument("evidence", type=click.Path(path_type=Path, readable=False))
 @common.with_globals("config", "color", "no_progress", "offline", "as_of", "engine")
+@workers.options
 @output.all_controls
 @running.report_options
 def command(evidence: Path, everything: bool, formats: tuple[str, ...], **options: object) -> int:

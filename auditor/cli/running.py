@@ -12,7 +12,7 @@ import msgspec
 
 from auditor import collect as pipeline
 from auditor import config, package_data
-from auditor.cli import common, output
+from auditor.cli import common, output, workers
 from auditor.collect import settings
 from auditor.collect.runner import create_tasks
 from auditor.config import Configuration
@@ -204,6 +204,8 @@ def collect(
     If a server that auditor.yaml does not configure rejects the credentials, print a note and read only files.
     """
 
+    processes = workers.of_command()
+
     def read(configuration: Configuration, assumed: Sequence[Assumed]) -> Evidence:
         return pipeline.collect(
             configuration,
@@ -215,6 +217,7 @@ def collect(
             answers=common.response_store(),
             probe=probe,
             cache=cache,
+            workers=processes,
         )
 
     try:
@@ -246,6 +249,7 @@ def evaluate(
         engine=common.setting("engine"),
         progress=lambda step: progress(f"Evaluating {step}"),
         cache=cache,
+        workers=workers.of_command(),
     )
 
 

@@ -12,12 +12,16 @@ from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.policy.library import Library, aliases
 from auditor.policy.parameters import resolve
+from auditor.workers import Workers
 
 if TYPE_CHECKING:
     from auditor.policy.engine import Engine, Policies
     from auditor.policy.reused_answers import ReusingPolicies
 
 Progress = Callable[[str], None]
+
+CONTAINERS_PER_PROCESS = 5
+"""Repositories and clusters from which on it takes less time to start an engine than it saves."""
 
 
 class LoadedPolicies:
@@ -57,9 +61,10 @@ def evaluate(
     jobs: int = 0,
     progress: Progress = lambda _: None,
     cache: RunCache | None = None,
+    workers: Workers | None = None,
 ) -> Report:
     """Return the report of the evidence. With `cache`, the engine evaluates only what changed since the last call.
-    Raises PolicyError, EngineError."""
+    Raises PolicyError, EngineError, WorkerError."""
     from auditor.policy import assemble, missing_production
     from auditor.policy.baseline import with_baseline
     from auditor.policy.former_subjects import FormerSubjects
@@ -69,11 +74,25 @@ def evaluate(
     if loaded is None:
         with LoadedPolicies() as new:
             return evaluate(
-                evidence, library, loaded=new, engine=engine, timeout=timeout, jobs=jobs, progress=progress, cache=cache
+                evidence,
+                library,
+                loaded=new,
+                engine=engine,
+                timeout=timeout,
+                jobs=jobs,
+                progress=progress,
+                cache=cache,
+                workers=workers,
             )
     parameters = resolve(library.controls, evidence.configuration.controls.parameters)
     data = msgspec.json.encode({"parameters": parameters}, order="sorted")
     rego, policies = loaded.load(engine, library, data)
+    workers = workers or Workers()
+    jobs = jobs or workers.jobs_for(len(evidence.containers), CONTAINERS_PER_PROCESS)
+    if workers.scheduler:
+        from auditor.policy.engine.remote import RemotePolicies
+
+        policies = RemotePolicies(policies, rego, library.modules, data, workers)
     reusing = None if cache is None else _with_earlier_answers(policies, cache, rego, library, data)
     evaluation = ask(
         evidence,

@@ -161,7 +161,9 @@ def fold(control: Control, output: ControlOutput, index: EvidenceIndex) -> list[
     failures: dict[str, list[Failure]] = defaultdict(list)
     for failure in output.failures:
         failures[failure.subject].append(failure)
-    special = output.subjects if affecting.by_container else {*failures, *affecting.by_subject, *output.uncertain_passes}
+    special = (
+        output.subjects if affecting.by_container else {*failures, *affecting.by_subject, *output.uncertain_passes}
+    )
     for subject in output.subjects | failures.keys():
         if subject not in special and subject not in failures:
             results[subject] = SubjectResult(subject, index.container(subject), "pass")

@@ -35,8 +35,8 @@ class Pool(Protocol):
     @property
     def executor(self) -> Executor: ...
 
-    def share(self, data: bytes) -> AbstractContextManager[Callable[[bytes], Any]]:
-        """Make the data available to all workers. Return `calls.call` with a reference to it, for `executor`."""
+    def share(self, data: bytes) -> AbstractContextManager[Callable[[bytes], Future[Any]]]:
+        """Make the data available to all workers. Return a function that submits `calls.call` for an item."""
 
     def result(self, future: Future[Any]) -> Any:
         """Return the value of a finished task. Raises its error, WorkerError, or BrokenExecutor if it can run again."""
@@ -89,7 +89,11 @@ class Workers:
         return run_in_order(pool, function, shared, items, TASKS_PER_JOB * pool.jobs)
 
     def _start(self, jobs: int = 0) -> Pool:
-        if self._pool is None:
+        if self._pool is None and self.scheduler:
+            from auditor.workers.dask_pool import DaskPool
+
+            self._pool = DaskPool(self.scheduler)
+        elif self._pool is None:
             from auditor.workers.local import LocalPool
 
             self._pool = LocalPool(jobs or self.jobs)

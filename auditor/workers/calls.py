@@ -8,20 +8,27 @@ import functools
 import pickle
 import threading
 from collections.abc import Callable
-from pathlib import Path
-from typing import Any
+from typing import Any, Protocol
 
 _loading = threading.Lock()
 
 
-def call(shared: Path | bytes, item: bytes) -> Any:
-    """Return `function(value, item)`. `shared`: the pickled function and value, or the file that contains them."""
+class SharedData(Protocol):
+    """A reference to the pickled function and value that many tasks share, such as a path."""
+
+    def read_bytes(self) -> bytes: ...
+
+    def __hash__(self) -> int: ...
+
+
+def call(shared: SharedData, item: bytes) -> Any:
+    """Return `function(value, item)`. Function and value are loaded only once."""
     with _loading:
         function, value = _load(shared)
     return function(value, pickle.loads(item))
 
 
 @functools.lru_cache(maxsize=2)
-def _load(shared: Path | bytes) -> tuple[Callable[[Any, Any], Any], Any]:
-    function, value = pickle.loads(shared if isinstance(shared, bytes) else shared.read_bytes())
+def _load(shared: SharedData) -> tuple[Callable[[Any, Any], Any], Any]:
+    function, value = pickle.loads(shared.read_bytes())
     return function, value

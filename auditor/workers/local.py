@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import functools
 import multiprocessing
 import os
 import signal
@@ -31,12 +30,12 @@ class LocalPool:
         return self._pool
 
     @contextlib.contextmanager
-    def share(self, data: bytes) -> Iterator[Callable[[bytes], Any]]:
-        """Write the data to a file that only this user can read, and return a task that loads it."""
+    def share(self, data: bytes) -> Iterator[Callable[[bytes], Future[Any]]]:
+        """Write the data to a file that only this user can read."""
         with tempfile.TemporaryDirectory(prefix="auditor-") as folder:
             path = Path(folder, "shared")
             path.write_bytes(data)
-            yield functools.partial(call, path)
+            yield lambda item: self.executor.submit(call, path, item)
 
     def result(self, future: Future[Any]) -> Any:
         return future.result()
@@ -52,7 +51,11 @@ class LocalPool:
                 process.kill()
             pool.shutdown(cancel_futures=True)
 
-    close = cancel
+    def close(self) -> None:
+        """End the processes. Idle ones end normally, so that they remove their temporary files."""
+        if self._pool is not None and not self._pool._pending_work_items:  # noqa: SLF001
+            self._pool.shutdown()
+        self.cancel()
 
 
 def _prepare_process() -> None:

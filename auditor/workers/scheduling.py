@@ -29,7 +29,7 @@ def run_in_order(
     running: dict[Future[Any], int] = {}
     done: dict[int, Any] = {}
     yielded = restarts = 0
-    with pool.share(pickle.dumps((function, shared))) as task:
+    with pool.share(pickle.dumps((function, shared))) as submit:
         try:
             while True:
                 for number, item in itertools.islice(source, limit - len(unfinished)):
@@ -38,7 +38,7 @@ def run_in_order(
                     return
                 try:
                     for number in sorted(unfinished.keys() - running.values()):
-                        running[pool.executor.submit(task, unfinished[number])] = number
+                        running[submit(unfinished[number])] = number
                     finished = wait(running, CHECK_INTERVAL, FIRST_COMPLETED).done
                     if not finished:
                         pool.check()

@@ -72,8 +72,7 @@ class Policies(Protocol):
         self, controls: Sequence[str], documents: Iterable[tuple[str, bytes]], *, timeout: float, jobs: int = 0
     ) -> Iterator[tuple[str, Answers]]:
         """Call `ask` for each name and document, and yield the answers in this order. `jobs` is the number of parallel
-        evaluations. 0 stands for two, or one if there is only one processor. Documents are read when they are
-        needed."""
+        evaluations. 0 stands for all usable processors. Documents are read when they are needed."""
 
     def evaluate(self, reference: str, document: bytes, *, timeout: float) -> Outcome:
         """Return the value of a single query."""

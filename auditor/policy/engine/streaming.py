@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from typing import TypeVar
+
+from auditor.workers.limits import usable_jobs
 
 A = TypeVar("A")
 B = TypeVar("B")
 
 
 def default_jobs(jobs: int) -> int:
-    """Return the number of threads. 0 stands for two, or one if there is only one processor."""
-    return jobs if jobs > 0 else min(2, os.cpu_count() or 1)
+    """Return the number of threads. 0 stands for all usable processors."""
+    return jobs if jobs > 0 else usable_jobs()
 
 
 def in_order(work: Callable[[A], B], items: Iterable[A], jobs: int, stop: Callable[[], None]) -> Iterator[B]:
