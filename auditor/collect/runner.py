@@ -333,7 +333,11 @@ class EvidenceBuilder(Struct):
 
     def add_sources(self, ledger: SourceLedger) -> None:
         """Add the recorded sources, with the lines that facts refer to."""
-        for identity, source in ledger.excerpts():
+        self.merge_sources(ledger.excerpts())
+
+    def merge_sources(self, sources: Iterable[tuple[str, Source]]) -> None:
+        """Add sources by ID. An existing one gets the additional lines."""
+        for identity, source in sources:
             existing = self.sources.get(identity)
             if existing is not None:
                 self.sources.discard(identity)

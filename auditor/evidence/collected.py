@@ -7,8 +7,10 @@ from pathlib import Path
 
 from msgspec import Struct
 
+from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap
+from auditor.readers.http.response_store import StoredResponse
 from auditor.readers.text.files import Unreadable
 
 
@@ -45,6 +47,11 @@ class Archive(Struct, frozen=True):
     """Writes the files to an empty folder. Raises Unreadable."""
     empty: bool = False
     """Whether the repository has no commit."""
+    download: Callable[[CollectContext], tuple[StoredResponse, Callable[[Path], None]]] | None = None
+    """Returns the response with the archive and a replacement for `unpack`, on a worker. It can be pickled, and takes
+    credentials from the environment in which it runs. None if only the main process can read the archive."""
+    record: Callable[[StoredResponse], None] = lambda _: None
+    """Adds a response from `download` to the responses of this run."""
 
 
 class Search(Struct, frozen=True):

@@ -174,6 +174,8 @@ class CollectContext(Struct, frozen=True):
     """Beginning of a source's URI -> its address in a browser."""
     answers: ResponseStore = field(default_factory=lambda: ResponseStore(default_folder()))
     """Recorded responses of servers."""
+    workers_download: bool = False
+    """Whether workers on other machines download the archives of repositories."""
     file_server: FileServer | None = None
     """Provides the files of other repositories. None if no server is configured, or without credentials."""
     progress: Callable[[str], None] = _no_progress

@@ -14,14 +14,19 @@ import io
 import os
 import tarfile
 import zlib
+from collections.abc import Callable
 from functools import partial
 from pathlib import Path, PurePosixPath
 from urllib.parse import urlsplit
 
+from auditor.collectors.github import worker_downloads
 from auditor.collectors.github.repositories import ConfiguredRepository
 from auditor.collectors.github.repository import GithubRepository
 from auditor.evidence.collected import Archive
+from auditor.evidence.context import CollectContext
+from auditor.readers.http.client import Client
 from auditor.readers.http.errors import RequestError
+from auditor.readers.http.response_store import StoredResponse
 from auditor.readers.text.files import MAX_BYTES, MAX_ENTRIES, MAX_LEVELS, OMITTED_SIZE, Unreadable
 
 MAX_TOTAL = 2 * 1024**3
@@ -30,25 +35,45 @@ _HINT_CLONE = "Audit a clone of the repository instead."
 
 
 def repository_archive(repository: GithubRepository) -> Archive:
-    """Return the archive of a repository. It is downloaded now, and unpacked later from the recorded response. Raises
-    RequestError."""
+    """Return the archive of a repository. It is downloaded now, unless a worker downloads it, and unpacked later from
+    the recorded response. Raises RequestError."""
     commit = repository.head
     file_hashes = _list_files(repository) if commit else {}
-    if commit:
-        repository.api.archive(repository.name, commit)
     page = repository.page()
     address = urlsplit(page)
+    api, remote = repository.api, f"{address.hostname}{address.path}"
+    is_for_worker = api.context.workers_download and not any(
+        place.remote.lower() == remote.lower() for place in api.context.places
+    )
+    if commit and not is_for_worker:
+        api.archive(repository.name, commit)
     unpack = partial(_unpack_repository, repository, commit, file_hashes)
+    download = partial(_download, api.url, repository.name, commit, file_hashes, anonymous=not api.client.audience)
     return Archive(
         repository.name,
-        f"{address.hostname}{address.path}",
+        remote,
         repository.default_branch,
         commit,
         f"{page}/blob/{commit}",
         repository.named,
         unpack,
         empty=not commit,
+        download=download if commit else None,
+        record=partial(_record, api.client),
     )
+
+
+def _download(
+    url: str, name: str, commit: str, file_hashes: dict[str, str], context: CollectContext, *, anonymous: bool
+) -> tuple[StoredResponse, Callable[[Path], None]]:
+    response = worker_downloads.download(url, name, commit, context, anonymous=anonymous)
+    return response, partial(_unpack_and_compare, response.body, file_hashes)
+
+
+def _record(client: Client, response: StoredResponse) -> None:
+    previous = client.answers.find(response.request, client.audience)
+    client.answers.save(response, client.audience, instead_of=previous)
+    client.answers.record_use(response)
 
 
 def unreadable_archive(repository: ConfiguredRepository, error: RequestError) -> Archive:
@@ -71,22 +96,29 @@ def _list_files(repository: GithubRepository) -> dict[str, str]:
 
 
 def _unpack_repository(repository: GithubRepository, commit: str, file_hashes: dict[str, str], folder: Path) -> None:
-    """Unpack the archive, and replace files that differ from the repository by placeholders. Raises Unreadable."""
+    """Unpack the recorded archive. Raises Unreadable."""
     if not commit:
         raise Unreadable(
             f"the repository is empty: it has no branch {repository.default_branch}",
             "Exclude the repository, or push a commit to it.",
         )
     try:
-        unpack(repository.api.archive(repository.name, commit), folder)
+        data = repository.api.archive(repository.name, commit)
+    except RequestError as error:
+        raise Unreadable(error.reason, error.hint) from None
+    _unpack_and_compare(data, file_hashes, folder)
+
+
+def _unpack_and_compare(data: bytes, file_hashes: dict[str, str], folder: Path) -> None:
+    """Unpack an archive, and replace files that differ from the repository by placeholders. Raises Unreadable."""
+    try:
+        unpack(data, folder)
         for path, file_hash in file_hashes.items():
             file = folder / path
             if not _matches_git(file, file_hash):
                 file.parent.mkdir(parents=True, exist_ok=True)
                 file.unlink(missing_ok=True)
                 _write_placeholder(file, OMITTED_SIZE)
-    except RequestError as error:
-        raise Unreadable(error.reason, error.hint) from None
     except (OSError, ValueError) as error:
         raise Unreadable(
             f"the downloaded archive does not match the file list from GitHub ({type(error).__name__})", _HINT_CLONE
