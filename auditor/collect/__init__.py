@@ -86,7 +86,11 @@ def _read_sources(
 ) -> tuple[CollectContext, EvidenceBuilder, list[Task]]:
     """Run the collectors, and add the tasks for repositories without a checkout to `tasks`. Return the context with the
     final scope, the facts, and the tasks that have not run because they need the images in production."""
-    context = msgspec.structs.replace(context, file_server=find_file_server(tasks, context.answers))
+    context = msgspec.structs.replace(
+        context,
+        file_server=find_file_server(tasks, context.answers),
+        workers_download=bool(workers.scheduler) and not (context.answers.replay or context.answers.offline),
+    )
     gathered, remaining = (
         parallel.read(tasks, context, workers) if collector_cache is None else collector_cache.read(tasks, context)
     )
@@ -94,8 +98,8 @@ def _read_sources(
     steps.run_collectors([task for task in remaining if task not in needing_images], context, gathered)
     gathered.gaps += gaps_of_searches(gathered.searches)
     if not any("design" in task.aspects for task in tasks):
-        context = archives.settle_scope(context, gathered)
-    tasks += archives.read(context, gathered, configured)  # repositories without a checkout
+        context = archives.settle_scope(context, gathered, workers)
+    tasks += archives.read(context, gathered, configured, workers)  # repositories without a checkout
     gathered.assumed = list(dict.fromkeys(gathered.assumed))  # several parts can make the same assumption
     steps.read_immutable_releases(context, gathered)
     steps.close_collectors(tasks)

@@ -12,15 +12,20 @@ import logging
 import os
 import shutil
 import tempfile
+from collections.abc import Iterator
 from fnmatch import fnmatchcase
+from functools import partial
 from pathlib import Path
+from typing import Any
 
 import msgspec
+from msgspec import Struct
 
 from auditor import collectors, config
 from auditor.analysis.production.mentions import ANYWHERE, Mentions
-from auditor.collect import resolve
+from auditor.collect import archive_workers, packed_folders, resolve
 from auditor.collect.discover import DiscoveryResult, notes, sources
+from auditor.collect.known_files import KnownFiles
 from auditor.collect.repositories import find_repositories
 from auditor.collect.runner import EvidenceBuilder, Task, create_tasks
 from auditor.collectors import Collector
@@ -29,8 +34,10 @@ from auditor.evidence.collected import Archive
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.evidence import Assumed
 from auditor.model.facts.pipelines import Job
+from auditor.model.record import prefixes
 from auditor.readers.text import files
 from auditor.readers.text.files import Unreadable
+from auditor.workers import Workers
 
 log = logging.getLogger("auditor")
 
@@ -56,7 +63,7 @@ def _is_inherited(task: Task, root: Path) -> bool:
     return paths == list(collector.paths(collector.Config())) and not any((root / path).exists() for path in paths)
 
 
-def settle_scope(context: CollectContext, gathered: EvidenceBuilder) -> CollectContext:
+def settle_scope(context: CollectContext, gathered: EvidenceBuilder, workers: Workers) -> CollectContext:
     """Return the context with the production names that the files of all archives use.
 
     They replace the usual names where `auditor.yaml` configures no namespaces or no environments.
@@ -66,9 +73,10 @@ def settle_scope(context: CollectContext, gathered: EvidenceBuilder) -> CollectC
     if not unconfigured or not gathered.archives:
         return context
     mentions = Mentions()
-    for archive in gathered.archives:
+    results = archive_workers.process(_mentions, gathered.archives, context, workers)
+    for archive, result in zip(gathered.archives, results, strict=True):
         try:
-            mentions.merge(_mentions(archive))
+            mentions.merge(_mentions(context, archive) if result is None else result)
         except Exception:  # `read` reports the same error as a gap
             log.debug("names in %s", archive.name, exc_info=True)
     production = mentions.assume_production([], whole=False)
@@ -90,7 +98,7 @@ def settle_scope(context: CollectContext, gathered: EvidenceBuilder) -> CollectC
     return msgspec.structs.replace(context, scope=msgspec.structs.replace(scope, production=production, stage=stage))
 
 
-def _mentions(archive: Archive) -> Mentions:
+def _mentions(_: CollectContext, archive: Archive) -> Mentions:
     """Return the names of environments in the files of a repository. Raises Unreadable."""
     with tempfile.TemporaryDirectory(prefix="auditor-") as name:
         folder = Path(name).resolve() / "names"
@@ -109,18 +117,31 @@ def _mentions(archive: Archive) -> Mentions:
         return result.tree.mentions
 
 
-def read(context: CollectContext, gathered: EvidenceBuilder, tasks: list[Task]) -> list[Task]:
-    """Read the files of all archives. `tasks`: those in the configuration. Return the tasks that this took."""
+def read(context: CollectContext, gathered: EvidenceBuilder, tasks: list[Task], workers: Workers) -> list[Task]:
+    """Read the files of all archives. `tasks`: those in the configuration. Return the tasks that this took. Raises
+    WorkerError."""
     done: dict[str, Task] = {}
+    if context.file_server is not None:
+        context = msgspec.structs.replace(context, file_server=KnownFiles(context.file_server))
+    checkouts = {place.remote.lower(): place for place in reversed(context.places)}
+    outputs = archive_workers.process(
+        partial(_read_separately, [*{task.name: task.options for task in tasks}.items()], gathered.tags),
+        list(_for_workers(gathered.archives, context.places)),
+        context,
+        workers,
+    )
     with tempfile.TemporaryDirectory(prefix="auditor-") as name:
         trees = UnpackedRepositories(Path(name).resolve() / "files", context, gathered, tasks)
         trees.base.mkdir()
-        for number, archive in enumerate(gathered.archives, 1):
+        for number, (archive, output) in enumerate(zip(gathered.archives, outputs, strict=True), 1):
             context.progress(f"files of {archive.name}, {number} of {len(gathered.archives)}")
-            if _is_checked_out(archive, context, gathered):
+            if (checkout := checkouts.get(archive.remote.lower())) is not None:
+                what, value = f"files of {archive.name}", f"the checkout in {context.uri(checkout.root)}"
+                line = "to read them from GitHub, remove this folder from the sources"
+                gathered.assumed.append(Assumed(what=what, value=value, line=line))
                 continue
             try:
-                done |= trees.read_repository(archive)
+                done |= trees.read_repository(archive) if output is None else trees.add(output)
             except Exception as error:  # an internal error does not prevent reading the other repositories
                 log.debug("files of %s", archive.name, exc_info=True)
                 trouble = Unreadable(
@@ -132,15 +153,42 @@ def read(context: CollectContext, gathered: EvidenceBuilder, tasks: list[Task]) 
     return list(done.values())
 
 
-def _is_checked_out(archive: Archive, context: CollectContext, gathered: EvidenceBuilder) -> bool:
-    """Return whether there is a checkout, which is read instead of the archive, and note this."""
-    place = next((place for place in context.places if place.remote.lower() == archive.remote.lower()), None)
-    if place is not None:
-        line = "to read them from GitHub, remove this folder from the sources"
-        gathered.assumed.append(
-            Assumed(what=f"files of {archive.name}", value=f"the checkout in {context.uri(place.root)}", line=line)
-        )
-    return place is not None
+def _for_workers(archives: list[Archive], places: list[RepositoryRoot]) -> Iterator[Archive]:
+    """Yield the archives. Those that share their name or remote with another repository get no `download`, because
+    their facts depend on that repository."""
+    remotes = {place.remote.lower() for place in places}
+    names = {prefix for place in places for prefix in prefixes(place.name)}
+    for archive in archives:
+        is_shared = archive.name in names or archive.remote.lower() in remotes
+        yield msgspec.structs.replace(archive, download=None) if is_shared else archive
+        names.add(archive.name)
+
+
+class _Output(Struct, frozen=True):
+    """What a worker read in one archive."""
+
+    gathered: EvidenceBuilder
+    tasks: list[tuple[str, Any]]
+    joint: dict[str, list[object]]
+    pages: dict[str, str]
+    kept_files: packed_folders.Packed
+
+
+def _read_separately(
+    configured: list[tuple[str, Any]], tags: dict[str, Any], context: CollectContext, archive: Archive
+) -> _Output | None:
+    """Read one archive on a worker. Return None after an internal error."""
+    gathered = EvidenceBuilder(tags=tags)
+    with tempfile.TemporaryDirectory(prefix="auditor-") as name:
+        trees = UnpackedRepositories(Path(name).resolve() / "files", context, gathered, _load_tasks(configured))
+        tasks = [(task.name, task.options) for task in trees.read_repository(archive).values()]
+        gathered.tags = {}
+        kept_files = packed_folders.pack(trees.base)
+    return None if gathered.stopped else _Output(gathered, tasks, trees.joint, trees.pages, kept_files)
+
+
+def _load_tasks(named: list[tuple[str, Any]]) -> list[Task]:
+    return [Task(collectors.load(name), options) for name, options in named]
 
 
 class UnpackedRepositories:
@@ -194,6 +242,20 @@ class UnpackedRepositories:
         self._run(tasks, archive, page)
         _delete_except(folder, kept_patterns)
         return {task.name: task for task in tasks}
+
+    def add(self, output: _Output) -> dict[str, Task]:
+        """Add a repository that a worker has read. Return the collectors that ran or have a gap, by name."""
+        gathered, other = self.gathered, output.gathered
+        if not gathered.merge(other):
+            raise ValueError("two repositories define the same resource")
+        gathered.unread.merge(other.unread)
+        gathered.unsupported_texts += other.unsupported_texts
+        gathered.merge_sources(other.sources.items())
+        for name, options in output.joint.items():
+            self.joint.setdefault(name, []).extend(options)
+        self.pages |= output.pages
+        packed_folders.unpack(output.kept_files, self.base)
+        return {task.name: task for task in _load_tasks(output.tasks)}
 
     def _take_joint_sources(self, document: dict[str, object], archive: Archive, page: dict[str, str]) -> list[str]:
         """Move the sources that are read together from `document` to `joint`. Return the patterns of the files that

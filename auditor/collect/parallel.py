@@ -21,6 +21,7 @@ from auditor.collect.shared_paths import SharedPaths
 from auditor.errors import WorkerError
 from auditor.evidence.context import CollectContext
 from auditor.evidence.ledger import SourceLedger
+from auditor.readers.http.response_store import ResponseStore
 from auditor.workers import Workers
 
 P = TypeVar("P")
@@ -45,12 +46,12 @@ class _Part(Struct, frozen=True):
     share: tuple[int, int] | None
 
 
-def useful_jobs(workers: Workers, repositories: int) -> int:
+def useful_jobs(workers: Workers, repositories: int, per_process: int = 0) -> int:
     """Return how many workers read this many repositories, 0 if the main process reads them."""
     if workers.scheduler:
         return workers.jobs
-    jobs = 0 if log.isEnabledFor(logging.DEBUG) else workers.jobs_for(repositories, REPOSITORIES_PER_PROCESS)
-    return jobs if jobs > 1 else 0
+    jobs = workers.jobs_for(repositories, per_process or REPOSITORIES_PER_PROCESS)
+    return jobs if jobs > 1 and not log.isEnabledFor(logging.DEBUG) else 0
 
 
 def read(tasks: list[Task], context: CollectContext, workers: Workers) -> tuple[EvidenceBuilder, list[Task]]:
@@ -145,9 +146,8 @@ def read_parts(
 
 def for_workers(context: CollectContext) -> CollectContext:
     """Return the context without the connections, credentials and responses of this process."""
-    return replace(
-        context.separate(), file_server=None, answers=replace(context.answers, used=None, requested_files={})
-    )
+    answers = ResponseStore(context.answers.folder, replay=context.answers.replay, offline=context.answers.offline)
+    return replace(context.separate(), file_server=None, answers=answers)
 
 
 def _read_batch(

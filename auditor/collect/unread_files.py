@@ -3,7 +3,7 @@ deployment tools."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path
 
 from msgspec import Struct
@@ -32,7 +32,12 @@ class UnreadFiles(Struct):
         """Add the files of deployment tools in an audited folder."""
         self._add(unsupported_deployments.find(root, prefix))
 
-    def _add(self, files_by_product: dict[str, list[str]]) -> None:
+    def merge(self, other: UnreadFiles) -> None:
+        """Add the files of other repositories."""
+        self._add(other.by_product)
+        self.environments |= other.environments
+
+    def _add(self, files_by_product: Mapping[str, Iterable[str]]) -> None:
         for product, names in files_by_product.items():
             self.by_product.setdefault(product, set()).update(names)
 

@@ -1,0 +1,92 @@
+"""Process archives on workers. Local ones read them from the recorded responses, Dask workers from the server."""
+
+from __future__ import annotations
+
+import functools
+import logging
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import BrokenExecutor
+from typing import Any, TypeVar
+
+from msgspec.structs import replace
+
+from auditor.collect import parallel
+from auditor.collect.known_files import Known, KnownFiles
+from auditor.errors import WorkerError
+from auditor.evidence.collected import Archive
+from auditor.evidence.context import CollectContext
+from auditor.readers.http.response_store import ResponseStore, StoredResponse, default_folder
+from auditor.workers import Workers
+
+R = TypeVar("R")
+
+ARCHIVES_PER_PROCESS = 10
+"""Archives from which on it takes less time to start a process than it saves."""
+
+log = logging.getLogger("auditor")
+
+
+def process(
+    function: Callable[[CollectContext, Archive], R],
+    archives: Sequence[Archive],
+    context: CollectContext,
+    workers: Workers,
+) -> Iterator[R | None]:
+    """Yield `function(context, archive)` for each archive, in order. Raises WorkerError.
+
+    Yield None for an archive that the caller must process: if there are too few for workers, if it needs a file that is
+    not in `KnownFiles`, and after any error, so that messages do not depend on the workers.
+    """
+    portable = [archive for archive in archives if archive.download is not None]
+    jobs = parallel.useful_jobs(workers, len(portable), ARCHIVES_PER_PROCESS) if portable else 0
+    results: Iterator[tuple[R, StoredResponse | None] | None] = iter(())
+    if jobs:
+        server = context.file_server
+        known = None if server is None else server.known if isinstance(server, KnownFiles) else {}
+        shared = replace(parallel.for_workers(context), places=[], _by_folder={}, _by_hosted_name={})
+        tasks = ((replace(archive, unpack=_not_sent, record=_not_sent), known) for archive in portable)
+        results = workers.map(_process_archive, _Worker(function, shared), tasks, jobs=jobs)
+    for archive in archives:
+        try:
+            result = None if archive.download is None else next(results, None)
+        except BrokenExecutor:
+            log.info("archives are read by one process")
+            result = None
+        if result is not None and result[1] is not None:
+            archive.record(result[1])
+        yield None if result is None else result[0]
+
+
+def _not_sent(_: object) -> None:
+    """Replaces the functions that contain the credentials of the main process."""
+
+
+class _Worker:
+    """What a worker keeps for all archives."""
+
+    def __init__(self, function: Callable[[CollectContext, Archive], Any], context: CollectContext) -> None:
+        self.function, self.context = function, context
+
+    @functools.cached_property
+    def answers(self) -> ResponseStore:
+        """Return the worker's own cache if it downloads archives, otherwise the responses of the main process."""
+        if self.context.workers_download:
+            return ResponseStore(default_folder())
+        return ResponseStore(self.context.answers.folder, replay=True)
+
+
+def _process_archive(worker: _Worker, task: tuple[Archive, Known | None]) -> tuple[Any, StoredResponse | None] | None:
+    """Return the value of the function, and the response that the main process lacks. Raises WorkerError."""
+    archive, known = task
+    assert archive.download is not None
+    server = None if known is None else KnownFiles(None, known)
+    context = replace(worker.context.separate(), answers=worker.answers, file_server=server)
+    try:
+        with parallel.COLLECTING:
+            response, unpack = archive.download(context)
+            value = worker.function(context, replace(archive, unpack=unpack))
+    except WorkerError:
+        raise
+    except Exception:  # the main process reads the archive again, and reports the error
+        return None
+    return None if server is not None and server.missed else (value, response if context.workers_download else None)
