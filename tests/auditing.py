@@ -63,10 +63,9 @@ def collect(folder: Path, **settings: object) -> Evidence:
     return pipeline.collect(
         configuration,
         library(*configuration.policies),
-        as_of=AS_OF,
         assumed=assumed,
         answers=answering.recorded(folder),
-        **{"probe": path.exists() and b"probe:" in path.read_bytes(), **settings},
+        **{"as_of": AS_OF, "probe": path.exists() and b"probe:" in path.read_bytes(), **settings},
     )
 
 

@@ -75,7 +75,7 @@ def collect(
     finally:
         workers.end_processes()
     if reuse is not None:
-        reuse.entries.save()
+        reuse.save()
         if summary := reuse.summary():
             note(summary)
     if earlier is not None:
@@ -104,14 +104,18 @@ def _read_sources(
 ) -> tuple[CollectContext, EvidenceBuilder, list[Task]]:
     """Run the collectors, and add the tasks for repositories without a checkout to `tasks`. Return the context with the
     final scope, the facts, and the tasks that have not run because they need the images in production."""
-    context = msgspec.structs.replace(context, file_server=find_file_server(tasks, context.answers))
+    context = msgspec.structs.replace(
+        context,
+        file_server=find_file_server(tasks, context.answers),
+        workers_download=bool(workers.scheduler) and not (context.answers.replay or context.answers.offline),
+    )
     needing_images = [task for task in tasks if "workload" in task.collector.NEEDS]
     independent = set(map(id, parallel.independent_tasks(tasks, context)))
     # the order must not depend on whether other processes read the independent tasks
     ordered = sorted(
         (task for task in tasks if task not in needing_images), key=lambda task: id(task) not in independent
     )
-    find_mentions, create_unpacked = None, None
+    create_unpacked: Callable[..., archives.UnpackedRepositories] = archives.UnpackedRepositories
     if reuse is None:
         gathered, remaining = (
             parallel.read(ordered, context, workers)
@@ -124,11 +128,11 @@ def _read_sources(
 
         gathered = EvidenceBuilder()
         reuse.read(ordered, msgspec.structs.replace(context, reusable_commits=reuse.entries.old_commits), gathered)
-        find_mentions, create_unpacked = partial(reused.find_mentions, reuse), partial(reused.ReusedRepositories, reuse)
+        create_unpacked = partial(reused.ReusedRepositories, reuse)
     gathered.gaps += gaps_of_searches(gathered.searches)
     if not any("design" in task.aspects for task in tasks):
-        context = archives.settle_scope(context, gathered, find_mentions)
-    tasks += archives.read(context, gathered, configured, create_unpacked)  # repositories without a checkout
+        context = archives.settle_scope(context, gathered, workers, None if reuse is None else reuse.mentions)
+    tasks += archives.read(context, gathered, configured, workers, create_unpacked)  # repositories without a checkout
     gathered.assumed = list(dict.fromkeys(gathered.assumed))  # several parts can make the same assumption
     steps.read_immutable_releases(context, gathered)
     steps.close_collectors(tasks)

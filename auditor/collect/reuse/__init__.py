@@ -11,18 +11,21 @@ from __future__ import annotations
 import functools
 import logging
 from collections.abc import Iterator
+from contextlib import suppress
 from typing import Any
 
+import msgspec
 from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor import collectors
+from auditor.analysis.production.mentions import Mentions
 from auditor.collect import parallel, unread_files
 from auditor.collect.document import repository_folders
 from auditor.collect.reuse import file_access
 from auditor.collect.reuse.entries import Entries, Entry
 from auditor.collect.reuse.outcomes import Folder, Outcomes
-from auditor.collect.reuse.recording import Recording
+from auditor.collect.reuse.recording import Inputs, Recording
 from auditor.collect.runner import EvidenceBuilder, Task
 from auditor.errors import WorkerError
 from auditor.evidence.context import CollectContext
@@ -57,6 +60,12 @@ class Reuse:
         self.entries = Entries(cache, self.folder)
         self.repositories: dict[str, bool] = {}
         """Name -> whether all of its parts were reused."""
+        self._mentions_key = self.entries.key("names in archives")
+        entry = self.entries.find(self._mentions_key)
+        self.mentions = {} if entry is None else msgspec.json.decode(entry.extra, type=dict[str, Mentions])
+        """`REMOTE@COMMIT` -> the names of environments in an archive."""
+        self.versions: set[str] = set()
+        """`REMOTE@COMMIT` of the archives of this audit."""
         self._workers = workers
         self._names = frozenset(place.name for place in context.places)
 
@@ -78,6 +87,13 @@ class Reuse:
         for part in unread:
             if (entry := self._entry(part, context)) is not None:
                 entry.add_to(gathered)
+
+    def save(self) -> None:
+        """Write the cache for the next audit."""
+        if mentions := {version: names for version, names in self.mentions.items() if version in self.versions}:
+            with suppress(ValueError):  # a name that is not UTF-8
+                self.entries.add(self._mentions_key, Entry(Inputs([], b"", [], ""), extra=self.folder.encode(mentions)))
+        self.entries.save()
 
     def count(self, repository: str, *, is_reused: bool) -> None:
         """Count a part of a repository."""

@@ -4,22 +4,20 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, nullcontext
+from functools import partial
 from pathlib import Path
 
-import msgspec
 from msgspec.structs import replace
 
 from auditor import collectors
-from auditor.analysis.production.mentions import Mentions
-from auditor.collect.archives import UnpackedRepositories, delete_except, read_mentions
+from auditor.collect.archives import Output, UnpackedRepositories, delete_except
 from auditor.collect.reuse import Reuse, file_access
 from auditor.collect.reuse.entries import Entry
-from auditor.collect.reuse.outcomes import Outcomes
-from auditor.collect.reuse.recording import PATH_QUERIES, Inputs, Recording
+from auditor.collect.reuse.outcomes import Folder, Outcomes
+from auditor.collect.reuse.recording import PATH_QUERIES, Recording
 from auditor.collect.runner import EvidenceBuilder, Task
-from auditor.errors import ConfigurationError
 from auditor.evidence.collected import Archive
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.evidence.ledger import Excerpt
@@ -29,19 +27,70 @@ from auditor.readers.text.files import Unreadable
 _FIXED_BY_COMMIT = PATH_QUERIES | {"checkout", "deployed"}
 
 
-def find_mentions(reuse: Reuse, archive: Archive) -> Mentions:
-    """Return the names of environments in the files of a repository. Raises Unreadable."""
-    key = reuse.entries.key("names", archive.remote, archive.name, archive.commit)
-    entry = reuse.entries.find(key)
-    if entry is not None:
-        reuse.entries.keep(key)
-        return msgspec.json.decode(entry.extra, type=Mentions)
-    mentions = read_mentions(archive)
-    reuse.entries.add(key, Entry(Inputs([], b"", [], ""), extra=reuse.folder.encode(mentions)))
-    return mentions
+class RecordedRepositories(UnpackedRepositories):
+    """Creates an entry for each repository that it reads."""
+
+    recorded: Entry | None
+
+    def __init__(
+        self, folder: Folder, base: Path, context: CollectContext, gathered: EvidenceBuilder, configured: list[Task]
+    ) -> None:
+        super().__init__(base, context, gathered, configured)
+        self._folder = folder
+        self._recording: Recording | None = None
+        self._shared = super()._context([], {})
+        """The part of the context that is the same for all repositories."""
+        self._outcomes = Outcomes(self._shared, folder)
+        self._document: dict[str, object] | None = None
+        """The discovered sources of the last repository. None if it could not be unpacked."""
+
+    def for_workers(self) -> Callable[..., UnpackedRepositories]:
+        """See UnpackedRepositories."""
+        return partial(RecordedRepositories, self._folder)
+
+    def read_repository(self, archive: Archive) -> dict[str, Task]:
+        """See UnpackedRepositories."""
+        self._document = self.recorded = None
+        if archive.download is None:  # it is unreadable, or its facts depend on another repository
+            return super().read_repository(archive)
+        with self._separately() as (gathered, recording):
+            done = super().read_repository(archive)
+        text = json.dumps(self._document)
+        if self._document is not None and redact.remove_secrets(text) == text and not gathered.unsupported_texts:
+            self.recorded = _create_entry(gathered, recording, text.encode())
+        return done
+
+    @contextmanager
+    def _separately(self) -> Iterator[tuple[EvidenceBuilder, Recording]]:
+        """Collect the output within the context in a builder of its own, and add it to the evidence afterwards."""
+        whole, own, server_context = self.gathered, EvidenceBuilder(), self._shared.separate()
+        self.gathered = own
+        self._recording = Recording(self._outcomes, self._folder, server_context, _FIXED_BY_COMMIT)
+        try:
+            yield own, self._recording
+        finally:
+            self.gathered, self._recording = whole, None
+            whole.add_sources(server_context.ledger)
+            whole.merge_sources(own.sources.items())
+            whole.unread.merge(own.unread)
+            whole.unsupported_texts += own.unsupported_texts
+            whole.stopped |= own.stopped
+            _check_merged(whole.merge(own))
+
+    def _take_joint_sources(self, document: dict[str, object], archive: Archive, page: dict[str, str]) -> list[str]:
+        self._document = dict(document)
+        return super()._take_joint_sources(document, archive, page)
+
+    def _run(self, tasks: list[Task], archive: Archive, page: dict[str, str]) -> None:
+        with nullcontext() if self._recording is None else file_access.watch(self._recording):
+            super()._run(tasks, archive, page)
+
+    def _context(self, places: list[RepositoryRoot], pages: dict[str, str]) -> CollectContext:
+        context = super()._context(places, pages)
+        return context if self._recording is None else self._recording.observe(context)
 
 
-class ReusedRepositories(UnpackedRepositories):
+class ReusedRepositories(RecordedRepositories):
     """Unpacks only the archives that have changed.
 
     The files of a cluster are read together, and the cache contains no files. If one of these repositories changes, the
@@ -51,39 +100,44 @@ class ReusedRepositories(UnpackedRepositories):
     def __init__(
         self, reuse: Reuse, base: Path, context: CollectContext, gathered: EvidenceBuilder, configured: list[Task]
     ) -> None:
-        super().__init__(base, context, gathered, configured)
+        super().__init__(reuse.folder, base, context, gathered, configured)
         self._reuse = reuse
-        self._recording: Recording | None = None
-        self._shared = super()._context([], {})
-        self._outcomes = Outcomes(self._shared, reuse.folder)
         self._inherited = {name: options for name, options in self.configured.items() if collectors.load(name).inherit}
-        self._document: dict[str, object] | None = None
-        """The discovered sources of the repository that is read. None if it could not be unpacked."""
         self._packed: list[tuple[Archive, list[str]]] = []
         """Reused repositories with the patterns of the files that are read together."""
+        reuse.versions.update(archive.version for archive in gathered.archives)
+
+    def is_known(self, archive: Archive) -> bool:
+        """See UnpackedRepositories."""
+        return f"{archive.name}@{archive.commit}" in self._reuse.entries.old_commits
 
     def read_repository(self, archive: Archive) -> dict[str, Task]:
         """See UnpackedRepositories."""
-        entries = self._reuse.entries
-        described = (archive.name, archive.remote, archive.branch, archive.commit, archive.page, archive.named)
-        key = entries.key("archive", described, self._inherited, sorted(self.declared))
-        entry = self._add_reused(key)
-        self._reuse.count(archive.name, is_reused=entry is not None)
-        if entry is not None:
-            document = json.loads(entry.extra)
-            page = {f"{_folder_name(archive)}/": f"{archive.page}/"}
-            if patterns := super()._take_joint_sources(document, archive, page):
-                self._packed.append((archive, patterns))
-            entries.commits.append(f"{archive.name}@{archive.commit}")
-            return {task.name: task for task in self._tasks(document)}
-        self._document = None
-        with self._separately() as (gathered, recording):
+        entry = None if archive.download is None else self._add_reused(self._key(archive))
+        if entry is None:
             done = super().read_repository(archive)
-        text = json.dumps(self._document)
-        is_public = redact.remove_secrets(text) == text and not gathered.unsupported_texts
-        if self._document is not None and is_public and self._save(key, gathered, recording, text.encode()):
-            entries.commits.append(f"{archive.name}@{archive.commit}")
-        return done
+            self._save(archive, self.recorded)
+            return done
+        self._reuse.count(archive.name, is_reused=True)
+        self._reuse.entries.commits.append(f"{archive.name}@{archive.commit}")
+        document = json.loads(entry.extra)
+        if patterns := self._take_joint_sources(document, archive, {f"{_folder_name(archive)}/": f"{archive.page}/"}):
+            self._packed.append((archive, patterns))
+        return {task.name: task for task in self._tasks(document)}
+
+    def add(self, archive: Archive, output: Output) -> dict[str, Task]:
+        """See UnpackedRepositories."""
+        self._save(archive, output.recorded)
+        return super().add(archive, output)
+
+    def _key(self, archive: Archive) -> bytes:
+        described = (archive.name, archive.version, archive.branch, archive.page, archive.named)
+        return self._reuse.entries.key("archive", described, self._inherited, sorted(self.declared))
+
+    def _save(self, archive: Archive, entry: Entry | None) -> None:
+        self._reuse.count(archive.name, is_reused=False)
+        if entry is not None and self._reuse.entries.add(self._key(archive), entry):
+            self._reuse.entries.commits.append(f"{archive.name}@{archive.commit}")
 
     def read_joint_sources(self) -> dict[str, Task]:
         """See UnpackedRepositories."""
@@ -96,8 +150,8 @@ class ReusedRepositories(UnpackedRepositories):
         unread = self._unpack_reused()
         with self._separately() as (gathered, recording), file_access.watch(recording):
             done = super().read_joint_sources()
-        if not unread:
-            self._save(key, gathered, recording)
+        if not unread and (entry := _create_entry(gathered, recording)) is not None:
+            self._reuse.entries.add(key, entry)
         return unread | done
 
     def _unpack_reused(self) -> dict[str, Task]:
@@ -130,46 +184,18 @@ class ReusedRepositories(UnpackedRepositories):
         if not entry.inputs.has_same_hosted_files(context):
             return None
         self.gathered.add_sources(context.ledger)
-        for identity, excerpt in entry.sources.items():
-            self.gathered.add_source(identity, replace(excerpt.source, read_at=context.as_of))
+        self.gathered.merge_sources(
+            (identity, replace(excerpt.source, read_at=context.as_of)) for identity, excerpt in entry.sources.items()
+        )
         _check_merged(entry.add_to(self.gathered))
         self._reuse.entries.keep(key)
         return entry
 
-    @contextmanager
-    def _separately(self) -> Iterator[tuple[EvidenceBuilder, Recording]]:
-        """Collect the output within the context in a builder of its own, and add it to the evidence afterwards."""
-        whole, own, server_context = self.gathered, EvidenceBuilder(), self._shared.separate()
-        self.gathered = own
-        self._recording = Recording(self._outcomes, self._reuse.folder, server_context, _FIXED_BY_COMMIT)
-        try:
-            yield own, self._recording
-        finally:
-            self.gathered = whole
-            whole.add_sources(server_context.ledger)
-            for identity, source in own.sources.items():
-                whole.add_source(identity, source)
-            whole.unread.merge(own.unread)
-            whole.unsupported_texts += own.unsupported_texts
-            _check_merged(whole.merge(own))
 
-    def _save(self, key: bytes, gathered: EvidenceBuilder, recording: Recording, extra: bytes = b"") -> bool:
-        sources = {identity: Excerpt(replace(source, read_at="")) for identity, source in gathered.sources.items()}
-        entry = Entry.of(gathered, recording.finish(), sources)
-        return entry is not None and self._reuse.entries.add(key, replace(entry, unread=gathered.unread, extra=extra))
-
-    def _take_joint_sources(self, document: dict[str, object], archive: Archive, page: dict[str, str]) -> list[str]:
-        self._document = dict(document)
-        return super()._take_joint_sources(document, archive, page)
-
-    def _run(self, tasks: list[Task], archive: Archive, page: dict[str, str]) -> None:
-        assert self._recording is not None
-        with file_access.watch(self._recording):
-            super()._run(tasks, archive, page)
-
-    def _context(self, places: list[RepositoryRoot], pages: dict[str, str]) -> CollectContext:
-        assert self._recording is not None
-        return self._recording.observe(super()._context(places, pages))
+def _create_entry(gathered: EvidenceBuilder, recording: Recording, extra: bytes = b"") -> Entry | None:
+    sources = {identity: Excerpt(replace(source, read_at="")) for identity, source in gathered.sources.items()}
+    entry = Entry.of(gathered, recording.finish(), sources)
+    return None if entry is None else replace(entry, unread=gathered.unread, extra=extra)
 
 
 def _folder_name(archive: Archive) -> str:
@@ -178,4 +204,4 @@ def _folder_name(archive: Archive) -> str:
 
 def _check_merged(is_merged: bool) -> None:
     if not is_merged:
-        raise ConfigurationError("Two repositories define the same resource.", "Remove one of them from the sources.")
+        raise ValueError("two repositories define the same resource")
