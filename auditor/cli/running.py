@@ -12,11 +12,12 @@ import msgspec
 
 from auditor import collect as pipeline
 from auditor import config, package_data
-from auditor.cli import common, output
+from auditor.cli import common, output, workers
 from auditor.collect import settings
 from auditor.collect.runner import create_tasks
 from auditor.config import Configuration
 from auditor.errors import ConfigurationError, UsageError
+from auditor.evidence.reuse import RunCache
 from auditor.model.configuration import Resolved
 from auditor.model.control import SEVERITIES
 from auditor.model.evidence import Assumed, Evidence
@@ -196,11 +197,19 @@ def collect(
     only: Sequence[str] = (),
     *,
     probe: bool = False,
+    cache: RunCache | None = None,
 ) -> Evidence:
     """Collect the evidence with the time and the responses of this run.
 
     If a server that auditor.yaml does not configure rejects the credentials, print a note and read only files.
     """
+
+    processes = workers.of_command()
+
+    def note(message: str) -> None:
+        if isinstance(progress, common.Progress):
+            progress.__exit__()  # clears the line
+        common.print_note(message)
 
     def read(configuration: Configuration, assumed: Sequence[Assumed]) -> Evidence:
         return pipeline.collect(
@@ -212,6 +221,9 @@ def collect(
             assumed=assumed,
             answers=common.response_store(),
             probe=probe,
+            note=note,
+            cache=cache,
+            workers=processes,
         )
 
     try:
@@ -232,6 +244,8 @@ def evaluate(
     library: Library,
     progress: Callable[[str], None],
     loaded: evaluation.LoadedPolicies | None = None,
+    *,
+    cache: RunCache | None = None,
 ) -> Report:
     """Evaluate the evidence with the engine of this run."""
     return evaluation.evaluate(
@@ -240,6 +254,8 @@ def evaluate(
         loaded=loaded,
         engine=common.setting("engine"),
         progress=lambda step: progress(f"Evaluating {step}"),
+        cache=cache,
+        workers=workers.of_command(),
     )
 
 

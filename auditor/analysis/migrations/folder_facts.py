@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 from collections.abc import Collection, Generator, Iterator
-from datetime import datetime
 from pathlib import Path
 
 from auditor.analysis.migrations import assumptions, scripts
@@ -32,8 +31,6 @@ from auditor.readers.git.tags import ShallowClone
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.sentence import sentence
 
-PERIOD = 28
-"""Days that are evaluated if no audit period is configured."""
 _HINT = "Audit a clone that contains the tags and their history (`git fetch --tags --unshallow`)."
 
 
@@ -53,7 +50,7 @@ def folder_facts(
     changelog_cache = ChangelogCache(declared_dialect=declared.dialect)
     folders = list(_folders(locations, paths, reader, declared, changelog_cache))
     readings = Readings()
-    since = _period_start(context)
+    since = context.period_start()
     releases = _releases(place, context, since)
     pasts = FolderHistories(History(releases, readings, since, changelog_cache), [folder.path for folder in folders])
     for folder in folders:
@@ -163,26 +160,13 @@ def _is_unclear(folder: Folder) -> bool:
     return any(step.troubles for step in folder.steps)
 
 
-def _period_start(context: CollectContext) -> int:
-    """Return the start of the audit period, in seconds since 1970. Without a configured period, it starts PERIOD days
-    before the audit."""
-    if context.period is not None:
-        return int(datetime.fromisoformat(context.period.start).timestamp())
-    return _now(context) - PERIOD * 86_400
-
-
-def _now(context: CollectContext) -> int:
-    """Return the time of the audit in seconds since 1970, 0 if it is not set."""
-    return int(datetime.fromisoformat(context.as_of).timestamp()) if context.as_of else 0
-
-
 def _releases(place: RepositoryRoot, context: CollectContext, since: int) -> Releases:
     root = git_root(place.root)
     inner = "" if root is None else Path(os.path.relpath(place.root.resolve(), root)).as_posix()
     names = frozenset(
         name.lower() for name in (*place.name.split("/"), *(inner.split("/") if inner != "." else ())) if name
     )
-    return Releases(root, "" if inner in {"", "."} else inner + "/", names, _now(context), since)
+    return Releases(root, "" if inner in {"", "."} else inner + "/", names, context.time(), since)
 
 
 def _folders(
