@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import zlib
 from collections.abc import Iterator, Mapping
 from functools import cache
@@ -9,12 +10,17 @@ from typing import Any, TypeVar
 
 import msgspec
 
+from auditor.model.place import Source
 from auditor.readers.text.files import escape_undecodable
 
 R = TypeVar("R", bound=msgspec.Struct)
 
 BLOCK = 32 * 1024
 """Bytes of JSON in a block: what it costs to look one record up, at most, for what it saves."""
+SOURCE_BLOCK = 1024
+"""The same for sources. Their IDs are hashes, so consecutive lookups rarely use the same block."""
+OPEN_BLOCKS = 6
+"""Blocks that stay decompressed. The records of one repository are in a few blocks, but not in the order of their IDs."""
 PIECE = 32
 """Records in a piece of the whole."""
 
@@ -65,7 +71,7 @@ class PackedRecords(Mapping[str, R]):
         self._blocks = blocks or []
         self._filling: dict[str, msgspec.Raw] = {}
         self._size = 0
-        self._opened: tuple[int, dict[str, msgspec.Raw]] = (-1, {})
+        self._opened: dict[int, dict[str, msgspec.Raw]] = {}
 
     def add(self, identity: str, record: R) -> None:
         """Add a record. Its ID must be new."""
@@ -77,7 +83,7 @@ class PackedRecords(Mapping[str, R]):
         self._block_of[identity] = len(self._blocks)
         self._sorted = False
         self._size += len(identity) + len(data)
-        if self._size >= BLOCK:
+        if self._size >= (SOURCE_BLOCK if self._kind is Source else BLOCK):
             self._compress_block()
 
     def join(self, other: PackedRecords[R]) -> bool:
@@ -90,10 +96,8 @@ class PackedRecords(Mapping[str, R]):
         other._compress_block()
         first = len(self._blocks)
         self._blocks += other._blocks
-        self._block_of = {
-            **{identity: first + number for identity, number in other._block_of.items()},
-            **self._block_of,
-        }
+        for identity, number in other._block_of.items():
+            self._block_of.setdefault(identity, first + number)
         self._sorted = False
         return True
 
@@ -107,6 +111,25 @@ class PackedRecords(Mapping[str, R]):
         self._compress_block()
         return PackedRecords, (self._kind, self._block_of, self._blocks)
 
+    def blocks(self) -> tuple[dict[str, int], list[bytes]]:
+        """Return the arguments that create the same mapping."""
+        self._compress_block()
+        return self._block_of, self._blocks
+
+    def copy(self) -> PackedRecords[R]:
+        """Return an independent mapping that shares the compressed blocks."""
+        self._compress_block()
+        return PackedRecords(self._kind, dict(self._block_of), list(self._blocks))
+
+    def has_same(self, other: PackedRecords[R], identity: str) -> bool:
+        """Return whether both mappings contain the same record with this ID. It is not decoded."""
+        own, others = self._block_of.get(identity), other._block_of.get(identity)
+        if own is None or others is None:
+            return False
+        if own < len(self._blocks) and others < len(other._blocks) and self._blocks[own] is other._blocks[others]:
+            return True
+        return self.raw_json(identity) == other.raw_json(identity)
+
     def discard(self, identity: str) -> None:
         """Remove a record if it exists."""
         self._block_of.pop(identity, None)
@@ -116,9 +139,12 @@ class PackedRecords(Mapping[str, R]):
         number = self._block_of[identity]
         if number == len(self._blocks):
             return self._filling[identity]
-        if self._opened[0] != number:
-            self._opened = (number, _raw(zlib.decompress(self._blocks[number])))
-        return self._opened[1][identity]
+        block = self._opened.get(number)
+        if block is None:
+            if len(self._opened) >= OPEN_BLOCKS:
+                del self._opened[next(iter(self._opened))]
+            block = self._opened[number] = _raw(zlib.decompress(self._blocks[number]))
+        return block[identity]
 
     def pieces(self) -> Iterator[bytes]:
         """Yield the canonical JSON of the mapping in parts."""
@@ -145,3 +171,22 @@ class PackedRecords(Mapping[str, R]):
 
     def __len__(self) -> int:
         return len(self._block_of)
+
+
+def has_same_record(first: Mapping[str, R], second: Mapping[str, R], identity: str) -> bool:
+    """Return whether both mappings contain the same record with this ID."""
+    if isinstance(first, PackedRecords) and isinstance(second, PackedRecords):
+        return first.has_same(second, identity)
+    return identity in first and first[identity] == second.get(identity)
+
+
+def candidates(records: Mapping[str, R], field: str, *values: str) -> Iterator[tuple[str, R]]:
+    """Yield the records that may have one of these values in a field of this name, at any depth. This only avoids
+    decoding the others: the caller must still check the field."""
+    if not isinstance(records, PackedRecords):
+        yield from records.items()
+        return
+    search = re.compile(b"%s:(?:%s)" % (encode(field), b"|".join(re.escape(encode(value)) for value in values))).search
+    for identity in records:
+        if search(records.raw_json(identity)):
+            yield identity, records[identity]

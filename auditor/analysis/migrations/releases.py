@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import mmap
 import re
 import zlib
@@ -15,9 +14,11 @@ from typing import Any, BinaryIO
 
 from auditor.analysis.migrations.deployment_tags import find_other_tags
 from auditor.analysis.migrations.dumps import MAX_DUMP
+from auditor.readers import inputs
 from auditor.readers.git.checkout import find_default_branch
 from auditor.readers.git.tags import list_tags
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 
 MAX_OBJECT = MAX_DUMP
 MAX_READS = 200_000
@@ -30,15 +31,15 @@ _MAPPED = 1000
 _COMMIT, _TREE, _BLOB, _TAG = 1, 2, 3, 4
 _KINDS = {_COMMIT: "commit", _TREE: "tree", _BLOB: "blob", _TAG: "tag"}
 MADE_OF = (".sql", ".xml", ".yaml", ".yml", ".json", ".py", ".rb", ".go")
-_VERSION = re.compile(
+_VERSION = compile_lazily(
     r"(?P<of>(?:.*[/@_-])?)(?:v|ver|version|r|rel|release)?[._-]?(?P<version>\d+(?:[._]\d+){0,3})(?P<rest>.*)",
     re.IGNORECASE,
 )
-_FINAL = re.compile(r"(?:[._-]?(?:final|ga|release|stable|lts))?(?:\+[\w.-]+)?|(?:[._-]\d+)+", re.IGNORECASE)
-_EARLY = re.compile(
+_FINAL = compile_lazily(r"(?:[._-]?(?:final|ga|release|stable|lts))?(?:\+[\w.-]+)?|(?:[._-]\d+)+", re.IGNORECASE)
+_EARLY = compile_lazily(
     r"[._-]?(?:m|milestone|alpha|beta|a|b|rc|cr|pre|preview|ea)[._-]?\d*(?:[._-]\d+)*(?:\+[\w.-]+)?", re.IGNORECASE
 )
-_HEAD = re.compile(rb"tree (?P<tree>[0-9a-f]{40})(?:\nparent (?P<parent>[0-9a-f]{40}))?")
+_HEAD = compile_lazily(rb"tree (?P<tree>[0-9a-f]{40})(?:\nparent (?P<parent>[0-9a-f]{40}))?")
 MAX_COMMITS = 20_000
 """Commits of a branch that are searched for deployments."""
 _OLDER = 20
@@ -48,7 +49,7 @@ MIN_PRERELEASE_AGE = 183 * 86_400
 _PLAIN = frozenset({"", "v", "ver", "version", "r", "rel", "release", "releases", "prod", "production"})
 
 
-_DATED = re.compile(r"(?:\d+[._-])+$")
+_DATED = compile_lazily(r"(?:\d+[._-])+$")
 """The year and month of a version that is a date, `2026-07-` of `2026-07-20`."""
 
 
@@ -363,10 +364,12 @@ class Releases:
         except Unreadable:
             raise
         except KeyError:
+            inputs.prevent_reuse()
             raise Unreadable(f"the object {identity[:12]} is missing, as in a partial clone") from None
         except Exception as error:  # dulwich raises various errors for a damaged repository
             if isinstance(error, zlib.error) and "maximum size" in str(error):
                 raise TooLarge(f"the object {identity[:12]} is larger than {MAX_OBJECT // 1024} KiB") from None
+            inputs.prevent_reuse()
             raise Unreadable(f"the object {identity[:12]} cannot be read: {type(error).__name__}") from None
         if kind and entry[0] != kind:
             raise Unreadable(f"the object {identity[:12]} is not a {_KINDS[kind]}")
@@ -405,11 +408,6 @@ class Releases:
         if self._store is not None:
             self._store.close()
         self._packs = None
-
-
-def object_of(data: bytes) -> str:
-    """Return the Git object ID of a file with this content."""
-    return hashlib.sha1(b"blob %d\0%b" % (len(data), data), usedforsecurity=False).hexdigest()
 
 
 def _size(head: bytes) -> int:

@@ -39,6 +39,7 @@ from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, Record
 from auditor.readers.text.decode import Mismatch
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 KINDS = ("pipeline_file", "pipeline", "job", "gate")
@@ -50,7 +51,7 @@ ELSEWHERE = {
     "implementation": "the run history on GitHub, which is not supported",
     "operation": "the run history on GitHub, which is not supported",
 }
-DECLARED_VALUE = re.compile(r"(env|with|inputs)\.([\w-]+)")
+DECLARED_VALUE = compile_lazily(r"(env|with|inputs)\.([\w-]+)")
 """A variable or input of the step, in the declaration of an action."""
 
 
@@ -104,6 +105,14 @@ def repositories(config: Config, root: Path) -> list[tuple[Path, bool]]:
 
     is_named = not globs.has_pattern(config.path, root)
     return [(repository_folder(path), is_named) for path in globs.expand_path(config.path, root)]
+
+
+def divide(config: Config, context: CollectContext) -> list[tuple[str, Config]]:
+    """Return the options for each folder that the path matches."""
+    from auditor.readers.text import globs
+
+    matches = globs.literal_paths(config.path, context.root)
+    return [(context.place_of(match).name, replace(config, path=path)) for match, path in matches] or [("", config)]
 
 
 def paths(config: Config) -> list[str]:
