@@ -15,23 +15,24 @@ from auditor.collect.runner import EvidenceBuilder
 from auditor.errors import ConfigurationError
 from auditor.evidence.collected import HostedRepository, ReleaseTags
 from auditor.evidence.ledger import SourceLedger
+from auditor.workers import local
 from tests import auditing, bench_cluster
 
 
 @pytest.fixture
 def divided(monkeypatch: pytest.MonkeyPatch) -> list[int]:
     """Processes are started however little there is; a number for each part that came back."""
-    monkeypatch.setattr(parallel, "MIN_REPOSITORIES", 1)
-    monkeypatch.setattr(parallel.os, "cpu_count", lambda: 2)
+    monkeypatch.setattr(parallel, "REPOSITORIES_PER_PROCESS", 1)
+    monkeypatch.setattr(parallel, "useful_jobs", lambda *_: 2 if parallel.REPOSITORIES_PER_PROCESS == 1 else 0)
     seen: list[int] = []
-    every = parallel._run_parts
+    every = parallel.read_parts
 
-    def watched(parts, context, jobs):
-        for number, found in enumerate(every(parts, context, jobs)):
+    def watched(*arguments, **settings):
+        for number, found in enumerate(every(*arguments, **settings)):
             seen.append(number)
             yield found
 
-    monkeypatch.setattr(parallel, "_run_parts", watched)
+    monkeypatch.setattr(parallel, "read_parts", watched)
     return seen
 
 
@@ -44,7 +45,7 @@ def test_the_evidence_is_the_same(collect: Callable[[], object], divided: list[i
     """Byte for byte: facts, gaps, sources with their quoted lines, and what was assumed."""
     several = evidence.encode(collect())  # type: ignore[arg-type]
     assert divided
-    monkeypatch.setattr(parallel, "MIN_REPOSITORIES", 1_000)
+    monkeypatch.setattr(parallel, "REPOSITORIES_PER_PROCESS", 1_000)
     assert several == evidence.encode(collect())  # type: ignore[arg-type]
 
 
@@ -52,9 +53,9 @@ def test_repositories_are_shared_out(tmp_path: Path, divided: list[int], monkeyp
     """Each is read by one process, and none is left out."""
     folder = bench_cluster.services(tmp_path, 11)
     found = auditing.collect(folder)
-    assert len(divided) == parallel.PARTS + 1
+    assert len(divided) == 2 * parallel.PARTS_PER_JOB + 1
     assert len(found.pipeline) == len(found.rollout) == 11
-    monkeypatch.setattr(parallel, "MIN_REPOSITORIES", 1_000)
+    monkeypatch.setattr(parallel, "REPOSITORIES_PER_PROCESS", 1_000)
     assert services(folder) == evidence.encode(found)
 
 
@@ -76,9 +77,11 @@ def test_one_process_reads_all_where_a_part_is_of_no_use(
     folder = bench_cluster.services(tmp_path, 3)
     expected = services(folder)
     if trouble == "lost":
-        monkeypatch.setattr(parallel, "_prepare_process", functools.partial(os._exit, 1))
+        monkeypatch.setattr(local, "_prepare_process", functools.partial(os._exit, 1))
     else:
-        monkeypatch.setattr(parallel, "_run_parts", lambda *_: iter([(EvidenceBuilder(stopped=True), SourceLedger())]))
+        monkeypatch.setattr(
+            parallel, "read_parts", lambda *_, **__: iter([(EvidenceBuilder(stopped=True), SourceLedger())])
+        )
     assert services(folder) == expected
 
 
@@ -95,7 +98,7 @@ def test_a_wrong_configuration_is_said_as_ever(tmp_path: Path, monkeypatch) -> N
     )
     with pytest.raises(ConfigurationError, match="Two sources define") as several:
         auditing.collect(folder)
-    monkeypatch.setattr(parallel, "MIN_REPOSITORIES", 1_000)
+    monkeypatch.setattr(parallel, "REPOSITORIES_PER_PROCESS", 1_000)
     with pytest.raises(ConfigurationError) as one:
         auditing.collect(folder)
     assert str(one.value) == str(several.value)

@@ -23,7 +23,8 @@ def assert_followed(evidence):
 
 
 def test_repositories_that_several_processes_read(tmp_path, monkeypatch):
-    monkeypatch.setattr(parallel, "MIN_REPOSITORIES", 1)
+    monkeypatch.setattr(parallel, "REPOSITORIES_PER_PROCESS", 1)
+    monkeypatch.setattr("auditor.workers.usable_jobs", lambda: 2)
     sources = {"kubernetes": {"manifests": ["my-org/gitops/blue"]}}
     assert_followed(Audit(tmp_path, workflow(STEPS), FILES, sources=sources).evidence)
 

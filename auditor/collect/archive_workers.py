@@ -49,6 +49,8 @@ def process(
     for archive in archives:
         try:
             result = None if archive.download is None else next(results, None)
+        except WorkerError:
+            raise
         except BrokenExecutor:
             log.info("archives are read by one process")
             result = None

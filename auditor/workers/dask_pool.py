@@ -9,7 +9,7 @@ import pickle
 import time
 import uuid
 from collections.abc import Callable, Iterator
-from concurrent.futures import CancelledError, Executor, Future
+from concurrent.futures import BrokenExecutor, CancelledError, Executor, Future
 from typing import Any
 
 from auditor.errors import UsageError, WorkerError
@@ -21,6 +21,10 @@ PATIENCE = 30.0
 """Seconds to wait for a busy scheduler, or for a new worker after the last one was lost."""
 
 log = logging.getLogger("auditor")
+
+
+class _LostResult(WorkerError, BrokenExecutor):
+    """A task that can run again. Dask's executor fails if a worker is lost while it transfers a result."""
 
 
 class DaskPool:
@@ -75,8 +79,8 @@ class DaskPool:
                 f"--dask {self._address}: a worker does not have this build of `auditor` ({error}).",
                 dask_tasks.SAME_IMAGE,
             ) from error
-        except Exception as error:  # such as a task whose workers all ended
-            raise WorkerError(
+        except Exception as error:  # the scheduler has already repeated a task that ends its workers
+            raise (WorkerError if type(error).__name__ == "KilledWorker" else _LostResult)(
                 f"--dask {self._address}: a task failed ({type(error).__name__}).",
                 "Check the logs and the memory limit of the workers.",
             ) from error

@@ -33,7 +33,14 @@ class Cluster:
         own = {"PYTHONPATH": str(ROOT), "XDG_CACHE_HOME": str(home), "TMPDIR": str(home)}
         with (home / "log").open("wb") as log:
             return subprocess.Popen(
-                [sys.executable, "-m", f"distributed.cli.dask_{program}", "--host=127.0.0.1", "--no-dashboard", *arguments],
+                [
+                    sys.executable,
+                    "-m",
+                    f"distributed.cli.dask_{program}",
+                    "--host=127.0.0.1",
+                    "--no-dashboard",
+                    *arguments,
+                ],
                 cwd=home,
                 env=inherited | own | dict(environment),
                 stdout=log,

@@ -270,7 +270,8 @@ def test_files_of_a_second_checkout(organization, step):
 def test_several_processes_read_other_checkouts(organization, monkeypatch):
     organization.commit("ci", SHARED)
     alone = organization.collect(calling(f"my-org/ci/{WORKFLOW}@main"))
-    monkeypatch.setattr(parallel, "MIN_REPOSITORIES", 1)
+    monkeypatch.setattr(parallel, "REPOSITORIES_PER_PROCESS", 1)
+    monkeypatch.setattr("auditor.workers.usable_jobs", lambda: 2)
     assert dict(organization.collect().job) == dict(alone.job)
 
 

@@ -8,6 +8,7 @@ import time
 import pytest
 
 from auditor.policy.engine.streaming import default_jobs, in_order
+from auditor.workers.limits import usable_jobs
 
 
 def nothing() -> None:
@@ -66,6 +67,6 @@ def test_errors_stop_the_rest(culprit: str) -> None:
 
 
 def test_default_jobs() -> None:
-    """Zero means one or two."""
+    """Zero means all usable processors."""
     assert default_jobs(5) == 5
-    assert default_jobs(0) in {1, 2}
+    assert default_jobs(0) == usable_jobs()
