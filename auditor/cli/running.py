@@ -206,6 +206,11 @@ def collect(
 
     processes = workers.of_command()
 
+    def note(message: str) -> None:
+        if isinstance(progress, common.Progress):
+            progress.__exit__()  # clears the line
+        common.print_note(message)
+
     def read(configuration: Configuration, assumed: Sequence[Assumed]) -> Evidence:
         return pipeline.collect(
             configuration,
@@ -216,6 +221,7 @@ def collect(
             assumed=assumed,
             answers=common.response_store(),
             probe=probe,
+            note=note,
             cache=cache,
             workers=processes,
         )

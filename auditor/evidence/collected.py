@@ -53,6 +53,11 @@ class Archive(Struct, frozen=True):
     record: Callable[[StoredResponse], None] = lambda _: None
     """Adds a response from `download` to the responses of this run."""
 
+    @property
+    def version(self) -> str:
+        """Return `REMOTE@COMMIT`."""
+        return f"{self.remote}@{self.commit}"
+
 
 class Search(Struct, frozen=True):
     """The result of a search in one repository, for something that at least one of several repositories must contain."""

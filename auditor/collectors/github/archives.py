@@ -45,7 +45,7 @@ def repository_archive(repository: GithubRepository) -> Archive:
     is_for_worker = api.context.workers_download and not any(
         place.remote.lower() == remote.lower() for place in api.context.places
     )
-    if commit and not is_for_worker:
+    if commit and not is_for_worker and f"{repository.name}@{commit}" not in api.context.reusable_commits:
         api.archive(repository.name, commit)
     unpack = partial(_unpack_repository, repository, commit, file_hashes)
     download = partial(_download, api.url, repository.name, commit, file_hashes, anonymous=not api.client.audience)
