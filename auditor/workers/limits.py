@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import os
+import sys
 from collections.abc import Iterator
 from pathlib import Path, PurePosixPath
 
@@ -13,6 +14,8 @@ MEMORY_PER_JOB = 256 * 1024**2
 
 def usable_jobs(root: Path = Path("/")) -> int:
     """Return how many processes can work at the same time. `root`: the folder that contains /proc and /sys."""
+    if sys.platform == "emscripten":  # `verify.html` has neither processes nor threads
+        return 1
     limits = [len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1]
     for folder in _groups("cpu", root):
         quota = _numbers(folder, "cpu.max") or _numbers(folder, "cpu.cfs_quota_us", "cpu.cfs_period_us")

@@ -31,6 +31,7 @@ class Cluster:
         home = Path(tempfile.mkdtemp(prefix=program, dir=self.folder))
         inherited = {name: value for name, value in os.environ.items() if not name.startswith(_CREDENTIALS)}
         own = {"PYTHONPATH": str(ROOT), "XDG_CACHE_HOME": str(home), "TMPDIR": str(home)}
+        own["DASK_DISTRIBUTED__WORKER__PROFILE__ENABLED"] = "false"  # only the dashboard shows the samples
         with (home / "log").open("wb") as log:
             return subprocess.Popen(
                 [
