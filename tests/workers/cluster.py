@@ -30,7 +30,8 @@ class Cluster:
     def _start(self, program: str, arguments: list[str], environment: Mapping[str, str]) -> subprocess.Popen[bytes]:
         home = Path(tempfile.mkdtemp(prefix=program, dir=self.folder))
         inherited = {name: value for name, value in os.environ.items() if not name.startswith(_CREDENTIALS)}
-        own = {"PYTHONPATH": str(ROOT), "XDG_CACHE_HOME": str(home), "TMPDIR": str(home)}
+        path = os.pathsep.join([str(ROOT), *filter(None, [os.environ.get("PYTHONPATH")])])
+        own = {"PYTHONPATH": path, "XDG_CACHE_HOME": str(home), "TMPDIR": str(home)}
         own["DASK_DISTRIBUTED__WORKER__PROFILE__ENABLED"] = "false"  # only the dashboard shows the samples
         with (home / "log").open("wb") as log:
             return subprocess.Popen(
