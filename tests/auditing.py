@@ -46,7 +46,7 @@ def library(*folders: Path) -> Library:
 
 @functools.cache
 def _loaded(engine: str, data: bytes, folders: tuple[Path, ...]) -> Policies:
-    loaded = open_engine(engine).load(library(*folders).modules, data)
+    loaded = open_engine(engine).load(library(*folders).modules, data, built_in=library(*folders).ours)
     atexit.register(loaded.close)
     return CachedPolicies(loaded) if engine == "embedded" else loaded
 

@@ -33,7 +33,7 @@ class LoadedPolicies:
         self._engines[engine] = rego
         key = (engine, library.sha256, data)
         if key not in self._policies:
-            self._policies[key] = rego.load(library.modules, data)
+            self._policies[key] = rego.load(library.modules, data, built_in=library.ours)
         return rego, self._policies[key]
 
     def __enter__(self) -> Self:

@@ -8,7 +8,7 @@ evaluated in separate processes with limits, so that a malicious policy can only
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Protocol, Self
 
 from msgspec import Struct
@@ -100,9 +100,12 @@ class Engine(Protocol):
         """Return name, version and hash of the engine for the report: `executable_sha256` of OPA, or `module_sha256`,
         `wheel` and `wheel_sha256` of the embedded engine."""
 
-    def load(self, modules: Mapping[str, str], data: bytes = b"{}") -> Policies:
+    def load(self, modules: Mapping[str, str], data: bytes = b"{}", *, built_in: Collection[str] = ()) -> Policies:
         """Compile the modules (path -> source text) and load the data document. Raises CompileError for the first error
-        in a policy, and EngineError if the engine fails."""
+        in a policy, and EngineError if the engine fails.
+
+        `built_in`: paths of the modules that are part of `auditor`. An engine can load only those rules of them that
+        it needs, when it needs them."""
 
 
 def open_engine(name: str) -> Engine:

@@ -7,16 +7,17 @@ import importlib.util
 import json
 import threading
 import weakref
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, Self
 
 from auditor.errors import CompileError, EngineError, EvaluationError
 from auditor.policy.engine import Answers, NoValue, Outcome, Policies, QueryFailure, QueryValue
 from auditor.policy.engine.builtins import IMPURE
+from auditor.policy.engine.linking import ANSWERS, Linker
 from auditor.policy.engine.places import engine_error
 from auditor.policy.engine.process import Connection, Process, ProcessDied
-from auditor.policy.engine.queries import ControlQueries, check_loadable, document_error
+from auditor.policy.engine.queries import ControlQueries, check_loadable, control_query, document_error
 from auditor.policy.engine.streaming import default_jobs, in_order
 
 DISTRIBUTION = "gordon-to-regorus"
@@ -32,6 +33,8 @@ class EmbeddedEngine:
     """The embedded engine. `library` is the folder that contains the Python module `regorus`."""
 
     name = "embedded"
+    links = True
+    """Whether built-in controls are evaluated in linked modules."""
 
     def __init__(self, library: str, number: str) -> None:
         self.library, self._number = library, number
@@ -50,12 +53,15 @@ class EmbeddedEngine:
         )
         return {"name": self.name, "version": self.version(), "module_sha256": digest, **origin}
 
-    def load(self, modules: Mapping[str, str], data: bytes = b"{}", *, coverage: bool = False) -> EmbeddedPolicies:
+    def load(
+        self, modules: Mapping[str, str], data: bytes = b"{}", *, built_in: Collection[str] = (), coverage: bool = False
+    ) -> EmbeddedPolicies:
         """Load policies, as described in `Engine.load`. `coverage`: record which lines are evaluated, for
         `EmbeddedPolicies.coverage`."""
-        policies = EmbeddedPolicies(self, modules, data, coverage=coverage)
+        policies = EmbeddedPolicies(self, modules, data, built_in if self.links else (), coverage=coverage)
         try:
-            policies.put_back(policies.take())
+            if not built_in or not self.links or any(path not in built_in for path in modules):
+                policies.put_back(policies.take())
         except BaseException:
             policies.close()
             raise
@@ -98,7 +104,15 @@ class EmbeddedEngine:
 class EmbeddedPolicies(Policies):
     """Policies that are loaded in one process for each parallel evaluation."""
 
-    def __init__(self, engine: EmbeddedEngine, modules: Mapping[str, str], data: bytes, *, coverage: bool) -> None:
+    def __init__(
+        self,
+        engine: EmbeddedEngine,
+        modules: Mapping[str, str],
+        data: bytes,
+        built_in: Collection[str],
+        *,
+        coverage: bool,
+    ) -> None:
         check_loadable(modules, data)
         self._engine, self._modules, self._data, self._coverage = engine, dict(modules), data, coverage
         self._queries = ControlQueries(modules)
@@ -106,14 +120,20 @@ class EmbeddedPolicies(Policies):
         self._lock = threading.Lock()
         self._idle: list[Connection] = []
         self._all: set[Connection] = set()
+        self._with_modules: weakref.WeakSet[Connection] = weakref.WeakSet()
         self._closed = False
+        self.linker = Linker(modules, built_in)
 
     def ask(self, controls: Sequence[str], document: bytes, *, timeout: float) -> Answers:
         """See `Policies.ask`."""
         if failed := document_error(document):
             return dict.fromkeys(controls, failed)
+        linked = [control for control in controls if self.linker.contains(control)]
+        others = [control for control in controls if not self.linker.contains(control)]
         with _DocumentSession(self, document, timeout) as conversation:
-            return self._queries.ask(controls, conversation.query)
+            answers = self._queries.ask(linked, conversation.query, conversation.query_linked)
+            answers |= self._queries.ask(others, conversation.query)
+        return {control: answers[control] for control in controls}
 
     def ask_many(
         self, controls: Sequence[str], documents: Iterable[tuple[str, bytes]], *, timeout: float, jobs: int = 0
@@ -140,28 +160,28 @@ class EmbeddedPolicies(Policies):
         files = json.loads(body)["files"]
         return {file["path"]: (sorted(file["covered"]), sorted(file["not_covered"])) for file in files}
 
-    def take(self) -> Connection:
-        """Return a process with the loaded policies for exclusive use. Return it with `put_back`. Raises CompileError,
-        EngineError."""
+    def take(self, *, with_modules: bool = True) -> Connection:
+        """Return a process for exclusive use. Return it with `put_back`. Raises CompileError, EngineError.
+
+        `with_modules`: load all modules, unless the process already has them.
+        """
         with self._lock:
             if self._closed:
                 raise EngineError("The policies are closed.")
-            if self._idle:
-                return self._idle.pop()
-            process = self._engine.start()
+            process = self._idle.pop() if self._idle else self._engine.start()
             self._all.add(process)
-        header = {
-            "do": "load",
-            "modules": list(self._modules.items()),
-            "forbidden": IMPURE,
-            "coverage": self._coverage,
-            "memory": memory(self.size),
-        }
-        reply, _ = process.request(header, self._data, timeout=LOAD_TIMEOUT)
-        if reply:
-            process.kill()
-            raise engine_error(reply, self._modules, CompileError)
+        if with_modules and process not in self._with_modules:
+            reply = self.send_modules(process, self._modules, {"do": "load", "coverage": self._coverage})
+            if reply:
+                process.kill()
+                raise engine_error(reply, self._modules, CompileError)
+            self._with_modules.add(process)
         return process
+
+    def send_modules(self, process: Connection, modules: Mapping[str, str], header: dict[str, Any]) -> dict[str, Any]:
+        """Send a request that loads modules and the data document. Return the error, which is empty after success."""
+        header = {**header, "modules": list(modules.items()), "forbidden": IMPURE, "memory": memory(self.size)}
+        return process.request(header, self._data, timeout=LOAD_TIMEOUT)[0]
 
     def put_back(self, process: Connection) -> None:
         """Make a process available again. If it has ended, it is removed."""
@@ -205,6 +225,36 @@ class _DocumentSession:
         except (ValueError, RecursionError, AttributeError):
             return QueryFailure(EngineError("The embedded Rego engine returned an invalid response."))
         return QueryValue(result[0]["expressions"][0]["value"]) if result else NoValue()
+
+    def query_linked(self, controls: Sequence[str]) -> Outcome:
+        """Return the value of `control_query` from a linked module. After an error, there is no value: the original
+        modules then show its file and line."""
+        module = self._policies.linker.link(controls)
+        if module is None:
+            return self.query(control_query(controls))
+        self._drop()
+        try:
+            process = self._policies.take(with_modules=False)
+            try:
+                reply, body = self._evaluate_linked(process, " ".join(controls), module)
+                if reply and reply.get("failed") != "error":
+                    process.kill()  # after a crash or without memory, its responses are not reliable
+            finally:
+                self._policies.put_back(process)
+            return NoValue() if reply else QueryValue(json.loads(body))
+        except (EngineError, ValueError, RecursionError):
+            return NoValue()
+
+    def _evaluate_linked(self, process: Connection, name: str, module: str) -> tuple[dict[str, Any], bytes]:
+        """Return the response for the document. The module is sent only if the process does not have it."""
+        limit = memory(self._policies.size + len(self._document))
+        header = {"do": "linked_rule", "name": name, "rule": ANSWERS, "memory": limit}
+        reply, body = process.request(header, self._document, timeout=self._timeout)
+        if not reply.get("missing"):
+            return reply, body
+        if error := self._policies.send_modules(process, {"linked.rego": module}, {"do": "link", "name": name}):
+            return error, b""
+        return process.request(header, self._document, timeout=self._timeout)
 
     def _ensure_process(self) -> Connection:
         """Return a process that has loaded the document."""

@@ -10,7 +10,7 @@ import json
 import re
 import shutil
 import tempfile
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -56,8 +56,8 @@ class Opa:
             raise EngineError(f"{self.path}: cannot read the file: {error.strerror}", hint=_HINT) from None
         return {"name": self.name, "version": self.version(), "executable_sha256": digest}
 
-    def load(self, modules: Mapping[str, str], data: bytes = b"{}") -> OpaPolicies:
-        """See `Engine.load`."""
+    def load(self, modules: Mapping[str, str], data: bytes = b"{}", *, built_in: Collection[str] = ()) -> OpaPolicies:
+        """See `Engine.load`. OPA always loads all modules."""
         policies = OpaPolicies(self, modules, data)
         try:
             outcome = policies.query("true", b"{}", LOAD_TIMEOUT)

@@ -27,13 +27,16 @@ class ControlQueries:
         self.files = {package: path for path, source in modules.items() for package in _PACKAGE.findall(source)[:1]}
         self._crashes: dict[str, int] = {}
 
-    def ask(self, controls: Sequence[str], query: Query) -> Answers:
-        """Evaluate all controls together. If this fails, evaluate them one by one."""
+    def ask(
+        self, controls: Sequence[str], query: Query, together: Callable[[Sequence[str]], Outcome] | None = None
+    ) -> Answers:
+        """Evaluate all controls together. If this fails, evaluate them one by one. `together` is another way to get
+        the value of `control_query`."""
         answers: Answers = {}
         runnable = [control for control in dict.fromkeys(controls) if self._can_run(control, answers)]
         for start in range(0, len(runnable), CONTROLS_PER_QUERY):
             group = runnable[start : start + CONTROLS_PER_QUERY]
-            group_answers = self.split(group, query(control_query(group)))
+            group_answers = self.split(group, together(group) if together else query(control_query(group)))
             answers.update(self._query_each_control(group, query) if group_answers is None else group_answers)
         return {control: answers[control] for control in controls}
 

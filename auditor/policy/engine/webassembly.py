@@ -28,6 +28,8 @@ them, but a bundle can contain any policy."""
 class WebAssemblyEngine(EmbeddedEngine):
     """The engine in `verify.html`. `instantiate` creates an instance of the module."""
 
+    links = False
+
     def __init__(self, instantiate: Callable[[], Call]) -> None:
         super().__init__("", VERSION)
         self._instantiate = instantiate

@@ -17,6 +17,7 @@ if TYPE_CHECKING:  # importing typing takes milliseconds
     from typing import Any, BinaryIO
 
 MAX_FRAME = 1 << 40  # maximum length of a header or body in bytes
+KEPT_LINKED = 16  # number of engines with a linked module
 
 
 class Worker:
@@ -26,6 +27,7 @@ class Worker:
         self.regorus = regorus
         self.idle = address_space()
         self.engine: Any = None
+        self.linked: dict[str, Any] = {}  # name -> engine with a linked module; the most recently used one is last
 
     def ask(self, header: dict[str, Any], payload: bytes) -> tuple[dict[str, Any], bytes]:
         limit_memory(self.idle, header.get("memory"))
@@ -38,9 +40,32 @@ class Worker:
             return {"failed": "error", "text": str(error)[:20000]}, b""
         except BaseException as error:
             self.engine = None
+            self.linked.clear()
             return {"failed": "panic", "text": f"{type(error).__name__}: {error}"[:2000]}, b""
 
     def do_load(self, header: dict[str, Any], payload: bytes) -> tuple[dict[str, Any], bytes]:
+        self.engine = self.new_engine(header, payload)
+        return {}, b""
+
+    def do_link(self, header: dict[str, Any], payload: bytes) -> tuple[dict[str, Any], bytes]:
+        """Load a linked module into an engine of its own."""
+        if len(self.linked) >= KEPT_LINKED:
+            del self.linked[next(iter(self.linked))]
+        self.linked[header["name"]] = self.new_engine(header, payload)
+        return {}, b""
+
+    def do_linked_rule(self, header: dict[str, Any], payload: bytes) -> tuple[dict[str, Any], bytes]:
+        """Return the value of a rule in a linked module. A copy of the engine evaluates it, so that the document and
+        the values of the rules do not stay in memory."""
+        if header["name"] not in self.linked:
+            return {"missing": True}, b""
+        self.linked[header["name"]] = self.linked.pop(header["name"])
+        engine = self.linked[header["name"]].clone()
+        engine.set_input_json(payload.decode())
+        return {}, engine.eval_rule_as_json(header["rule"]).encode()
+
+    def new_engine(self, header: dict[str, Any], payload: bytes) -> Any:
+        """Return an engine with the modules in the header, and the data in the body."""
         engine = self.regorus.Engine()
         if header.get("coverage"):
             engine.set_enable_coverage(True)
@@ -51,8 +76,7 @@ class Worker:
         engine.add_data_json(payload.decode())
         engine.set_input_json("{}")
         engine.eval_query_as_json("true")  # reports errors that involve several modules, such as conflicts
-        self.engine = engine
-        return {}, b""
+        return engine
 
     def do_input(self, _header: dict[str, Any], payload: bytes) -> tuple[dict[str, Any], bytes]:
         self.engine.set_input_json(payload.decode())

@@ -1,0 +1,127 @@
+"""Link the rules of built-in controls into one module, which the embedded engine loads and evaluates faster.
+
+For each reference such as `data.lib.jobs.production[id]`, regorus compares the path with the package of every module.
+In one module, the same rule has a plain name. Linking only renames rules and omits unused ones, so the same
+interpreter evaluates the same expressions. docs/engine.md describes the tests that prove it.
+"""
+
+from __future__ import annotations
+
+import functools
+import re
+from collections.abc import Collection, Mapping, Sequence
+
+ANSWERS = "data.linked.answers"
+"""The rule of a linked module that has the same value as `queries.control_query`."""
+KEPT_MODULES = 32
+
+_IMPORT = "import future.keywords.not"
+_STRING = r'"[^"\\\n]*(?:\\.[^"\\\n]*)*"|`[^`]*`'
+_PACKAGE = re.compile(r"(?:\s|#.*\n)*package[ \t]+([\w.]+)[ \t]*\r?\n", re.ASCII)
+_STATEMENT = re.compile(rf"(?:[^\"`#\n]+|{_STRING}|#.*|\n(?![A-Za-z_])|\n(?=else\b))+")
+_HEAD = re.compile(r"(?:default\s+)?([A-Za-z_]\w*)", re.ASCII)
+_TOKEN = re.compile(rf"({_STRING}|#.*|\.\w+|data(?:\.\w+)+|\w+)", re.ASCII)
+
+Rule = tuple[str, str]
+"""Package and name."""
+
+
+class NotLinkable(Exception):
+    """A rule contains something that renaming would change."""
+
+
+class Linker:
+    """Links the modules whose paths are in `built_in`. `modules` maps all paths to source text."""
+
+    def __init__(self, modules: Mapping[str, str], built_in: Collection[str]) -> None:
+        self._sources: dict[str, list[str]] = {}
+        others = set()
+        for path, source in modules.items():
+            package = match[1] if (match := _PACKAGE.match(source)) else ""
+            if path in built_in:
+                self._sources.setdefault(package, []).append(source)
+            else:
+                others.add(package)
+        if any(_overlaps(other, package) for other in others for package in self._sources):
+            self._sources.clear()  # another module could add to a built-in rule
+        self._numbers = {package: number for number, package in enumerate(self._sources)}
+        self._statements = functools.cache(self._split)
+        self._renamed = functools.cache(self._rename)
+        self._linked = functools.lru_cache(KEPT_MODULES)(self._link)
+
+    def contains(self, control: str) -> bool:
+        """Return whether a control is built in, and no other module can change its rules."""
+        return f"controls.{control}" in self._sources
+
+    def link(self, controls: Sequence[str]) -> str | None:
+        """Return the module that contains `ANSWERS` for these controls, None if they cannot be linked."""
+        try:
+            return self._linked(tuple(controls)) if all(map(self.contains, controls)) else None
+        except NotLinkable:
+            return None
+
+    def name(self, package: str, rule: str) -> str:
+        """Return the name of a rule in linked modules."""
+        return f"{rule}__{self._numbers[package]}"
+
+    def _link(self, controls: tuple[str, ...]) -> str:
+        pending = [(f"controls.{control}", name) for control in controls for name in ("subjects", "failures")]
+        texts: dict[Rule, str] = {}
+        while pending:
+            rule = pending.pop()
+            if rule not in texts:
+                texts[rule], used = self._renamed(*rule)
+                pending += used
+        answers = ",\n".join(
+            f'"{control}": {{"subjects": {self.name(f"controls.{control}", "subjects")}, '
+            f'"failures": {self.name(f"controls.{control}", "failures")}}}'
+            for control in controls
+        )
+        return "\n".join(["package linked", _IMPORT, f"answers := {{{answers}}}", *texts.values(), ""])
+
+    def _split(self, package: str) -> dict[str, str]:
+        """Return the text of all definitions of each rule in a package. Each must start at the left margin."""
+        rules: dict[str, str] = {}
+        for source in self._sources[package]:
+            for statement in _STATEMENT.findall(source):
+                head = _HEAD.match(statement)
+                if head is None or head[1] == "package" or statement.partition("\n")[0] == _IMPORT:
+                    continue
+                if head[1] == "import":
+                    raise NotLinkable
+                rules[head[1]] = f"{rules.get(head[1], '')}{statement}\n"
+        return rules
+
+    def _rename(self, package: str, name: str) -> tuple[str, list[Rule]]:
+        """Return the text of a rule without comments and with new names, and the rules to which it refers. A variable
+        with the name of a rule is also renamed, so that it still hides this rule."""
+        rules = self._statements(package)
+        if name not in rules:
+            raise NotLinkable
+        parts = _TOKEN.split(rules[name])
+        used: list[Rule] = []
+        replacements = {}
+        for token in dict.fromkeys(parts[1::2]):
+            if token in rules:
+                used.append((package, token))
+                replacements[token] = self.name(package, token)
+            elif token[0] == "#":
+                replacements[token] = ""
+            elif (path := token.split(".", 2))[0] == "data" and path[1:2] != ["parameters"]:
+                rule, fields = self._resolve(token.split(".")[1:])
+                used.append(rule)
+                replacements[token] = ".".join([self.name(*rule), *fields])
+        return "".join(map(replacements.get, parts, parts)), used
+
+    def _resolve(self, path: list[str]) -> tuple[Rule, list[str]]:
+        """Return the rule in a path below `data`, and the fields after it."""
+        for end in range(1, len(path)):
+            package = ".".join(path[:end])
+            if package in self._sources and path[end] in self._statements(package):
+                return (package, path[end]), path[end + 1 :]
+        raise NotLinkable
+
+
+def _overlaps(one: str, other: str) -> bool:
+    """Return whether a package is or contains the other one. "" stands for a package that was not recognized."""
+    return not one or f"{one}.".startswith(f"{other}.") or f"{other}.".startswith(f"{one}.")
