@@ -87,7 +87,9 @@ released(publish) if publish.tag_kind == "release"
 released(publish) if publish.released == true
 
 # The jobs of a pipeline: id -> job.
-jobs(pipeline) := {id: job | some id, job in input.job; job.pipeline == pipeline}
+jobs(pipeline) := {id: input.job[id] | some id in _job_ids[pipeline]}
+
+_job_ids[job.pipeline] contains id if some id, job in input.job
 
 # Release pipelines and production pipelines: id -> pipeline.
 to_production[id] := pipeline if some id, pipeline in release

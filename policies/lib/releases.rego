@@ -62,6 +62,7 @@ signs(job, build, name) if {
 # A job of the pipeline attests an SBOM or provenance for an image of `images`.
 attested(image, predicate) if {
 	some job in data.lib.pipelines.jobs(image.pipeline)
+	job.attests != []
 	attests(job, image.origin, image.image, predicate)
 }
 

@@ -29,9 +29,17 @@ deployments contains {"job": id, "touch": touch, "number": number} if {
 
 # Commands that wait for the rollout, in a later job or later in the same job: the id of the job, the touch.
 watches(deployment) := {{"job": id, "touch": touch} |
-	some id, _ in input.job
+	some id in waiting_jobs
 	some touch in later(deployment, id)
 	touch.waits in {"rollout", "application"}
+}
+
+# The IDs of the jobs with a command that waits for a rollout, an application or a Deployment.
+waiting_jobs contains id if {
+	some id, job in input.job
+	is_array(job.touches)
+	some touch in job.touches
+	touch.waits in {"rollout", "application", "deployment"}
 }
 
 # What a job does after a deployment in the same place.

@@ -32,10 +32,9 @@ stage_environment(name) if named(input.scope.stage.environments, name)
 # A repository in scope; `id` belongs to it or to something in it.
 production_repository(id) if {
 	count(input.scope.production.repositories) == 0
+	is_string(id)
 	id != ""
-}
-
-production_repository(id) if named(input.scope.production.repositories, repository_of(id))
+} else if named(input.scope.production.repositories, repository_of(id))
 
 # The repository of a pipeline, job or gate.
 repository_of(id) := split(id, "#")[0]

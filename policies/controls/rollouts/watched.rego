@@ -127,7 +127,7 @@ _waits_itself(deployment) := {{"job": deployment.job, "touch": deployment.touch}
 # `kubectl set image` cannot change Argo Rollouts, so `kubectl rollout status` is sufficient.
 _statuses(deployment) := {{"job": id, "touch": touch} |
 	deployment.touch.command == "set image"
-	some id, _ in input.job
+	some id in data.lib.rollouts.waiting_jobs
 	some touch in data.lib.rollouts.later(deployment, id)
 	touch.waits == "deployment"
 }
@@ -174,7 +174,7 @@ _names(deployment) := {object.name |
 _instead(deployment) := " `helm --wait` does not wait for Rollouts." if {
 	deployment.touch.waits == "release"
 } else := " `kubectl rollout status` does not support Argo Rollouts." if {
-	some id, _ in input.job
+	some id in data.lib.rollouts.waiting_jobs
 	some touch in data.lib.rollouts.later(deployment, id)
 	touch.waits == "deployment"
 } else := ""

@@ -169,11 +169,13 @@ _output(job, image) := [build.digest_output | some build in job.builds; build.im
 
 _signers(pipeline, build, name) := {id |
 	some id, job in data.lib.pipelines.jobs(pipeline)
+	job.signs != []
 	data.lib.releases.signs(job, build, name)
 }
 
 _scanners(pipeline, build) := {id |
 	some id, job in data.lib.pipelines.jobs(pipeline)
+	job.scans != []
 	data.lib.releases.scans(job, build, "")
 }
 
