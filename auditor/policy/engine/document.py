@@ -16,7 +16,8 @@ MAX_DEPTH = 64
 
 _FOLD = bytes.maketrans(b"{}", b"[]")
 _DROP = bytes(code for code in range(256) if code not in b'[]{}"')
-_HUGE = re.compile(rb"[:\[,]\s*-?\d[\d.]*[eE]\+?\d{3}")
+_NUMBERS = bytes.maketrans(b"123456789E]}", b"000000000e,,")
+_HUGE = re.compile(rb"0e0000*,")  # an exponent with three digits or more, in a document translated with `_NUMBERS`
 
 
 def check(document: bytes) -> None:
@@ -28,7 +29,7 @@ def check(document: bytes) -> None:
         if not document.isascii():
             document.decode()
         msgspec.json.decode(document, type=msgspec.Raw)
-        if _HUGE.search(document):
+        if _HUGE.search(document.translate(_NUMBERS, b"+ \t\r\n")):
             json.loads(document, parse_float=_finite)
     except (UnicodeDecodeError, RecursionError, ValueError, msgspec.DecodeError) as error:
         raise EvidenceError(f"the document is not JSON: {error}") from None
