@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import functools
 import re
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
 ANSWERS = "data.linked.answers"
 """The rule of a linked module that has the same value as `queries.control_query`."""
@@ -64,20 +64,25 @@ class Linker:
         """Return the name of a rule in linked modules."""
         return f"{rule}__{self._numbers[package]}"
 
-    def _link(self, controls: tuple[str, ...]) -> str:
-        pending = [(f"controls.{control}", name) for control in controls for name in ("subjects", "failures")]
+    def module(self, rules: Iterable[Rule]) -> str:
+        """Return a module with these rules and all that they use. Raises NotLinkable."""
+        pending = list(rules)
         texts: dict[Rule, str] = {}
         while pending:
             rule = pending.pop()
             if rule not in texts:
                 texts[rule], used = self._renamed(*rule)
                 pending += used
+        return "\n".join(["package linked", _IMPORT, *texts.values(), ""])
+
+    def _link(self, controls: tuple[str, ...]) -> str:
         answers = ",\n".join(
             f'"{control}": {{"subjects": {self.name(f"controls.{control}", "subjects")}, '
             f'"failures": {self.name(f"controls.{control}", "failures")}}}'
             for control in controls
         )
-        return "\n".join(["package linked", _IMPORT, f"answers := {{{answers}}}", *texts.values(), ""])
+        module = self.module((f"controls.{control}", name) for control in controls for name in ("subjects", "failures"))
+        return f"{module}answers := {{{answers}}}\n"
 
     def _split(self, package: str) -> dict[str, str]:
         """Return the text of all definitions of each rule in a package. Each must start at the left margin."""
@@ -85,7 +90,7 @@ class Linker:
         for source in self._sources[package]:
             for statement in _STATEMENT.findall(source):
                 head = _HEAD.match(statement)
-                if head is None or head[1] == "package" or statement.partition("\n")[0] == _IMPORT:
+                if head is None or head[1] == "package" or statement.splitlines()[0] == _IMPORT:
                     continue
                 if head[1] == "import":
                     raise NotLinkable
