@@ -72,8 +72,13 @@ def collect(folder: Path, **settings: object) -> Evidence:
 
 def loaded(evidence: Evidence, engine: str = "embedded", folders: tuple[Path, ...] = ()) -> Policies:
     """The policies with the parameters that the evidence was collected with."""
+    return _loaded(engine, data(evidence, folders), folders)
+
+
+def data(evidence: Evidence, folders: tuple[Path, ...] = ()) -> bytes:
+    """Return the data document with the parameters of the evidence."""
     parameters = resolve(library(*folders).controls, evidence.configuration.controls.parameters)
-    return _loaded(engine, msgspec.json.encode({"parameters": parameters}, order="sorted"), folders)
+    return msgspec.json.encode({"parameters": parameters}, order="sorted")
 
 
 def demo(otherwise: Mapping[str, Any] = MappingProxyType({})) -> Evidence:
@@ -106,11 +111,13 @@ def evaluation(
     return ask(evidence, asked, policies, parameters, in_production=in_production, jobs=1)
 
 
-def judge(evidence: Evidence, engine: str = "embedded", folders: tuple[Path, ...] = ()) -> Report:
+def judge(
+    evidence: Evidence, engine: str = "embedded", folders: tuple[Path, ...] = (), policies: Policies | None = None
+) -> Report:
     """The report of the evidence; the engine is named `any`, so that reports of two engines can be compared byte for byte."""
     known = library(*folders)
     parameters = resolve(known.controls, evidence.configuration.controls.parameters)
-    answers, missing = evaluation(evidence, engine, folders), missing_production.find(evidence)
+    answers, missing = evaluation(evidence, engine, folders, policies), missing_production.find(evidence)
     if missing is not None:
         answers, missing = missing_production.without_guesses(answers, missing, known.rules)
     return assemble.report(

@@ -22,12 +22,17 @@ def tools() -> Path:
     return Path(os.environ.get("TOOLS") or cache / "auditor-tools")
 
 
+def search_path() -> str:
+    """Return PATH with the folder of `.ci/tools` first."""
+    return os.pathsep.join([str(tools()), os.environ.get("PATH", os.defpath)])
+
+
 def tool(name: str, installer: str = "") -> Path:
     """The program's path; the pinned one of `.ci/tools` before what the machine has.
 
     Without it the test is skipped, or fails if AUDITOR_REQUIRE_TOOLS=1 and the machine has the installer that it takes.
     """
-    found = shutil.which(name, path=os.pathsep.join([str(tools()), os.environ.get("PATH", os.defpath)]))
+    found = shutil.which(name, path=search_path())
     if not found:
         lacking(f"{name} is neither in {tools()} nor on PATH: run .ci/tools", installer)
     return Path(found)

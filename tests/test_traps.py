@@ -4,6 +4,7 @@ see fixtures/traps."""
 from __future__ import annotations
 
 import functools
+import shutil
 from pathlib import Path
 
 import msgspec
@@ -14,6 +15,7 @@ from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.report import needs_unconfigured_source
 from tests import auditing, real
 from tests.losing import greened, rows
+from tests.parity import Comparison
 
 TRAPS = sorted(path.parent for path in (auditing.FIXTURES / "traps").glob("*/*/trap.yaml"))
 BASES = sorted(path.parent for path in (auditing.FIXTURES / "base").glob("*/auditor.yaml"))
@@ -82,9 +84,18 @@ def test_an_unknown_number_of_people_affects_the_exit_code_if_github_does_not_re
     assert not needs_unconfigured_source(result, report.gaps)
 
 
+@pytest.fixture(scope="module")
+def comparison():
+    """Compare the recorded answers with the other engines after the last test, because starting OPA is slow. Without
+    OPA, tests/test_parity.py fails or is skipped."""
+    recorded = Comparison(with_opa=shutil.which("opa", path=real.search_path()) is not None)
+    yield recorded
+    assert recorded.differences() == [], "The engines differ for these misconfigurations and controls."
+
+
 @pytest.mark.sampled
 @pytest.mark.parametrize("trap", TRAPS, ids=name)
-def test_a_trap_turns_exactly_what_it_names(trap, tmp_path):
+def test_a_trap_turns_exactly_what_it_names(trap, tmp_path, comparison):
     """The one change of a trap makes the controls that it names fail, no other, and those it says so of unknown; where
     a file of it cannot be read, nothing passes for that. The control that counts people summarizes others, so a trap
     does not have to name it."""
@@ -95,7 +106,7 @@ def test_a_trap_turns_exactly_what_it_names(trap, tmp_path):
     before = base_report(base)
     folder = auditing.lay(base, trap, tmp_path / "tree")
     evidence = auditing.consistent_evidence(folder)
-    report = auditing.judge(evidence)
+    report = auditing.judge(evidence, policies=comparison.recorder(name(trap), evidence))
     turned = auditing.controls_with(report, "fail") - auditing.controls_with(before, "fail")
     wanted = set(about["fails"])
     turned -= {PEOPLE_CONTROL} - wanted
