@@ -92,7 +92,7 @@ def evaluate(
     if workers.scheduler:
         from auditor.policy.engine.remote import RemotePolicies
 
-        policies = RemotePolicies(policies, rego, library.modules, data, workers)
+        policies = RemotePolicies(policies, rego, library.modules, data, workers, built_in=library.ours)
     reusing = None if cache is None else _with_earlier_answers(policies, cache, rego, library, data)
     evaluation = ask(
         evidence,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import threading
 import weakref
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from msgspec import Struct
 
@@ -27,6 +27,7 @@ class _Library(Struct, dict=True, weakref=True):
     version: str
     modules: dict[str, str]
     data: bytes
+    built_in: list[str]
 
     def load(self) -> Policies:
         """Return the loaded policies. Raises WorkerError."""
@@ -39,7 +40,7 @@ class _Library(Struct, dict=True, weakref=True):
                             f"the engine is {engine.version()}, but {self.version} in this audit.",
                             "Install the same version on all workers.",
                         )
-                    self.policies = engine.load(self.modules, self.data)
+                    self.policies = engine.load(self.modules, self.data, built_in=frozenset(self.built_in))
                 except EngineError as error:
                     raise WorkerError(str(error), error.hint) from None
                 weakref.finalize(self, self.policies.close)
@@ -50,10 +51,17 @@ class RemotePolicies(Policies):
     """Policies whose `ask_many` runs on workers. `local` has the same modules and data, and its owner closes it."""
 
     def __init__(
-        self, local: Policies, engine: Engine, modules: Mapping[str, str], data: bytes, workers: Workers
+        self,
+        local: Policies,
+        engine: Engine,
+        modules: Mapping[str, str],
+        data: bytes,
+        workers: Workers,
+        *,
+        built_in: Collection[str] = (),
     ) -> None:
         self._local, self._workers = local, workers
-        self._library = _Library(engine.name, engine.version(), dict(modules), data)
+        self._library = _Library(engine.name, engine.version(), dict(modules), data, sorted(built_in))
 
     def ask(self, controls: Sequence[str], document: bytes, *, timeout: float) -> Answers:
         """See `Policies.ask`."""
