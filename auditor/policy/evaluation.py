@@ -39,7 +39,7 @@ class LoadedPolicies:
         self._engines[engine] = rego
         key = (engine, library.sha256, data)
         if key not in self._policies:
-            self._policies[key] = rego.load(library.modules, data)
+            self._policies[key] = rego.load(library.modules, data, built_in=library.ours)
         return rego, self._policies[key]
 
     def __enter__(self) -> Self:
@@ -92,7 +92,7 @@ def evaluate(
     if workers.scheduler:
         from auditor.policy.engine.remote import RemotePolicies
 
-        policies = RemotePolicies(policies, rego, library.modules, data, workers)
+        policies = RemotePolicies(policies, rego, library.modules, data, workers, built_in=library.ours)
     reusing = None if cache is None else _with_earlier_answers(policies, cache, rego, library, data)
     evaluation = ask(
         evidence,
