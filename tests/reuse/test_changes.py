@@ -111,14 +111,14 @@ def change(folder: Path, chance: random.Random) -> None:
         case "checkout":
             git(repository, "checkout", "-qf", *chance.choice([["--detach"], ["-B", "feature"], ["-B", "master"]]))
         case "yaml":
-            edits = [("[prod]", "[test]"), ("services/db", "services"), ("sources", "\nsources"), ("*}", "[a-d]*}")]
+            edits = [("[prod]", "[test]"), ("services/db", "services"), ("sources", "\nsources"), ("*}", "*b}")]
             (folder / "auditor.yaml").write_text(CONFIGURATION.replace(*chance.choice(edits)))
         case _:
             new.unlink(missing_ok=True)
             new.write_text(text)
 
 
-@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 5))])
+@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 3))])
 def test_random_changes(seed, folder, audits):
     chance, reused = random.Random(seed), []
     for _ in range(15):

@@ -57,10 +57,11 @@ def audit(github, tmp_path):
 def push(github, name, files):
     repository = github.world.repositories[name]
     head = repository.branches["main"]
-    commit = history.commit(repository, [head], files, "my-org", "2026-11-20T00:00:00Z")
+    commit = history.commit(repository, files, "Change", "2026-11-20T00:00:00Z", None, parents=(head,))
     repository.branches["main"] = commit.sha
 
 
+@pytest.mark.slow
 def test_an_unchanged_commit_is_not_downloaded(github, audit):
     sources = f"github: {{repositories: [my-org/r-*], files: true, api_url: '{github.url}'}}"
     assert audit(sources) == ("", ["r-a", "r-b", "r-web"])

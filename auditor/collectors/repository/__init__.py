@@ -46,7 +46,7 @@ class Part(Config, frozen=True, kw_only=True):
     repository: RepositoryRoot | None = None
     nested: list[Path] = []
     """The roots of the repositories inside of it."""
-    entries: dict[int, list[Declaration]] = {}
+    entries: dict[str, list[Declaration]] = {}
     """Number of an entry that applies to it -> the migrations that this entry configures."""
     only_rule_files: bool = False
     """Whether to read only the files of the audit itself."""

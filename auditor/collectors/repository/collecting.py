@@ -107,7 +107,7 @@ def _collect_part(part: Part, context: CollectContext) -> Iterator[tuple[str, Fa
 
 
 def _migration_facts(
-    tree: _RepositoryFiles, entries: Mapping[int, list[Declaration]], context: CollectContext
+    tree: _RepositoryFiles, entries: Mapping[str, list[Declaration]], context: CollectContext
 ) -> Iterator[tuple[str, Fact] | Gap | Assumed | Search]:
     """Yield the migrations of a repository, and whether it contains those that the entries configure."""
     declarations = [declaration for entry in entries.values() for declaration in entry]

@@ -25,7 +25,7 @@ def divide(config: Config, context: CollectContext) -> list[tuple[str, Part]]:
             numbers[folder].append(number)
     for root, place in by_root.items():
         applying = {number for folder in (root, *root.parents) for number in numbers.get(folder, ())} if numbers else ()
-        declared = {number: declaring[number].migrations for number in sorted(applying)}
+        declared = {str(number): declaring[number].migrations for number in sorted(applying)}
         parts.append((place.name, Part(repository=place, nested=nested[root], entries=declared)))
     own = context.place_of(context.root)
     if own.root not in by_root and _is_below(context.root.absolute(), roots):
