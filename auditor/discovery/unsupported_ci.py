@@ -41,13 +41,15 @@ def find(
     files = {}
     unread = {} if unread is None else unread
     listed: dict[str, list[str]] = {}
+    present = _list_names(root)
     for product, patterns in PRODUCTS.items():
         if product in read:
             continue
         names: set[str] = set()
         for folder, pattern in map(_split_pattern, patterns):
             if folder not in listed:
-                listed[folder] = _list_files(root, folder, unread)
+                may_exist = present is None or folder.partition("/")[0].lower() in present
+                listed[folder] = _list_files(root, folder, unread) if may_exist else []
             for name in listed[folder]:
                 if fnmatchcase(name, pattern):
                     names.add(folder + name)
@@ -95,6 +97,14 @@ def _environments(node: Node) -> Iterator[str]:
 def _split_pattern(pattern: str) -> tuple[str, str]:
     folder, slash, name = pattern.rpartition("/")
     return folder + slash, name
+
+
+def _list_names(root: Path) -> set[str] | None:
+    """Return "" and the names in a folder in lower case, None if it cannot be listed."""
+    try:
+        return {"", *map(str.lower, os.listdir(root))}  # noqa: PTH208 - faster
+    except OSError:
+        return None
 
 
 def _list_files(root: Path, folder: str, unread: dict[str, str]) -> list[str]:

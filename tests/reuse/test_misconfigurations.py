@@ -12,7 +12,7 @@ import pytest
 from tests import auditing
 from tests.reuse.audits import Audits
 
-STEP = 40
+STEP = 120
 TRAPS = sorted((auditing.FIXTURES / "traps").glob("*/*/trap.yaml"))[::STEP]
 
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import functools
 import logging
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from typing import Any
 
@@ -24,7 +24,7 @@ from auditor.collect import parallel, unread_files
 from auditor.collect.document import repository_folders
 from auditor.collect.reuse import file_access
 from auditor.collect.reuse.entries import Entries, Entry
-from auditor.collect.reuse.outcomes import Folder, Outcomes
+from auditor.collect.reuse.outcomes import Folder, Input, Outcomes
 from auditor.collect.reuse.recording import Inputs, Recording
 from auditor.collect.runner import EvidenceBuilder, Task
 from auditor.errors import WorkerError
@@ -33,6 +33,7 @@ from auditor.evidence.reuse import RunCache
 from auditor.workers import Workers
 
 log = logging.getLogger("auditor")
+_Outcome = Callable[[Input], object]
 
 
 class _Work(Struct, frozen=True):
@@ -72,9 +73,10 @@ class Reuse:
     def read(self, tasks: list[Task], context: CollectContext, gathered: EvidenceBuilder) -> None:
         """Run collectors in order, and list the files that none of them reads. Raises ConfigurationError."""
         early = parallel.independent_tasks(tasks, context)
-        outcomes = Outcomes(context, self.folder)
+        outcomes = functools.cache(Outcomes(context, self.folder).of)  # the parts of a repository share many inputs
         parts = {id(task): self._parts(task, context, outcomes) for task in early}
         unread = self._unread_parts(context, outcomes)
+        outcomes.cache_clear()
         self._read_on_workers([*(part for some in parts.values() for part in some), *unread], early, context)
         for task in tasks:
             context.progress(task.name)
@@ -82,7 +84,7 @@ class Reuse:
                 gathered.run(task, context)
                 continue
             prepared = gathered.prepare(task, context)
-            own = parts.pop(id(task), None) or self._parts(task, prepared, Outcomes(prepared, self.folder))
+            own = parts.pop(id(task), None) or self._parts(task, prepared, Outcomes(prepared, self.folder).of)
             self._add(task, own, prepared, gathered)
         for part in unread:
             if (entry := self._entry(part, context)) is not None:
@@ -104,14 +106,14 @@ class Reuse:
         reused, total = sum(self.repositories.values()), len(self.repositories)
         return f"Reused {reused:,} of {total:,} {'repository' if total == 1 else 'repositories'}." if reused else ""
 
-    def _parts(self, task: Task, context: CollectContext, outcomes: Outcomes) -> list[_Part]:
+    def _parts(self, task: Task, context: CollectContext, outcomes: _Outcome) -> list[_Part]:
         return [self._find(name, _Work(task.name, part.options), outcomes) for name, part in task.divide(context)]
 
-    def _unread_parts(self, context: CollectContext, outcomes: Outcomes) -> list[_Part]:
+    def _unread_parts(self, context: CollectContext, outcomes: _Outcome) -> list[_Part]:
         checkouts = unread_files.list_checkouts(context, repository_folders(context))
         return [self._find("", _Work("", checkout), outcomes) for checkout in checkouts]
 
-    def _find(self, repository: str, work: _Work, outcomes: Outcomes) -> _Part:
+    def _find(self, repository: str, work: _Work, outcomes: _Outcome) -> _Part:
         """Return a part, with its entry if its inputs are unchanged."""
         key = self.entries.key(work)
         entry = self.entries.find(key)

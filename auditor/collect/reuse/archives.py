@@ -178,7 +178,7 @@ class ReusedRepositories(RecordedRepositories):
     def _add_reused(self, key: bytes) -> Entry | None:
         """Add the output of the previous audit and return it, if its inputs are unchanged."""
         entry = self._reuse.entries.find(key)
-        if entry is None or entry.inputs is None or not entry.inputs.is_current(self._outcomes, self._reuse.folder):
+        if entry is None or entry.inputs is None or not entry.inputs.is_current(self._outcomes.of, self._reuse.folder):
             return None
         context = self._shared.separate()
         if not entry.inputs.has_same_hosted_files(context):

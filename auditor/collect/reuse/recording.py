@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import re
 import sys
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any, get_args
 
@@ -43,10 +44,10 @@ class Inputs(Struct, frozen=True, array_like=True):
     folder: str
     """The only audited folder in which the result is valid, "" for any."""
 
-    def is_current(self, outcomes: Outcomes, folder: Folder) -> bool:
+    def is_current(self, outcome: Callable[[Input], object], folder: Folder) -> bool:
         """Return whether the inputs are unchanged, except for `hosted_files`."""
         try:
-            return self.folder in {"", folder.root} and digest(map(outcomes.of, self.queries)) == self.digest
+            return self.folder in {"", folder.root} and digest(map(outcome, self.queries)) == self.digest
         except TypeError:
             return False
 
@@ -127,7 +128,7 @@ class Recording:
         """Return the inputs. None if the result cannot be reused, also because a file changed while it was read."""
         folder = self._folder.root if self._is_pinned else ""
         recorded = Inputs(list(self._values), digest(self._values.values()), self._hosted_files, folder)
-        return recorded if self.is_repeatable and recorded.is_current(self._outcomes, self._folder) else None
+        return recorded if self.is_repeatable and recorded.is_current(self._outcomes.of, self._folder) else None
 
 
 class _ObservedContext(CollectContext, frozen=True):

@@ -4,6 +4,7 @@ process substitution."""
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from collections.abc import Callable
 
 from auditor.readers.shell.bash import parse_array, parse_test
@@ -29,16 +30,24 @@ from auditor.readers.shell.words import Cursor, parse_word
 _CLOSING = frozenset({"then", "else", "elif", "fi", "do", "done", "esac", "}"})
 _ASSIGN = re.compile(r"([A-Za-z_][A-Za-z0-9_]*)(?:\[[^\]\n]{0,200}\])?\+?=")
 _NOTHING: frozenset[str] = frozenset()
+_MAX_CACHED = 2048
 
 
 def parse(text: str) -> tuple[Item, ...]:
-    """Return the syntax tree of a script. Raises ShellError."""
+    """Return the syntax tree of a script. Do not modify it. Raises ShellError."""
+    return _parse_short(text) if len(text) <= _MAX_CACHED else _parse(text)
+
+
+def _parse(text: str) -> tuple[Item, ...]:
     cursor = Cursor(text.replace("\r\n", "\n"), parse_items)
     try:
         script_items = parse_items(cursor, _NOTHING)
     except RecursionError:
         raise ShellError("the script is nested too deeply", cursor.line()) from None
     return tuple(script_items)
+
+
+_parse_short = lru_cache(256)(_parse)  # the repositories of an organization share many scripts
 
 
 def parse_items(cursor: Cursor, until: frozenset[str]) -> list[Item]:

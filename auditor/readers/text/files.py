@@ -61,7 +61,7 @@ def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES) -> byt
     Raises Unreadable if the file is larger than `limit` bytes, or outside `root` after links are followed.
     """
     try:
-        if root is not None and not path.resolve().is_relative_to(root.resolve()):
+        if root is not None and not _is_inside(path.resolve(), root):
             if Path(os.path.relpath(path, root)).parts[:1] != ("..",):
                 raise Unreadable("a symbolic link to a file outside the audited folder")
             raise Unreadable(
@@ -93,6 +93,10 @@ def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES) -> byt
             "a Git LFS pointer, because the file was not downloaded. Run `git lfs pull`", "Run `git lfs pull`."
         )
     return data
+
+
+def _is_inside(resolved: Path, root: Path) -> bool:
+    return str(resolved).startswith(f"{root}{os.sep}") or resolved.is_relative_to(root.resolve())
 
 
 def describe_error(error: BaseException) -> str:
