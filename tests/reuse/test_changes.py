@@ -192,6 +192,13 @@ def test_an_absolute_link_has_another_meaning_in_a_copy(folder, audits, tmp_path
     assert audits.compare(Path(shutil.copytree(folder, tmp_path / "copy", symlinks=True))) == 3
 
 
+def test_a_link_to_itself_does_not_hide_a_new_file(folder, audits):
+    (folder / "services/db/migrations/loop").symlink_to("loop")
+    audits.collect(folder)
+    (folder / "services/db/migrations/003_drop.sql").write_text(NEW_FILES["migrations/003_drop.sql"])
+    assert audits.compare(folder) == 3
+
+
 def test_a_file_that_changes_while_it_is_read_is_not_reused(folder, monkeypatch):
     from auditor.readers.text import files
 

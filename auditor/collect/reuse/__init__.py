@@ -194,9 +194,9 @@ def _read_part(context: CollectContext, part: tuple[Folder, _Work]) -> Entry | N
     recording = Recording(Outcomes(context, folder), folder, context)
     observed = recording.observe(replace(context.separate(), collector=work.collector))
     if not work.collector:
-        unread = unread_files.UnreadFiles()
+        unread, (root, prefix, is_outermost) = unread_files.UnreadFiles(), work.options
         with file_access.watch(recording):
-            unread.add_checkout(*work.options, observed.products)
+            unread.add_checkout(root, prefix, is_outermost, observed.products)
         return Entry(recording.finish(), unread=unread)
     gathered, task = EvidenceBuilder(), Task(collectors.load(work.collector), work.options)
     recording.add("field", "pages")

@@ -106,6 +106,8 @@ class Outcomes:
                 return function(self._folder.absolute(subject), detail)
             return self._of_context[query](subject, detail)
         except OSError as error:
+            if query == "glob":
+                raise TypeError(type(error).__name__) from None
             return error.errno
         except (ValueError, NotImplementedError, RuntimeError) as error:
             raise TypeError(type(error).__name__) from None
@@ -167,7 +169,14 @@ def _status(status: os.stat_result, path: str) -> object:
 
 def _list(path: str) -> object:
     with os.scandir(path) as entries:
-        return sorted((entry.name, entry.is_symlink(), entry.is_dir(), entry.is_file()) for entry in entries)
+        return sorted((entry.name, _entry_type(entry)) for entry in entries)
+
+
+def _entry_type(entry: os.DirEntry[str]) -> object:
+    try:
+        return entry.is_symlink(), entry.is_dir(), entry.is_file()
+    except OSError as error:  # a link that refers to itself must not hide the other entries
+        return error.errno
 
 
 def _used_git_settings(data: bytes) -> bytes:

@@ -23,10 +23,9 @@ from auditor.readers.text.files import Unreadable
 PATH_QUERIES = frozenset({*get_args(FileQuery), "place"})
 _GIT_OBJECTS = re.compile(r"/\.git/(?!(?:.*/)?refs/)(?:modules/.+/|worktrees/[^/]+/\.\./\.\./)?objects(?:/|$)")
 """Objects are named by their content, so the references that lead to them cover them. Packs differ in each clone."""
-_CODE = tuple(
-    f"{folder}/"
-    for folder in (Path(auditor.__file__).parent, *filter(None, sys.path))
-    if Path(folder).name in {"auditor", "site-packages", "dist-packages"}
+_CODE = (
+    f"{Path(auditor.__file__).parent}/",
+    *(f"{folder}/" for folder in sys.path if folder.endswith(("site-packages", "dist-packages"))),
 )
 """Folders with the data files of this build and its libraries."""
 _NOT_INPUTS = {"root", "ledger", "collector", "progress", "share", "render_chart", "deployed"}

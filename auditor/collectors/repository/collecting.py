@@ -293,7 +293,9 @@ def _risk_path_facts(
         yield Gap(kind="risk_path", path=path, reason=f"{path} could not be read: {reason}.", hint=_HINT_READABLE)
     try:
         path_hits = _find_hits_once(context.risk_paths, tree.files)
-        link_hits = find_hits(context.risk_paths, [f"{link}/" for link in tree.folder_links]) if tree.folder_links else []
+        link_hits = (
+            find_hits(context.risk_paths, [f"{link}/" for link in tree.folder_links]) if tree.folder_links else []
+        )
         by_content = find_by_content(context.risk_paths, tree.files, path_hits, tree.repository.root)
     except PatternError as error:
         yield Gap(kind="risk_path", path=name, reason=f"A risk path is invalid: {error.reason}.")

@@ -4,8 +4,8 @@ process substitution."""
 from __future__ import annotations
 
 import re
-from functools import lru_cache
 from collections.abc import Callable
+from functools import lru_cache
 
 from auditor.readers.shell.bash import parse_array, parse_test
 from auditor.readers.shell.spacing import keyword_at, skip_blank, skip_separators, take_redirect
