@@ -33,6 +33,8 @@ def test_a_file_is_known_by_where_it_lies(tmp_path, path, product):
 def test_a_folder_that_cannot_be_listed_is_said(tmp_path, monkeypatch):
     """Only a folder that is not there holds nothing."""
 
+    (tmp_path / ".github").mkdir()
+
     def refuse(folder):
         raise PermissionError(13, "Permission denied") if folder.name == "workflows" else FileNotFoundError
 
