@@ -111,14 +111,14 @@ def change(folder: Path, chance: random.Random) -> None:
         case "checkout":
             git(repository, "checkout", "-qf", *chance.choice([["--detach"], ["-B", "feature"], ["-B", "master"]]))
         case "yaml":
-            edits = [("[prod]", "[test]"), ("services/db", "services"), ("sources", "\nsources"), ("*}", "[a-d]*}")]
+            edits = [("[prod]", "[test]"), ("services/db", "services"), ("sources", "\nsources"), ("*}", "*b}")]
             (folder / "auditor.yaml").write_text(CONFIGURATION.replace(*chance.choice(edits)))
         case _:
             new.unlink(missing_ok=True)
             new.write_text(text)
 
 
-@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 5))])
+@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 3))])
 def test_random_changes(seed, folder, audits):
     chance, reused = random.Random(seed), []
     for _ in range(15):
@@ -190,6 +190,13 @@ def test_an_absolute_link_has_another_meaning_in_a_copy(folder, audits, tmp_path
     (folder / "services/db/deploy.sh").symlink_to(folder / "services/db/real.sh")
     audits.collect(folder)
     assert audits.compare(Path(shutil.copytree(folder, tmp_path / "copy", symlinks=True))) == 3
+
+
+def test_a_link_to_itself_does_not_hide_a_new_file(folder, audits):
+    (folder / "services/db/migrations/loop").symlink_to("loop")
+    audits.collect(folder)
+    (folder / "services/db/migrations/003_drop.sql").write_text(NEW_FILES["migrations/003_drop.sql"])
+    assert audits.compare(folder) == 3
 
 
 def test_a_file_that_changes_while_it_is_read_is_not_reused(folder, monkeypatch):

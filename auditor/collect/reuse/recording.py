@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import re
 import sys
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any, get_args
 
@@ -22,10 +23,9 @@ from auditor.readers.text.files import Unreadable
 PATH_QUERIES = frozenset({*get_args(FileQuery), "place"})
 _GIT_OBJECTS = re.compile(r"/\.git/(?!(?:.*/)?refs/)(?:modules/.+/|worktrees/[^/]+/\.\./\.\./)?objects(?:/|$)")
 """Objects are named by their content, so the references that lead to them cover them. Packs differ in each clone."""
-_CODE = tuple(
-    f"{folder}/"
-    for folder in (Path(auditor.__file__).parent, *filter(None, sys.path))
-    if Path(folder).name in {"auditor", "site-packages", "dist-packages"}
+_CODE = (
+    f"{Path(auditor.__file__).parent}/",
+    *(f"{folder}/" for folder in sys.path if folder.endswith(("site-packages", "dist-packages"))),
 )
 """Folders with the data files of this build and its libraries."""
 _NOT_INPUTS = {"root", "ledger", "collector", "progress", "share", "render_chart", "deployed"}
@@ -43,10 +43,10 @@ class Inputs(Struct, frozen=True, array_like=True):
     folder: str
     """The only audited folder in which the result is valid, "" for any."""
 
-    def is_current(self, outcomes: Outcomes, folder: Folder) -> bool:
+    def is_current(self, outcome: Callable[[Input], object], folder: Folder) -> bool:
         """Return whether the inputs are unchanged, except for `hosted_files`."""
         try:
-            return self.folder in {"", folder.root} and digest(map(outcomes.of, self.queries)) == self.digest
+            return self.folder in {"", folder.root} and digest(map(outcome, self.queries)) == self.digest
         except TypeError:
             return False
 
@@ -127,7 +127,7 @@ class Recording:
         """Return the inputs. None if the result cannot be reused, also because a file changed while it was read."""
         folder = self._folder.root if self._is_pinned else ""
         recorded = Inputs(list(self._values), digest(self._values.values()), self._hosted_files, folder)
-        return recorded if self.is_repeatable and recorded.is_current(self._outcomes, self._folder) else None
+        return recorded if self.is_repeatable and recorded.is_current(self._outcomes.of, self._folder) else None
 
 
 class _ObservedContext(CollectContext, frozen=True):

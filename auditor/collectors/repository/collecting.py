@@ -107,7 +107,7 @@ def _collect_part(part: Part, context: CollectContext) -> Iterator[tuple[str, Fa
 
 
 def _migration_facts(
-    tree: _RepositoryFiles, entries: Mapping[int, list[Declaration]], context: CollectContext
+    tree: _RepositoryFiles, entries: Mapping[str, list[Declaration]], context: CollectContext
 ) -> Iterator[tuple[str, Fact] | Gap | Assumed | Search]:
     """Yield the migrations of a repository, and whether it contains those that the entries configure."""
     declarations = [declaration for entry in entries.values() for declaration in entry]
@@ -293,7 +293,9 @@ def _risk_path_facts(
         yield Gap(kind="risk_path", path=path, reason=f"{path} could not be read: {reason}.", hint=_HINT_READABLE)
     try:
         path_hits = _find_hits_once(context.risk_paths, tree.files)
-        link_hits = find_hits(context.risk_paths, [f"{link}/" for link in tree.folder_links])
+        link_hits = (
+            find_hits(context.risk_paths, [f"{link}/" for link in tree.folder_links]) if tree.folder_links else []
+        )
         by_content = find_by_content(context.risk_paths, tree.files, path_hits, tree.repository.root)
     except PatternError as error:
         yield Gap(kind="risk_path", path=name, reason=f"A risk path is invalid: {error.reason}.")
