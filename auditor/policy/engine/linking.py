@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 
 ANSWERS = "data.linked.answers"
 """The rule of a linked module that has the same value as `queries.control_query`."""
-KEPT_MODULES = 32
+KEPT_MODULES = 64
 
 _IMPORT = "import future.keywords.not"
 _STRING = r'"[^"\\\n]*(?:\\.[^"\\\n]*)*"|`[^`]*`'

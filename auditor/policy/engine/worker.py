@@ -17,7 +17,7 @@ if TYPE_CHECKING:  # importing typing takes milliseconds
     from typing import Any, BinaryIO
 
 MAX_FRAME = 1 << 40  # maximum length of a header or body in bytes
-KEPT_LINKED = 16  # number of engines with a linked module
+KEPT_LINKED = 64  # number of engines with a linked module; an audit needs about six, tests of null fields need more
 
 
 class Worker:
