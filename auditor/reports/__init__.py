@@ -23,6 +23,7 @@ HELPERS = frozenset(
         "shared",
         "shared_causes",
         "words",
+        "xlsx_rows",
     }
 )
 """Modules that are not formats."""

@@ -5,16 +5,20 @@ Every cell is written with its type, so that no text becomes a formula or a link
 
 from __future__ import annotations
 
+import functools
 import io
+import operator
+import tempfile
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import UTC, date, datetime
-from typing import Any, NamedTuple
+from itertools import chain, islice, pairwise
+from typing import IO, Any, NamedTuple
 from unicodedata import east_asian_width
 
 from auditor.model.record import Record
 from auditor.model.report import Report, Result
-from auditor.reports import no_production, view
+from auditor.reports import no_production, view, xlsx_rows
 from auditor.reports.shared import (
     FAILED,
     control_headline,
@@ -34,6 +38,10 @@ suffix = ".xlsx"
 
 LONGEST = 32_000
 """Maximum number of UTF-16 code units in a cell. Excel allows 32,767."""
+MOST_ROWS = 1_048_000
+"""Maximum number of findings in a sheet. Excel allows 1,048,576 rows."""
+_CACHED_CELLS = 4096
+"""Number of distinct cells of each column whose XML is kept."""
 _A4 = 9
 """Excel's number for the paper size A4."""
 _LINE_HEIGHT = 15
@@ -62,6 +70,7 @@ _STYLES: dict[str, dict[str, object]] = {
     "time": {"num_format": "yyyy-mm-dd hh:mm", "align": "left"},
     "blank": {"text_wrap": True, "bg_color": "#FFF8D6", "border": 1, "border_color": "#BBBBBB"},
 }
+_PLAIN = frozenset({str, int})
 _LONGEST_URL = 2_000
 _MOST_LINKS = 65_000
 """Maximum number of links in a sheet. Excel allows 65,530."""
@@ -96,12 +105,19 @@ class Sheet(Record, frozen=True, kw_only=True):
 
 def binary(report: Report) -> bytes:
     """Return the workbook."""
-    sheets = (
-        Sheet(name="Findings", columns=_FINDINGS, rows=_findings(report), notes=no_production.lines(report)),
+    overviews = (
         Sheet(name="Controls", columns=_CONTROLS, rows=_controls(report)),
         Sheet(name="Criteria", columns=_CRITERIA, rows=_criteria(report)),
     )
-    return workbook(f"auditor: {view.audited_name(report)}", report.as_of, sheets)
+    return workbook(f"auditor: {view.audited_name(report)}", report.as_of, chain(_finding_sheets(report), overviews))
+
+
+def _finding_sheets(report: Report) -> Iterator[Sheet]:
+    """Yield the sheet Findings, and further sheets if it cannot hold all rows. Read each sheet before the next one."""
+    rows = _findings(report)
+    yield Sheet(name="Findings", columns=_FINDINGS, rows=islice(rows, MOST_ROWS), notes=no_production.lines(report))
+    for number, first in enumerate(rows, 2):
+        yield Sheet(name=f"Findings {number}", columns=_FINDINGS, rows=chain([first], islice(rows, MOST_ROWS - 1)))
 
 
 def workbook(title: str, created: str, sheets: Iterable[Sheet]) -> bytes:
@@ -113,14 +129,22 @@ def workbook(title: str, created: str, sheets: Iterable[Sheet]) -> bytes:
     book = xlsxwriter.Workbook(out, {"constant_memory": True, "strings_to_urls": False, "strings_to_formulas": False})
     book.set_properties({"title": title, "created": datetime.fromisoformat(created).replace(tzinfo=None)})
     styles = {name: book.add_format({"valign": "top", **style}) for name, style in _STYLES.items()}
-    for sheet in sheets:
-        _write_sheet(book.add_worksheet(sheet.name), sheet, styles)
-    book.close()
-    return out.getvalue()
+    with tempfile.TemporaryFile() as plain_rows:
+        insertions = {}
+        for number, sheet in enumerate(sheets, 1):
+            insertion = _write_sheet(book.add_worksheet(sheet.name), sheet, styles, plain_rows)
+            if insertion.end > insertion.start:
+                insertions[number] = insertion
+        book.close()
+        return xlsx_rows.insert(out.getvalue(), plain_rows, insertions) if insertions else out.getvalue()
 
 
-def _write_sheet(sheet: Any, table: Sheet, styles: dict[str, Any]) -> None:
-    """Write a table with a fixed header row and filters. The height of each row fits its text."""
+def _write_sheet(sheet: Any, table: Sheet, styles: dict[str, Any], plain_rows: IO[bytes]) -> xlsx_rows.Insertion:
+    """Write a table with a fixed header row and filters. The height of each row fits its text.
+
+    As long as the rows contain only texts and numbers, they go to `plain_rows`. XlsxWriter always writes the first and
+    the last row, so that it knows the style and the size of the table.
+    """
     top = len(table.notes)
     for number, line in enumerate(table.notes):
         sheet.write_string(number, 0, _cell_text(line))
@@ -133,16 +157,50 @@ def _write_sheet(sheet: Any, table: Sheet, styles: dict[str, Any]) -> None:
     sheet.set_paper(_A4)
     sheet.fit_to_pages(1, 0)  # one page wide, any number of pages long
     sheet.repeat_rows(top)
-    last = top
-    for last, row in enumerate(table.rows, top + 1):
-        cells = [_escape_cell(cell) for cell in row]
-        lines = max(_count_lines(cell, width) for cell, (_, width) in zip(cells, table.columns, strict=True))
-        if lines > 1:
-            sheet.set_row(last, _LINE_HEIGHT * min(lines, _MOST_LINES))
-        for number, cell in enumerate(cells):
-            _write_cell(sheet, last, number, cell, styles)
+    last, start, is_plain = top, plain_rows.tell(), True
+    encode = _row_encoder(table.columns)
+    for last, (row, following) in enumerate(pairwise(chain(table.rows, [()])), top + 1):
+        is_plain = is_plain and _PLAIN.issuperset(map(type, row))
+        if is_plain and following and top + 1 < last < sheet.xls_rowmax - 1:
+            plain_rows.write(encode(last + 1, row))
+        else:
+            _write_row(sheet, last, row, table, styles)
     if table.filters:
         sheet.autofilter(top, 0, last, len(table.columns) - 1)
+    return xlsx_rows.Insertion(top + 2, start, plain_rows.tell())
+
+
+def _row_encoder(columns: Sequence[tuple[str, int]]) -> Callable[[int, Sequence[Cell]], bytes]:
+    """Return a function that returns the XML of a row of texts and numbers."""
+    from xlsxwriter.utility import xl_col_to_name
+
+    letters = [xl_col_to_name(number) for number in range(len(columns))]
+    encoders = [functools.lru_cache(_CACHED_CELLS)(functools.partial(_encode_cell, width)) for _, width in columns]
+
+    def encode(number: int, row: Sequence[Cell]) -> bytes:
+        cells, lines = zip(*map(operator.call, encoders, row), strict=True)
+        return xlsx_rows.row(number, _height(max(lines)), letters, cells)
+
+    return encode
+
+
+def _encode_cell(width: int, cell: str | int) -> tuple[str, int]:
+    """Return the XML of a cell and its number of lines."""
+    value = _cell_text(cell) if isinstance(cell, str) else cell
+    return xlsx_rows.cell(value), _count_lines(value, width)
+
+
+def _height(lines: int) -> int:
+    """Return the height of a row in points, or 0 for the default height."""
+    return _LINE_HEIGHT * min(lines, _MOST_LINES) if lines > 1 else 0
+
+
+def _write_row(sheet: Any, number: int, row: Sequence[Cell], table: Sheet, styles: dict[str, Any]) -> None:
+    cells = [_escape_cell(cell) for cell in row]
+    if height := _height(max(_count_lines(cell, width) for cell, (_, width) in zip(cells, table.columns, strict=True))):
+        sheet.set_row(number, height)
+    for column, cell in enumerate(cells):
+        _write_cell(sheet, number, column, cell, styles)
 
 
 def _escape_cell(cell: Cell) -> Cell:

@@ -2,6 +2,8 @@
 
 import io
 import zipfile
+from datetime import date
+from unittest import mock
 from xml.etree import ElementTree as ET
 
 import msgspec
@@ -64,3 +66,30 @@ def test_row_height():
 
 def test_output_is_reproducible():
     assert xlsx.binary(minimal.full()) == xlsx.binary(minimal.full())
+
+
+def test_inserted_rows_equal_those_of_xlsxwriter(monkeypatch):
+    """Rows of texts and numbers are not written by XlsxWriter, but give the same bytes."""
+    texts = ["", " a", "a\n", "\xa0a", "=1+1", '<&>"', "_x0041_x0042_", "\0\x1b\ufffe\ud800", "<r>a</r>", "部署" * 60]
+    plain = [(text, number - 3) for number, text in enumerate([*texts, *texts, "a\n" * 40, 'x</row><c r="A2" s="9">'])]
+    other = [(date(2026, 1, 1), xlsx.Link("a", "https://example.com")), ("a", xlsx.BLANK)]
+    tables = [[], plain[:1], other, plain, plain[:2], [*plain, *other, *plain]]
+    sheets = [
+        xlsx.Sheet(name=f"S{number}", columns=[("A", 10), ("B", 10)], rows=rows, notes=["note"] * (number % 2))
+        for number, rows in enumerate(tables)
+    ]
+    with mock.patch.object(xlsx, "_write_row", wraps=xlsx._write_row) as write_row:
+        fast = xlsx.workbook("title", "2026-01-01T00:00:00Z", sheets)
+    assert write_row.call_count == sum(map(len, tables)) - (len(plain) - 2) - (len(plain) - 1)
+    monkeypatch.setattr(xlsx, "_PLAIN", frozenset())
+    assert fast == xlsx.workbook("title", "2026-01-01T00:00:00Z", sheets)
+
+
+def test_findings_continue_in_further_sheets(monkeypatch):
+    """Excel limits the rows of a sheet."""
+    report = minimal.full()
+    expected = cells(report, 1)[1:]
+    monkeypatch.setattr(xlsx, "MOST_ROWS", 3)
+    names = openpyxl.load_workbook(io.BytesIO(xlsx.binary(report))).sheetnames
+    assert names[:2] + names[-2:] == ["Findings", "Findings 2", "Controls", "Criteria"]
+    assert [row for number in range(1, len(names) - 1) for row in cells(report, number)[1:]] == expected
