@@ -17,6 +17,7 @@ HELPERS = frozenset(
         "markdown_text",
         "no_production",
         "register",
+        "repeated",
         "sarif_model",
         "services",
         "view",

@@ -8,11 +8,12 @@ section shows how many entries are left out.
 from __future__ import annotations
 
 from dataclasses import replace
+from itertools import groupby
 from textwrap import indent
 
 from auditor.model.control import Status
 from auditor.model.report import Report, Result
-from auditor.reports import changes, first_steps, markdown_changes, markdown_services, no_production, view
+from auditor.reports import changes, first_steps, markdown_changes, markdown_services, no_production, repeated, view
 from auditor.reports.markdown_page import (
     LONGEST,
     MOST_NAMES,
@@ -99,9 +100,14 @@ def _sections(report: Report) -> list[Section]:
             folded=True,
             count=sum(result.enforced or result.status != "fail" for result in later.results),
         ),
-        Section("Existing findings", _existing_entries(report), folded=True),
-        Section("Waived", _waived_entries(report), folded=True),
-        Section("Advice: does not affect the exit code", _failures(report, enforced=False), folded=True),
+        Section("Existing findings", _existing_entries(report), folded=True, count=report.summary.get(KNOWN, 0)),
+        Section("Waived", _waived_entries(report), folded=True, count=report.summary.get("waived", 0)),
+        Section(
+            "Advice: does not affect the exit code",
+            _failures(report, enforced=False),
+            folded=True,
+            count=_count_advice(report),
+        ),
         Section("Imported findings: do not affect the exit code", _imported_entries(report), folded=True),
         Section("Shorter periods", [f"- {text(sentence)}" for sentence in view.shorter_periods(report)]),
         Section("Not evaluated", _not_evaluated_entries(report), folded=True),
@@ -116,6 +122,12 @@ def _sections(report: Report) -> list[Section]:
         Section("Evidence", _evidence(report), folded=True),
     ]
     return [section for section in sections if section.entries]
+
+
+def _count_advice(report: Report) -> int:
+    """Return the number of failed results that do not affect the exit code. Duplicates count once."""
+    results = sorted((r for r in report.results if r.status == "fail" and not r.enforced), key=lambda r: r.control)
+    return sum(len(view.merge_duplicates(list(same))) for _, same in groupby(results, lambda r: r.control))
 
 
 def _head(report: Report) -> str:
@@ -181,15 +193,17 @@ def _failures(report: Report, *, enforced: bool) -> list[str]:
     """Return the failed results, grouped by control. The first entry of each control also contains the risk and the
     general fix."""
     groups: dict[str, list[Result]] = {}
-    for result in worst_first(report):
-        if result.status == "fail" and result.enforced == enforced:
+    for result in worst_first(report, {"fail"}):
+        if result.enforced == enforced:
             groups.setdefault(result.control, []).append(result)
     entries: list[str] = []
     for name, of_control in groups.items():
-        results = view.merge_duplicates(of_control)
+        merged = view.merge_duplicates(of_control)
+        repeats = repeated.group(report, merged)
+        results = [same[0] for same in repeats]
         general = report.controls[name].fix
         own_fixes = {result.identity: [fix for fix in fixes(report, result) if fix != general] for result in results}
-        risk = view.headline(report, results)
+        risk = view.headline(report, merged)
         head = f"**{severity(report, results[0]).capitalize()}: {text(risk)}** {code(name)}"
         if any(general in fixes(report, result) for result in results):
             head += f"  \n{how_to_fix(general)}"
@@ -197,9 +211,15 @@ def _failures(report: Report, *, enforced: bool) -> list[str]:
         for number, result in enumerate(results):
             new_fixes = [fix for fix in own_fixes[result.identity] if fix not in shown]
             shown.update(new_fixes)
-            entry = "\n\n".join([_failure(report, result, risk), *(indent(how_to_fix(fix), "  ") for fix in new_fixes)])
+            failure = _failure(report, result, risk) + _others(report, repeats[number])
+            entry = "\n\n".join([failure, *(indent(how_to_fix(fix), "  ") for fix in new_fixes)])
             entries.append(entry if number else f"{chr(10) if entries else ''}{head}\n\n{entry}")
     return entries
+
+
+def _others(report: Report, same: list[Result]) -> str:
+    """Return a nested entry with the other resources of a repeated result. Returns an empty string if there are none."""
+    return f"\n  - {repeated.describe(report, same, code)} {repeated.SEE_ALL}" if len(same) > 1 else ""
 
 
 def _failure(report: Report, result: Result, risk: str) -> str:
@@ -227,14 +247,23 @@ def _failure(report: Report, result: Result, risk: str) -> str:
 def _format_unknown_results(report: Report) -> list[str]:
     """Return the unknown results, grouped by reason, with their controls and resources."""
     groups: dict[str, dict[str, list[str]]] = {}
-    for result in worst_first(report):
-        if result.status in {"unknown", "error"}:
-            reason = text(shorten(" ".join(short_reasons(report, result)), LONGEST))
+    shortened: set[str] = set()
+    results = worst_first(report, {"unknown", "error"})
+    for same in repeated.group_by(report, results, repeated.Patterns(report).of_reasons):
+        reasons_ = short_reasons(report, same[0])
+        reason = text(shorten(" ".join(reasons_), LONGEST))
+        if len(same) > 1:
+            if any(short_reasons(report, result) != reasons_ for result in same):
+                reason += " The same applies to the other resources."
+            reason += f" {repeated.SEE_ALL}"
+            shortened.add(reason)
+        for result in same:
             control = f"{SIGNS[result.status]} {code(result.control)}" + ("" if result.enforced else " (advice)")
             groups.setdefault(reason, {}).setdefault(control, []).append(code(result.subject))
     entries = []
     for reason, controls in groups.items():
-        lines = [f"{control} {shorten_list(subjects, MOST_NAMES)}" for control, subjects in controls.items()]
+        most = repeated.EXAMPLES if reason in shortened else MOST_NAMES
+        lines = [f"{control} {shorten_list(subjects, most)}" for control, subjects in controls.items()]
         entries.append(
             f"- {lines[0]}: {reason}"
             if len(lines) == 1
@@ -245,20 +274,23 @@ def _format_unknown_results(report: Report) -> list[str]:
 
 def _existing_entries(report: Report) -> list[str]:
     entries = []
-    for result in worst_first(report):
-        if result.status == KNOWN:
-            messages = [*reasons(report, result), *(finding.message for finding in result.findings)]
-            description = text(shorten(sentences(messages), LONGEST))
-            entries.append(f"- {code(result.control)} {code(result.subject)}: {description}")
+    for same in repeated.group(report, worst_first(report, {KNOWN})):
+        messages = [*reasons(report, same[0]), *(finding.message for finding in same[0].findings)]
+        entries.append(_accepted_entry(report, same, sentences(messages)))
     return entries
 
 
 def _waived_entries(report: Report) -> list[str]:
-    waived = [result for result in worst_first(report) if result.status == "waived"]
-    return [
-        f"- {code(result.control)} {code(result.subject)}: {text(shorten(describe_waiver(report, result), LONGEST))}"
-        for result in waived
-    ]
+    groups = repeated.group(report, worst_first(report, {"waived"}))
+    return [_accepted_entry(report, same, describe_waiver(report, same[0])) for same in groups]
+
+
+def _accepted_entry(report: Report, same: list[Result], description: str) -> str:
+    """Return the entry of an existing or waived finding."""
+    first = same[0]
+    return (
+        f"- {code(first.control)} {code(first.subject)}: {text(shorten(description, LONGEST))}{_others(report, same)}"
+    )
 
 
 def _imported_entries(report: Report) -> list[str]:

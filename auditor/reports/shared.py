@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import posixpath
 import re
+from collections.abc import Collection
 from urllib.parse import quote
 
 from auditor.model.control import SEVERITIES, Aspect, Severity, Status
@@ -97,9 +98,9 @@ def has_drift(result: Result) -> bool:
     return result.about.startswith((DRIFT_PREFIX, "as written: "))  # older versions wrote the second text
 
 
-def worst_first(report: Report) -> list[Result]:
-    """Return the results sorted by `rank`."""
-    return sorted(report.results, key=lambda result: rank(report, result))
+def worst_first(report: Report, statuses: Collection[str] = ALL_STATUSES) -> list[Result]:
+    """Return the results with these statuses, sorted by `rank`."""
+    return sorted((r for r in report.results if r.status in statuses), key=lambda result: rank(report, result))
 
 
 def headline(report: Report, result: Result) -> str:
@@ -120,11 +121,12 @@ def control_headline(control: AskedControl, status: Status) -> str:
 def resource_label(result: Result) -> str:
     """Return the resource of a result for lists without details. It is marked if it was not seen in a running
     cluster."""
-    return (
-        f"{one_line(result.subject)} ({NOT_OBSERVED})"
-        if result.about.endswith(NOT_OBSERVED)
-        else one_line(result.subject)
-    )
+    return f"{one_line(result.subject)} ({NOT_OBSERVED})" if is_unobserved(result) else one_line(result.subject)
+
+
+def is_unobserved(result: Result) -> bool:
+    """Return whether only files refer to the resource, and it was not seen in a running cluster."""
+    return result.about.endswith(NOT_OBSERVED)
 
 
 def waiver_subject(result: Result) -> str:

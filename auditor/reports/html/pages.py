@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from itertools import groupby, islice
+from itertools import chain, groupby, islice
 from typing import Any
 
 import msgspec
@@ -14,7 +14,7 @@ from auditor.model.control import SEVERITIES
 from auditor.model.place import At
 from auditor.model.record import ORGANIZATION, Record
 from auditor.model.report import Report, Result, WaiverLine
-from auditor.reports import first_steps, shared, view
+from auditor.reports import first_steps, repeated, shared, view
 from auditor.reports.words import ALL_STATUSES, KNOWN, escape_controls, one_line, split_code
 
 MOST_ROWS = 10
@@ -67,6 +67,8 @@ class ResultRow(Record, frozen=True, kw_only=True):
     waiver: WaiverLine | None
     same_cause_as: tuple[str, str] | None = None
     """Anchor and resource of an earlier result with the same causes."""
+    others: str = ""
+    """Sentence about the other resources, if the result repeats in many repositories."""
 
 
 class NameList(Record, frozen=True, kw_only=True):
@@ -122,7 +124,8 @@ def control_sections(report: Report) -> list[ControlSection]:
     for control in view.evaluated_controls(report):
         detailed = [result for result in control.results if result.status not in LISTED_BY_NAME]
         title = view.headline(report, [result for result in control.results if result.status == control.status])
-        items = _result_rows(report, detailed, index, title)
+        groups = repeated.group(report, detailed)
+        items = _result_rows(report, groups, index, title)
         show_fix = any(
             control.definition.fix in shared.fixes(report, result)
             for result in detailed
@@ -144,7 +147,7 @@ def control_sections(report: Report) -> list[ControlSection]:
             for key, clauses in control.definition.frameworks.items()
             for clause in clauses
         )
-        visible = len(detailed) if len(detailed) <= MOST_ROWS else FIRST_ROWS
+        visible = len(groups) if len(groups) <= MOST_ROWS else FIRST_ROWS
         sections.append(
             ControlSection(
                 control=control,
@@ -161,13 +164,16 @@ def control_sections(report: Report) -> list[ControlSection]:
     return sections
 
 
-def _result_rows(report: Report, results: list[Result], index: dict[str, int], title: str) -> Iterator[ResultRow]:
-    """Yield the rows below the headline `title`. Repeated causes are replaced by a reference to the first result with
-    them."""
+def _result_rows(report: Report, groups: list[list[Result]], index: dict[str, int], title: str) -> Iterator[ResultRow]:
+    """Yield the rows below the headline `title`: the first result of each group, then the results that repeat them.
+    Repeated causes are replaced by a reference to the first result with them."""
     first_items: dict[tuple[shared.Cause, ...], tuple[str, str]] = {}
     fixes: set[str] = set()
-    for result in results:
+    for same in chain(groups, ([result] for group in groups for result in group[1:])):
+        result = same[0]
         item = _result_row(report, result, index, title, fixes)
+        if len(same) > 1:
+            item = msgspec.structs.replace(item, others=repeated.describe(report, same))
         same_cause_as = (
             first_items.setdefault(tuple(item.causes), (item.id, result.subject)) if item.causes else (item.id, "")
         )

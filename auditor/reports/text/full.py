@@ -1,5 +1,5 @@
 """The complete text report. Every result is listed, worst first. Failed and unknown results have all their locations,
-reasons and fixes."""
+reasons and fixes. Results that repeat in many repositories are shown once."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from rich.text import Text
 
 from auditor.model.control import SEVERITIES, Aspect, Status
 from auditor.model.report import Report, Result
-from auditor.reports import shared, view
+from auditor.reports import repeated, shared, view
 from auditor.reports.text import finding, heading, imported, services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
 from auditor.reports.words import ASPECT_NAMES, KNOWN, one_line, plural, tally
@@ -32,7 +32,7 @@ def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
                 yield from _control(report, control, selected, width, shown_excerpts)
     yield from _existing_lines(report)
     yield from _waived_lines(report)
-    yield from _passed_lines(controls)
+    yield from _passed_lines(report, controls)
     yield from imported.lines(report)
     yield from _not_evaluated_lines(report)
     for sentence in view.shorter_periods(report):
@@ -69,7 +69,10 @@ def _control(
         yield Line(Text(right, "dim"), 2, 2)
     yield Line(Text(shared.headline(report, results[0])), 2, 2)
     fixes: dict[tuple[str, ...], list[list[Result]]] = {}
-    for alike in _group_alike(report, view.merge_duplicates(results)):
+    groups_of_repeated = repeated.group(report, view.merge_duplicates(results))
+    repeats = {same[0].key: same for same in groups_of_repeated if len(same) > 1}
+    single = [same[0] for same in groups_of_repeated if len(same) == 1]
+    for alike in [*(same[:1] for same in repeats.values()), *_group_alike(report, single)]:
         fixes.setdefault(tuple(shared.fixes(report, alike[0])) if alike[0].status == "fail" else (), []).append(alike)
     shown_fixes: set[str] = set()
     for texts, groups in fixes.items():
@@ -82,6 +85,8 @@ def _control(
                 yield from finding.causes(_shared_causes(report, alike[0]))
             else:
                 yield from finding.findings(report, _summarize(alike), shown_excerpts, width, subjects)
+            if same := repeats.get(alike[0].key):
+                yield Line(Text.assemble((repeated.describe(report, same), "bold"), f" {repeated.SEE_ALL}"), 2, 2)
         yield from finding.fix([text for text in texts if text not in shown_fixes])
         shown_fixes.update(texts or [""])
 
@@ -135,22 +140,26 @@ def _summarize(alike: list[Result]) -> Result:
     return msgspec.structs.replace(first, findings=[*first.findings[:count], note, *first.findings[count:]])
 
 
+def _list_resources(report: Report, results: list[Result]) -> str:
+    """Return the resources of the results. If they are in many repositories, return examples."""
+    names = [result.subject for result in results]
+    return repeated.examples(names) if repeated.is_widespread(report, results) else ", ".join(map(one_line, names))
+
+
 def _existing_lines(report: Report) -> Iterator[Line]:
     """Yield the existing findings, one line for each control and date, and the number of fixed findings in the
     baseline."""
-    groups: dict[tuple[str, str], list[str]] = {}
+    groups: dict[tuple[str, str], list[Result]] = {}
     for result in report.results:
         if result.status == KNOWN:
-            groups.setdefault((result.control, "; ".join(shared.reasons(report, result)).lower()), []).append(
-                one_line(result.subject)
-            )
+            groups.setdefault((result.control, "; ".join(shared.reasons(report, result)).lower()), []).append(result)
     if groups:
         yield EMPTY
-    for (control, since), subjects in groups.items():
+    for (control, since), results in groups.items():
         parts = (
             ("○ existing  ", "magenta"),
             (control, "bold"),
-            f"  {', '.join(subjects)}   ",
+            f"  {_list_resources(report, results)}   ",
             (since.removeprefix("known "), "dim"),
         )
         yield Line(Text.assemble(*parts), 0, 12)
@@ -165,20 +174,23 @@ def _existing_lines(report: Report) -> Iterator[Line]:
 def _waived_lines(report: Report) -> Iterator[Line]:
     """Yield the waived findings, one line for each control and waiver, and the waivers without effect."""
     waived = [result for result in report.results if result.status == "waived"]
-    groups: dict[tuple[str, int], list[str]] = {}
+    groups: dict[tuple[str, int], list[Result]] = {}
     for result in waived:
         if result.waiver is not None:
-            groups.setdefault((result.control, result.waiver), []).append(one_line(result.subject))
+            groups.setdefault((result.control, result.waiver), []).append(result)
     if groups or report.waivers:
         yield EMPTY
-    for (control, index), subjects in groups.items():
+    for (control, index), results in groups.items():
         waiver = report.waivers[index]
         terms = (
             f"expires {one_line(waiver.expires)}, approved by {one_line(waiver.approved_by)} according to auditor.yaml"
         )
         yield Line(
             Text.assemble(
-                ("◇ waived    ", "magenta"), (control, "bold"), f"  {', '.join(subjects)}   ", (terms, "dim")
+                ("◇ waived    ", "magenta"),
+                (control, "bold"),
+                f"  {_list_resources(report, results)}   ",
+                (terms, "dim"),
             ),
             0,
             12,
@@ -199,14 +211,19 @@ def _waived_lines(report: Report) -> Iterator[Line]:
             )
 
 
-def _passed_lines(controls: list[view.EvaluatedControl]) -> Iterator[Line]:
-    """Yield a line for each passed or not applicable resource."""
+def _passed_lines(report: Report, controls: list[view.EvaluatedControl]) -> Iterator[Line]:
+    """Yield a line for each passed or not applicable resource, or one for all if they are in many repositories."""
     yield EMPTY
+    is_shortened = False
     for control in controls:
+        listed = [result for result in control.results if result.status in ("pass", "not_applicable")]
         aspects_by_resource: dict[tuple[Status, str], list[Aspect]] = {}
-        for result in control.results:
-            if result.status in ("pass", "not_applicable"):
-                aspects_by_resource.setdefault((result.status, shared.resource_label(result)), []).append(result.aspect)
+        for same in repeated.group_by(report, listed, lambda result: (result.status, shared.is_unobserved(result))):
+            label = shared.resource_label(same[0])
+            if len(same) > 1:
+                label += f" and {len({result.subject for result in same}) - 1:,} more"
+                is_shortened = True
+            aspects_by_resource.setdefault((same[0].status, label), []).extend(dict.fromkeys(r.aspect for r in same))
         for (status, subject), aspects in aspects_by_resource.items():
             both = f"   {' · '.join(ASPECT_NAMES[aspect] for aspect in aspects)}" if len(aspects) > 1 else ""
             yield Line(
@@ -216,6 +233,8 @@ def _passed_lines(controls: list[view.EvaluatedControl]) -> Iterator[Line]:
                 0,
                 12,
             )
+    if is_shortened:
+        yield Line(Text(repeated.SEE_ALL, "dim"), 0, 2)
 
 
 def _not_evaluated_lines(report: Report) -> Iterator[Line]:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from rich.text import Text
 
 from auditor.model.report import MissingProduction, Report, Result, needs_unconfigured_source
-from auditor.reports import first_steps, shared, view
+from auditor.reports import first_steps, repeated, shared, view
 from auditor.reports.text import heading
 from auditor.reports.text.lines import EMPTY, Line
 from auditor.reports.words import one_line, plural
@@ -53,14 +53,24 @@ def _row(name: str, text: str) -> Line:
 
 def _unknown_lines(report: Report) -> Iterator[Line]:
     """Yield the unknown results by reason, each with what to do. The most frequent reason comes first."""
-    groups: dict[str, list[Result]] = {}
-    for result in report.results:
-        is_later = first_steps.is_later(report, report.controls[result.control])
-        if result.status == "unknown" and result.enforced and not is_later:
-            groups.setdefault(_reason(report, result), []).append(result)
-    if not groups:
+    results = [
+        result
+        for result in report.results
+        if result.status == "unknown"
+        and result.enforced
+        and not first_steps.is_later(report, report.controls[result.control])
+    ]
+    if not results:
         return
-    results = [result for grouped in groups.values() for result in grouped]
+    patterns = repeated.Patterns(report)
+    groups: dict[str, list[Result]] = {}
+    examples: dict[str, list[Result]] = {}
+    for same in repeated.group_by(
+        report, results, lambda r: patterns.of_reason(r, r.reasons[0]) if r.reasons else None
+    ):
+        reason = _reason(report, same[0])
+        groups.setdefault(reason, []).extend(same)
+        examples.setdefault(reason, []).append(same[0])
     controls = len({result.control for result in results})
     summary = f"{plural(len(results), 'result')} of {plural(controls, 'control')}"
     if report.exit_code != 4 and all(needs_unconfigured_source(result, report.gaps) for result in results):
@@ -70,7 +80,8 @@ def _unknown_lines(report: Report) -> Iterator[Line]:
     for reason, grouped in ordered[:REASONS]:
         names = sorted({result.control for result in grouped})
         name = f"{names[0]}: " if len(names) == 1 else ""
-        yield Line(Text(f"{len(grouped):>5,}  {name}{reason.removesuffix('.')}.{_step(report, grouped)}"), 0, 7)
+        text = f"{name}{reason.removesuffix('.')}.{_step(report, examples[reason])}{_others(report, grouped)}"
+        yield Line(Text(f"{len(grouped):>5,}  {text}"), 0, 7)
     if len(ordered) > REASONS:
         others = ordered[REASONS:]
         number = sum(len(grouped) for _, grouped in others)
@@ -83,6 +94,14 @@ def _reason(report: Report, result: Result) -> str:
     if first_reason is None:
         return shared.NO_REASON
     return one_line(first_reason.text if first_reason.gap is None else report.gaps[first_reason.gap].reason)
+
+
+def _others(report: Report, results: list[Result]) -> str:
+    """Return the other resources, if the reason names only the first one. Otherwise, return an empty string."""
+    reason = _reason(report, results[0])
+    if all(_reason(report, result) == reason for result in results):
+        return ""
+    return f" The same applies to {repeated.examples(list(dict.fromkeys(r.subject for r in results))[1:])}."
 
 
 def _step(report: Report, results: list[Result]) -> str:
