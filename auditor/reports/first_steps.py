@@ -71,6 +71,8 @@ def split(report: Report) -> tuple[Report, Report]:
 def summarize_later(report: Report) -> str:
     """Return how many controls are not shown: `9 more controls fail (11 findings). 5 have an unknown result.` Returns an
     empty string if there are none."""
+    if not report.shown_step:
+        return ""
     later = [
         control
         for control in view.evaluated_controls(report)

@@ -93,6 +93,18 @@ def rank(report: Report, result: Result) -> Rank:
     )
 
 
+def rank_in_control(result: Result) -> tuple[bool, int, bool, str, str, str]:
+    """Return a faster key with the order of `rank`, for the results of one control."""
+    return (
+        not result.enforced,
+        ALL_STATUSES.index(result.status),
+        not (result.aspect == "implementation" and has_drift(result)),
+        result.aspect,
+        result.container,
+        result.subject,
+    )
+
+
 def has_drift(result: Result) -> bool:
     """Return whether the manifests and the cluster have different results for the resource."""
     return result.about.startswith((DRIFT_PREFIX, "as written: "))  # older versions wrote the second text

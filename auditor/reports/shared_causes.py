@@ -22,8 +22,8 @@ def merge_causes(report: Report) -> Report:
     other resources. Results that a comparison lists remain."""
     compared = {difference.key for difference in report.comparison.differences} if report.comparison else set()
     groups: dict[object, list[Result]] = {}
-    for result in worst_first(report):
-        if result.status in {"fail", KNOWN} and result.key not in compared and _has_shared_causes(report, result):
+    for result in worst_first(report, {"fail", KNOWN}):
+        if result.key not in compared and _has_shared_causes(report, result):
             places = frozenset((finding.at, finding.risk) for finding in result.findings)
             cause = (result.control, result.aspect, result.container, result.status, result.enforced, places)
             groups.setdefault(cause, []).append(result)

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from itertools import groupby
+from operator import attrgetter
 
 import msgspec
 
@@ -16,8 +17,10 @@ from auditor.model.record import ORGANIZATION, Record
 from auditor.model.report import INCONCLUSIVE, AskedControl, Finding, Report, Result, needs_unconfigured_source
 from auditor.readers.text.times import days_before
 from auditor.reports import shared
-from auditor.reports.shared import rank
 from auditor.reports.words import ALL_STATUSES, KNOWN, one_line, plural, shorten_list, worst_status
+
+_Outcomes = dict[str, dict[tuple[Status, bool], int]]
+"""Control -> status and whether it is enforced -> number of results."""
 
 
 class Section(Record, frozen=True, kw_only=True):
@@ -80,9 +83,30 @@ def section_of(report: Report, control: AskedControl) -> str:
     return number if number in report.prerequisites else control.family
 
 
+def _count_outcomes(report: Report) -> _Outcomes:
+    """Return the number of results of each control that has any."""
+    outcomes: _Outcomes = {}
+    counts = Counter(map(attrgetter("control", "status", "enforced"), report.results))
+    for (name, status, enforced), number in counts.items():
+        outcomes.setdefault(name, {})[status, enforced] = number
+    return outcomes
+
+
+def _by_status(counts: Iterable[tuple[tuple[Status, bool], int]]) -> dict[str, int]:
+    """Return the number of results by status, like `count_statuses`."""
+    totals: Counter[Status] = Counter()
+    for (status, _), number in counts:
+        totals[status] += number
+    return {status: totals[status] for status in ALL_STATUSES if totals[status]}
+
+
 def sections(report: Report) -> list[Section]:
     """Return the sections in their order: the prerequisites, the other built-in families, and the user's families by
     name."""
+    return _sections(report, _count_outcomes(report))
+
+
+def _sections(report: Report, outcomes: _Outcomes) -> list[Section]:
     members: dict[str, list[str]] = {}
     for name, control in report.controls.items():
         members.setdefault(section_of(report, control), []).append(name)
@@ -101,12 +125,9 @@ def sections(report: Report) -> list[Section]:
         )
         for number, p in sorted(report.prerequisites.items())
     ]
-    results: dict[str, list[Result]] = {}
-    for result in report.results:
-        results.setdefault(section_of(report, report.controls[result.control]), []).append(result)
     for family in sorted(members.keys() - report.prerequisites.keys(), key=family_order):
-        family_results = results.get(family, [])
-        status = worst_status(r.status for r in family_results if r.enforced)
+        counts = [entry for name in members[family] for entry in outcomes.get(name, {}).items()]
+        status = worst_status(status for (status, enforced), _ in counts if enforced)
         hidden = family in incomplete and status in INCONCLUSIVE
         all_sections.append(
             Section(
@@ -115,7 +136,7 @@ def sections(report: Report) -> list[Section]:
                 status=None if hidden else status,
                 assessed=sum(bool(report.controls[name].assessed) for name in members[family]),
                 controls=len(members[family]),
-                counts=count_statuses(family_results),
+                counts=_by_status(counts),
                 without_production=hidden,
             )
         )
@@ -133,14 +154,15 @@ def evaluated_controls(report: Report) -> list[EvaluatedControl]:
     by_control: dict[str, list[Result]] = {}
     for result in report.results:
         by_control.setdefault(result.control, []).append(result)
-    order = {section.key: number for number, section in enumerate(sections(report))}
+    outcomes = _count_outcomes(report)
+    order = {section.key: number for number, section in enumerate(_sections(report, outcomes))}
     evaluated = []
     for name, results in by_control.items():
         control = report.controls[name]
-        enforced = any(result.enforced for result in results)
-        status = worst_status(result.status for result in results if result.enforced or not enforced)
+        enforced = any(is_enforced for _, is_enforced in outcomes[name])
+        status = worst_status(status for status, is_enforced in outcomes[name] if is_enforced == enforced)
         assert status
-        results.sort(key=lambda result: rank(report, result))
+        results.sort(key=shared.rank_in_control)
         evaluated.append(
             EvaluatedControl(
                 id=name,
@@ -148,7 +170,7 @@ def evaluated_controls(report: Report) -> list[EvaluatedControl]:
                 section=section_of(report, control),
                 status=status,
                 enforced=enforced,
-                counts=count_statuses(results),
+                counts=_by_status(outcomes[name].items()),
                 results=results,
             )
         )
@@ -314,16 +336,18 @@ def audited_name(report: Report) -> str:
 def verdict(report: Report) -> tuple[str, str]:
     """Return the verdict in one word, such as `Failed`, and a sentence with the number of controls."""
     with_results = [
-        control for control in evaluated_controls(report) if control.enforced and control.status != "not_applicable"
+        (report.controls[name], status)
+        for name, outcomes in _count_outcomes(report).items()
+        if (status := worst_status(s for s, enforced in outcomes if enforced)) not in (None, "not_applicable")
     ]
     if report.exit_code == 4 and report.no_production is not None:
         return "Not evaluated", "It is unknown what belongs to production, so nothing there could be evaluated."
-    if not any(not control.definition.of_the_audit for control in with_results):
+    if all(control.of_the_audit for control, _ in with_results):
         return "Not evaluated", "No control found a resource that it could evaluate."
     evaluated, _ = shared.count_evaluated(report)
-    counts = Counter(control.status for control in with_results)
+    counts = Counter(status for _, status in with_results)
     if failed := counts["fail"]:
-        severe = sum(control.status == "fail" and control.definition.severity == "critical" for control in with_results)
+        severe = sum(status == "fail" and control.severity == "critical" for control, status in with_results)
         of_them = f", {severe} of them critical" if severe and failed > 1 else ""
         rest = _other_controls(counts["unknown"], counts["error"])
         return "Failed", f"{failed} of {plural(evaluated, 'evaluated control')} {_verb(failed, 'fail')}{of_them}.{rest}"

@@ -29,8 +29,9 @@ def lines(report: Report, width: int) -> Iterator[Line]:
     yield EMPTY
     word, color, sentence = result(report)
     yield Line(Text.assemble((f"{word}: ", f"bold {color}"), sentence))
-    if not report.shown_step and any(section.assessed for section in view.sections(report)):
-        yield from _families(report, width)
+    sections = view.sections(report)
+    if not report.shown_step and any(section.assessed for section in sections):
+        yield from _families([section for section in sections if section.assessed or not report.only], width)
 
 
 def _no_production(report: Report) -> Iterator[Line]:
@@ -60,10 +61,9 @@ def result(report: Report) -> tuple[str, str, str]:
     return word.upper(), {"Passed": "green", "Failed": "red", "Error": "red"}.get(word, "yellow"), sentence
 
 
-def _families(report: Report, width: int) -> Iterator[Line]:
+def _families(sections: list[view.Section], width: int) -> Iterator[Line]:
     """Yield the table of control families with the number of results by status. On a narrow terminal, signs replace the
     column titles."""
-    sections = [section for section in view.sections(report) if section.assessed or not report.only]
     statuses = [
         status
         for status in SIGNS
