@@ -10,6 +10,7 @@ HELPERS = frozenset(
         "baseline",
         "first_steps",
         "imported",
+        "json_sharing",
         "locations",
         "markdown_changes",
         "markdown_page",

@@ -17,6 +17,7 @@ from auditor.errors import EvidenceError
 from auditor.evidence.chunks import hash_pieces
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import REPORT_VERSION, Report
+from auditor.reports import json_sharing
 from auditor.reports.words import COMMAND
 
 suffix = ".json"
@@ -94,7 +95,7 @@ def decode(data: bytes) -> Report:
         raise EvidenceError(f"the report has {len(data):,} bytes, more than the limit of {MAX_BYTES:,}")
     _check_version(data)
     try:
-        report = msgspec.json.decode(data, type=Report)
+        report = json_sharing.decode(data)
     except msgspec.ValidationError as error:
         raise EvidenceError(
             f"not a report of this version of `auditor`: {_with_path_first(str(error))}",
