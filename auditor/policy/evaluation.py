@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Self
 
 import msgspec
 
+from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.policy.library import Library, aliases
@@ -14,6 +15,7 @@ from auditor.policy.parameters import resolve
 
 if TYPE_CHECKING:
     from auditor.policy.engine import Engine, Policies
+    from auditor.policy.reused_answers import ReusingPolicies
 
 Progress = Callable[[str], None]
 
@@ -54,8 +56,10 @@ def evaluate(
     timeout: float = 60.0,
     jobs: int = 0,
     progress: Progress = lambda _: None,
+    cache: RunCache | None = None,
 ) -> Report:
-    """Return the report of the evidence. Raises PolicyError, EngineError."""
+    """Return the report of the evidence. With `cache`, the engine evaluates only what changed since the last call.
+    Raises PolicyError, EngineError."""
     from auditor.policy import assemble, missing_production
     from auditor.policy.baseline import with_baseline
     from auditor.policy.former_subjects import FormerSubjects
@@ -64,19 +68,25 @@ def evaluate(
 
     if loaded is None:
         with LoadedPolicies() as new:
-            return evaluate(evidence, library, loaded=new, engine=engine, timeout=timeout, jobs=jobs, progress=progress)
+            return evaluate(
+                evidence, library, loaded=new, engine=engine, timeout=timeout, jobs=jobs, progress=progress, cache=cache
+            )
     parameters = resolve(library.controls, evidence.configuration.controls.parameters)
-    rego, policies = loaded.load(engine, library, msgspec.json.encode({"parameters": parameters}, order="sorted"))
+    data = msgspec.json.encode({"parameters": parameters}, order="sorted")
+    rego, policies = loaded.load(engine, library, data)
+    reusing = None if cache is None else _with_earlier_answers(policies, cache, rego, library, data)
     evaluation = ask(
         evidence,
         library.controls,
-        policies,
+        reusing or policies,
         parameters,
         in_production=controls_of_production(library.controls.values(), library.rules),
         timeout=timeout,
         jobs=jobs,
         progress=progress,
     )
+    if reusing is not None:
+        reusing.save()
     missing = missing_production.find(evidence)
     if missing is not None:
         evaluation, missing = missing_production.without_guesses(evaluation, missing, library.rules)
@@ -95,3 +105,15 @@ def evaluate(
         for entry in evidence.known
     ]
     return with_baseline(report, baseline) if baseline else report
+
+
+def _with_earlier_answers(
+    policies: Policies, cache: RunCache, engine: Engine, library: Library, data: bytes
+) -> ReusingPolicies:
+    """Return policies that reuse the answers in the cache. `data` contains the parameters."""
+    from auditor import package_data
+    from auditor.policy.reused_answers import ReusingPolicies
+    from auditor.policy.time_dependence import controls_reading_time
+
+    identity = [package_data.build_hash(), engine.identity(), library.sha256, data]
+    return ReusingPolicies(policies, cache, msgspec.json.encode(identity, order="sorted"), controls_reading_time(library))
