@@ -39,7 +39,8 @@ def command(old: Path, new: Path, store: str | None, formats: tuple[str, ...], e
     targets = output.parse_targets(formats)
     if str(old) == str(new) == "-":
         raise UsageError("OLD and NEW cannot both be stdin.", "Specify a file for one of them.")
-    old_side, new_side = (_read(path, store) for path in (old, new))
+    old_side = _read(old, store)
+    new_side = _read(new, store, old_side.report)
     changes = None
     if old_side.evidence is not None and new_side.evidence is not None:
         renamed = runs.settings(store).renamed if old_side.stored or new_side.stored else {}
@@ -98,8 +99,8 @@ def _evaluate(side: _Side, progress: common.Progress) -> Report:
     return running.evaluate(side.evidence, evaluate.load_recorded_policies(side.evidence, side.path), progress)
 
 
-def _read(path: Path, store: str | None) -> _Side:
-    """Read one argument. Raises EvidenceError, or StoreError for a run."""
+def _read(path: Path, store: str | None, beside: Report | None = None) -> _Side:
+    """Read one argument. `beside` is the other report. Raises EvidenceError, or StoreError for a run."""
     if stored := runs.find_run(path, store):
         return _Side(path, stored.report, stored.evidence, stored)
     try:
@@ -107,7 +108,7 @@ def _read(path: Path, store: str | None) -> _Side:
         keys = msgspec.json.decode(data, type=dict[str, msgspec.Raw]).keys()
         if {"containers", "readable"} <= keys:
             return _Side(path, evidence=documents.decode(data))
-        return _Side(path, report.decode_report(data))
+        return _Side(path, report.decode_report(data, beside))
     except (msgspec.DecodeError, RecursionError):
         raise EvidenceError(
             f"{path}: neither a JSON report nor an evidence file",

@@ -43,11 +43,12 @@ def read_report(path: Path, store: str | None = None) -> Report:
         raise EvidenceError(f"{path}: {error}", error.hint) from None
 
 
-def decode_report(data: bytes) -> Report:
-    """Decode a JSON report and check its verdicts. Raises EvidenceError without the name of the file."""
+def decode_report(data: bytes, beside: Report | None = None) -> Report:
+    """Decode a JSON report and check its verdicts. Raises EvidenceError without the name of the file. It shares equal
+    parts with the report `beside`."""
     import auditor.reports.json as json_format
 
-    document = json_format.decode(data)
+    document = json_format.decode(data, beside)
     _check_verdicts(document)
     return document
 

@@ -88,14 +88,14 @@ def _replace_surrogates(value: Any) -> Any:
     return value
 
 
-def decode(data: bytes) -> Report:
+def decode(data: bytes, beside: Report | None = None) -> Report:
     """Read a report. Raises EvidenceError with the location for unknown fields, wrong types, invalid references and
-    wrong counts."""
+    wrong counts. To save memory, it shares equal parts with the report `beside`."""
     if len(data) > MAX_BYTES:
         raise EvidenceError(f"the report has {len(data):,} bytes, more than the limit of {MAX_BYTES:,}")
     _check_version(data)
     try:
-        report = json_sharing.decode(data)
+        report = json_sharing.decode(data, beside)
     except msgspec.ValidationError as error:
         raise EvidenceError(
             f"not a report of this version of `auditor`: {_with_path_first(str(error))}",

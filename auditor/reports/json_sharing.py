@@ -1,11 +1,11 @@
 """Decode a JSON report so that equal values are one object in memory.
 
-Most texts of a large report repeat: IDs of controls and resources, messages, fixes and quoted lines. Texts are
-interned, so two reports share them, too.
+Most texts of a large report repeat: IDs of controls and resources, messages, fixes and quoted lines.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from sys import intern
 from typing import Any
 
@@ -28,19 +28,32 @@ class _Outline(Report, frozen=True, kw_only=True):
     services: dict[str, msgspec.Raw] = {}  # type: ignore[assignment]
 
 
-def decode(data: bytes) -> Report:
-    """Return the report. Raises the errors of `msgspec.json.decode`."""
-    result, source, service = (msgspec.json.Decoder(record).decode for record in (Result, SourceLine, Service))
+def decode(data: bytes, beside: Report | None = None) -> Report:
+    """Return the report. It shares equal records with the report `beside`. Raises the errors of `msgspec.json.decode`."""
     try:
         outline = msgspec.json.decode(data, type=_Outline)
         members = {
-            "results": [_share_result(result(entry)) for entry in outline.results],
-            "sources": {intern(name): _share(source(entry)) for name, entry in outline.sources.items()},
-            "services": {intern(name): _share(service(entry)) for name, entry in outline.services.items()},
+            "results": list(_results(outline.results, beside.results if beside else [])),
+            "sources": dict(_records(outline.sources, SourceLine, beside.sources if beside else {})),
+            "services": dict(_records(outline.services, Service, beside.services if beside else {})),
         }
     except msgspec.ValidationError:
         return msgspec.json.decode(data, type=Report)  # raises the error with its complete path
     return Report(**asdict(outline) | members)
+
+
+def _results(entries: list[msgspec.Raw], existing: list[Result]) -> Iterator[Result]:
+    by_control: dict[tuple[str, str], dict[str, Result]] = {}
+    for result in existing:
+        by_control.setdefault((result.control, result.aspect), {})[result.subject] = result
+    for result in map(msgspec.json.Decoder(Result).decode, entries):
+        other = by_control.get((result.control, result.aspect), {}).get(result.subject)
+        yield other if other is not None and other == result else _share_result(result)
+
+
+def _records(entries: dict[str, msgspec.Raw], record: type, existing: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
+    for name, value in zip(entries, map(msgspec.json.Decoder(record).decode, entries.values()), strict=True):
+        yield intern(name), existing[name] if existing.get(name) == value else _share(value)
 
 
 def _share_result(result: Result) -> Result:

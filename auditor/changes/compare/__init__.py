@@ -269,6 +269,8 @@ def _dropped_result(key: Key, was: Result, sides: Sides) -> list[Difference]:
 
 def _compare_results(key: Key, was: Result | None, now: Result | None, sides: Sides) -> Difference | None:
     """Return the difference between two results. None if they are the same."""
+    if was and now and was.status == now.status == "pass" and now.waiver is None:
+        return None  # nearly all results
     earlier = was and _with_new_name(_with_pipeline_of(key[2], was), now, sides.renamed)
     new_findings, new_messages = changed_findings(earlier, now)
     change, reason = _classify(was, now, new_findings, new_messages, sides)
