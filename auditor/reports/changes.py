@@ -19,7 +19,7 @@ from auditor.model.comparison import (
 from auditor.model.control import SEVERITIES, Key
 from auditor.model.report import Report, Result
 from auditor.readers.text.times import seconds_between
-from auditor.reports import no_production, services
+from auditor.reports import no_production, repeated, services
 from auditor.reports.causes import changes_rules
 from auditor.reports.shared import Cause, control_headline, explain_gap, name_severities, short_reasons, unknown_reasons
 from auditor.reports.shared import headline as headline_of
@@ -195,6 +195,34 @@ def group_alike(report: Report, differences: Iterable[Difference], current: Mapp
             [],
         ).append((difference, result))
     return list(groups.values())
+
+
+def group_repeated(report: Report, differences: Iterable[Difference], current: Mapping[Key, Result]) -> list[Group]:
+    """Return the groups of `group_alike`. Groups that repeat in many repositories become one, for formats for people."""
+    groups = group_alike(report, differences, current)
+    numbers: dict[Key, int] = {}
+    by_change: dict[tuple[Change, str], list[Result]] = {}
+    for number, group in enumerate(groups):
+        for difference, result in group:
+            if result is not None:
+                numbers[result.key] = number
+                by_change.setdefault((difference.change, difference.why), []).append(
+                    with_new_findings(result, difference)
+                )
+    first_of: dict[int, int] = {}
+    for results in by_change.values():
+        for same in repeated.group(report, results):
+            for result in same:
+                first_of.setdefault(numbers[result.key], numbers[same[0].key])
+    merged: dict[int, Group] = {}
+    for number, group in enumerate(groups):
+        merged.setdefault(first_of.get(number, number), []).extend(group)
+    return list(merged.values())
+
+
+def is_widespread(report: Report, group: Group) -> bool:
+    """Return whether a group is in so many repositories that only examples are shown."""
+    return repeated.is_widespread(report, [result for _, result in group if result is not None])
 
 
 def _severity_order(report: Report, difference: Difference) -> int:

@@ -102,7 +102,7 @@ def _cause(entry: causes.Explained) -> str:
 
 def _regressions(report: Report, differences: list[Difference], current: Mapping[Key, Result]) -> list[str]:
     """Return the regressions among these differences, with all details."""
-    wrong = changes.group_alike(report, (one for one in differences if one.change in REGRESSIONS), current)
+    wrong = changes.group_repeated(report, (one for one in differences if one.change in REGRESSIONS), current)
     return [
         _regression(report, merged[0]) if len(merged) == 1 else _format_unknown_results(report, merged)
         for merged in changes.merge_unknown(report, wrong)

@@ -82,7 +82,7 @@ def summarize(report: Report, comparison: Comparison) -> ComparisonSummary:
 
     def regressions(differences: list[Difference]) -> list[Regression]:
         nonlocal room, hidden
-        wrong = changes.group_alike(report, (one for one in differences if one.change in REGRESSIONS), current)
+        wrong = changes.group_repeated(report, (one for one in differences if one.change in REGRESSIONS), current)
         groups = changes.merge_unknown(report, wrong)
         shown = groups[:room]
         room, hidden = room - len(shown), hidden + len(groups) - len(shown)

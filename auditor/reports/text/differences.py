@@ -10,7 +10,7 @@ from rich.text import Text
 
 from auditor.model.comparison import REGRESSIONS, SHOWN_WITH_FINDINGS, Comparison, Difference
 from auditor.model.report import Report, Result
-from auditor.reports import causes, changes, shared
+from auditor.reports import causes, changes, repeated, shared
 from auditor.reports.text import finding, services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
 from auditor.reports.words import one_line, plural
@@ -48,9 +48,9 @@ def lines(report: Report, comparison: Comparison, width: int, *, verbose: bool =
         differences = entry.differences
         if entry.cause.kind != "unknown" and len({fact for member in differences for fact in member.facts}) == 1:
             differences = [msgspec.structs.replace(member, facts=[]) for member in differences]  # the cause states it
-        groups = changes.group_alike(report, differences, current)
+        groups = changes.group_repeated(report, differences, current)
         yield from _groups(report, groups, width, shown_excerpts, counts, verbose=verbose)
-    groups = changes.group_alike(report, others.differences, current)
+    groups = changes.group_repeated(report, others.differences, current)
     yield from _groups(report, groups, width, shown_excerpts, counts, verbose=verbose)
 
 
@@ -91,17 +91,28 @@ def _groups(
         is_first = difference.change not in seen
         seen.add(difference.change)
         counts[difference.change] += 1
+        shown = group[:1] if changes.is_widespread(report, group) else group
+        others = _other_resources(group[len(shown) :])
         if (
             difference.change in SHOWN_WITH_FINDINGS
             and result is not None
             and (verbose or counts[difference.change] <= MOST_RESULTS)
         ):
             yield EMPTY
-            yield from _details(report, result, [member for member, _ in group], width, shown_excerpts)
+            yield from _details(report, result, [member for member, _ in shown], width, shown_excerpts)
+            yield from others
             continue
         if is_first:
             yield EMPTY
-        yield from (_line(member) for member, _ in group)
+        yield from (_line(member) for member, _ in shown)
+        yield from others
+
+
+def _other_resources(group: changes.Group) -> Iterator[Line]:
+    """Yield examples of the resources that repeat a difference, if there are any."""
+    if names := [difference.subject for difference, _ in group]:
+        sentence = f"The same applies to {plural(len(names), 'other resource')}: {repeated.examples(names)}."
+        yield Line(Text.assemble((sentence, "bold"), " To list all differences, use `--format json`."), 2, 2)
 
 
 def since_previous_run(report: Report, comparison: Comparison, *, verbose: bool) -> Iterator[Line]:
@@ -120,12 +131,12 @@ def since_previous_run(report: Report, comparison: Comparison, *, verbose: bool)
         if entry.is_summarized and not verbose:
             yield _summary(entry)
             continue
-        groups = changes.group_alike(report, entry.differences, current)
+        groups = changes.group_repeated(report, entry.differences, current)
         most = len(groups) if verbose else max(FEW_RESULTS // len(shown), 1)
         yield from _short_lines(report, groups, most, 2)
     if len(entries) > len(shown):
         yield Line(Text(f"and {plural(len(entries) - len(shown), 'other cause')}. To list them, add -v.", "dim"), 0, 2)
-    groups = changes.group_alike(report, others.differences, current)
+    groups = changes.group_repeated(report, others.differences, current)
     yield from _short_lines(report, groups, len(groups) if verbose else FEW_RESULTS, 0)
 
 
