@@ -10,6 +10,7 @@ HELPERS = frozenset(
         "baseline",
         "first_steps",
         "imported",
+        "json_sharing",
         "locations",
         "markdown_changes",
         "markdown_page",
@@ -17,12 +18,14 @@ HELPERS = frozenset(
         "markdown_text",
         "no_production",
         "register",
+        "repeated",
         "sarif_model",
         "services",
         "view",
         "shared",
         "shared_causes",
         "words",
+        "xlsx_rows",
     }
 )
 """Modules that are not formats."""
