@@ -81,15 +81,17 @@ def compare(sides: Sides) -> Comparison:
     """Return how the newer report differs from the older one."""
     old, new = sides.old, sides.new
     renamed = {**sides.renamed, **(sides.changes.renamed if sides.changes is not None else {})}
-    before: dict[Key, Result] = {(r.control, r.aspect, rename_id(r.subject, renamed)): r for r in old.results}
-    after: dict[Key, Result] = {r.key: r for r in new.results}
+    before: dict[Key, Result] = {
+        (r.control, r.aspect, rename_id(r.subject, renamed) if renamed else r.subject): r for r in old.results
+    }
+    after: dict[Key, Result] = {(r.control, r.aspect, r.subject): r for r in new.results}
     _match_renamed(before, after, old, new, sides.changes)
     if sides.changes is not None:
         before |= _find_repeated_findings(before, after, sides.changes)
     differences: list[Difference] = []
     unchanged: Counter[str] = Counter()
     dropped = _dropped_controls(old, new)
-    for key in sorted({*before, *after}):
+    for key in sorted(_keys_to_compare(before, after)):
         was, now = before.get(key), after.get(key)
         if key[:2] in dropped:
             if was is not None and sides.explain_source is not None:
@@ -120,8 +122,8 @@ def compare(sides: Sides) -> Comparison:
             difference.subject,
         )
     )
-    listed = {difference.key for difference in differences} | before.keys()
-    added = [number for number, result in enumerate(new.results) if result.key not in listed]
+    unlisted = {key for key in after if key not in before} - {difference.key for difference in differences}
+    added = [number for number, result in enumerate(new.results) if result.key in unlisted] if unlisted else []
     side = Side(name=sides.name, as_of=old.as_of, evidence_sha256=old.evidence_sha256)
     code = exit_code(differences, new)
     cases = [Case(difference, before.get(difference.key), after.get(difference.key)) for difference in differences]
@@ -137,6 +139,12 @@ def compare(sides: Sides) -> Comparison:
         added=added,
         exit_code=code,
     )
+
+
+def _keys_to_compare(before: Mapping[Key, Result], after: Mapping[Key, Result]) -> list[Key]:
+    """Return all keys except those of the passed results that both reports share, which are nearly all."""
+    changed = [key for key, now in after.items() if now.status != "pass" or before.get(key) is not now]
+    return [*changed, *(key for key in before if key not in after)]
 
 
 def exit_code(differences: Iterable[Difference], report: Report) -> int:
