@@ -88,6 +88,8 @@ def _find_unknown_target(identity: str, job: Job, audit: Audit) -> Unread:
 
 def _find_unread_deployment(job: Job) -> Unread:
     """Return a reason if a job with credentials runs an unknown command such as `./deploy.py prod`."""
+    if not job.unread:
+        return ()
     has_credentials = job.id_tokens or any(not is_public_name(secret.name) for secret in job.secrets)
     for remark in job.unread if has_credentials and not names_other_environment(job.environment) else ():
         if rate_as_deployment(remark.message) == _DEPLOYS + _PRODUCTION:
@@ -113,7 +115,7 @@ def _select_holders(
             is_declared = matches_any(audit.scope.production.secrets, secret.name)
             is_used = (job.product, secret.name) in used
             is_harmless = secret.name in signing or secret.name.startswith(_SIGNING_PREFIX)
-            if is_public_name(secret.name) or not (is_used or (is_declared and not is_harmless)):
+            if not (is_used or (is_declared and not is_harmless)) or is_public_name(secret.name):
                 continue
             is_workflow = job.product == "GitHub Actions"
             if is_workflow and job.environment and not is_declared:  # each environment can have a secret of this name
