@@ -72,6 +72,12 @@ class PackedRecords(Mapping[str, R]):
         self._filling: dict[str, msgspec.Raw] = {}
         self._size = 0
         self._opened: dict[int, dict[str, msgspec.Raw]] = {}
+        self._kept: dict[int, dict[str, msgspec.Raw]] = {}
+        self._room = 0
+
+    def keep_open(self, size: int) -> None:
+        """Keep up to `size` more bytes of JSON decompressed, for records that are read many times."""
+        self._room = size
 
     def add(self, identity: str, record: R) -> None:
         """Add a record. Its ID must be new."""
@@ -134,11 +140,17 @@ class PackedRecords(Mapping[str, R]):
         number = self._block_of[identity]
         if number == len(self._blocks):
             return self._filling[identity]
-        block = self._opened.get(number)
+        block = self._kept.get(number) or self._opened.get(number)
         if block is None:
-            if len(self._opened) >= OPEN_BLOCKS:
-                del self._opened[next(iter(self._opened))]
-            block = self._opened[number] = _raw(zlib.decompress(self._blocks[number]))
+            data = zlib.decompress(self._blocks[number])
+            block = _raw(data)
+            if len(data) <= self._room:
+                self._room -= len(data)
+                self._kept[number] = block
+            else:
+                if len(self._opened) >= OPEN_BLOCKS:
+                    del self._opened[next(iter(self._opened))]
+                self._opened[number] = block
         return block[identity]
 
     def pieces(self) -> Iterator[bytes]:
