@@ -12,6 +12,7 @@
     │   ├── LintError           outside the subset on which both engines agree
     │   ├── CompileError        an engine cannot compile it
     │   └── EvaluationError     it failed while running
+    ├── WorkerError             a Dask scheduler or worker that cannot be used
     └── EngineError             the Rego engine: missing, too old, timed out or crashed
 
 Data of a source that cannot be read is no error. It becomes a gap (`auditor.model.gap`).
@@ -42,6 +43,10 @@ class EngineError(AuditorError):
     """The Rego engine is missing or too old, exceeded its time or memory limit, or crashed."""
 
 
+class WorkerError(AuditorError):
+    """A Dask scheduler is unreachable, or a worker lacks something that it needs for the same results."""
+
+
 class PolicyError(AuditorError):
     """An error in a policy. `path` is the path as loaded. `line` and `column` start at 1, and are 0 if unknown."""
 
@@ -49,6 +54,9 @@ class PolicyError(AuditorError):
         location = path + (f":{line}" if line else "") + (f":{column}" if line and column else "")
         super().__init__(f"{location}: {code}: {message}" if code else f"{location}: {message}")
         self.path, self.line, self.column, self.code, self.message = path, line, column, code, message
+
+    def __reduce__(self) -> tuple[object, ...]:
+        return type(self), (self.path, self.line, self.column, self.code, self.message), self.__dict__
 
 
 class AnnotationError(PolicyError):

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from msgspec import Struct
 
+from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed
+from auditor.model.gap import Gap
+from auditor.readers.http.response_store import StoredResponse
 from auditor.readers.text.files import Unreadable
 
 
@@ -44,6 +47,26 @@ class Archive(Struct, frozen=True):
     """Writes the files to an empty folder. Raises Unreadable."""
     empty: bool = False
     """Whether the repository has no commit."""
+    download: Callable[[CollectContext], tuple[StoredResponse, Callable[[Path], None]]] | None = None
+    """Returns the response with the archive and a replacement for `unpack`, on a worker. It can be pickled, and takes
+    credentials from the environment in which it runs. None if only the main process can read the archive."""
+    record: Callable[[StoredResponse], None] = lambda _: None
+    """Adds a response from `download` to the responses of this run."""
 
 
-Output = Assumed | HostedRepository | ReleaseTags | Archive
+class Search(Struct, frozen=True):
+    """The result of a search in one repository, for something that at least one of several repositories must contain."""
+
+    key: str
+    """What was searched for."""
+    gaps: list[Gap]
+    """The gaps if no repository contains it. Empty if this repository does."""
+
+
+def gaps_of_searches(searches: Sequence[Search]) -> list[Gap]:
+    """Return the gaps for everything that no repository contains."""
+    found = {search.key for search in searches if not search.gaps}
+    return [gap for search in searches if search.key not in found for gap in search.gaps]
+
+
+Output = Assumed | HostedRepository | ReleaseTags | Archive | Search
