@@ -71,6 +71,8 @@ def collect(
         replaced = [task for task in selected if task not in tasks]
         tasks += replaced
         gathered.hosted_repositories |= earlier.add_to(gathered, replaced, configuration)
+    if cache is not None:
+        gathered.facts["job"].keep_open(steps.OPEN_JOBS)
     context = steps.connect_sources(tasks, needing_images, context, gathered, declared=configuration.path is not None)
     gathered.gaps = explain_missing_paths(gathered.gaps, configuration, gathered.facts["repository"])
     document = build(msgspec.structs.replace(configuration, scope=context.scope), tasks, context, gathered, assumed)

@@ -18,6 +18,9 @@ from auditor.model.evidence import KINDS, is_from_github
 from auditor.model.gap import Gap
 from auditor.model.record import prefixes
 
+OPEN_JOBS = 64 * 1024 * 1024
+"""Bytes of jobs that stay decompressed in an audit with a cache. It reads them seven times, and does little else."""
+
 
 def run_collectors(tasks: Sequence[Task], context: CollectContext, gathered: EvidenceBuilder) -> None:
     """Run collectors one after the other."""
