@@ -1,9 +1,11 @@
 """Records by id in little memory: what comes out is what went in."""
 
+import zlib
+
 import msgspec
 import pytest
 
-from auditor.evidence.compressed import BLOCK, PIECE, PackedRecords, encode
+from auditor.evidence.compressed import BLOCK, PIECE, PackedRecords, candidates, encode, has_same_record
 from auditor.model import Source
 
 
@@ -69,3 +71,27 @@ def test_what_is_discarded_is_gone():
     assert b"".join(made.pieces()) == encode(plain)
     with pytest.raises(KeyError):
         made["s00007"]
+
+
+def test_copy_is_independent():
+    original = packed(sources(20))
+    copy = original.copy()
+    copy.discard("s00001")
+    copy.discard("s00002")
+    copy.add("s00002", Source(uri="other", kind="file"))
+    assert original == sources(20)
+    assert [name for name in original if not has_same_record(original, copy, name)] == ["s00001", "s00002"]
+
+
+def test_candidates_have_one_of_the_values():
+    records = packed(sources(20) | {"t": Source(uri='"ä".*', kind="file")})
+    assert [name for name, _ in candidates(records, "uri", "a/1", '"ä".*')] == ["s00001", "t"]
+
+
+@pytest.mark.parametrize(("size", "passes"), [(0, 2), (10**6, 1)])
+def test_blocks_stay_open_up_to_a_size(monkeypatch, size, passes):
+    records, calls, decompress = packed(sources(100)).copy(), [], zlib.decompress
+    monkeypatch.setattr(zlib, "decompress", lambda data: calls.append(data) or decompress(data))
+    records.keep_open(size)
+    assert dict(records) == dict(records) == sources(100)
+    assert len(calls) == passes * len(set(calls))

@@ -155,6 +155,10 @@ def test_changed_service_is_evaluated_alone(tmp_path, monkeypatch):
         bench_organization.change(folder, 1)
         evidence = replace(auditing.collect(folder), as_of="2026-11-25T14:30:00Z")
         assert evaluated(evidence) == {"my-org/s00000"}
+        rollout = folder / "cluster/s00001.yaml"
+        rollout.write_text(rollout.read_text().replace("setWeight: 10", "setWeight: 90"))
+        evidence = auditing.collect(folder)
+        assert evaluated(evidence) == {"production"}
         monkeypatch.setattr(package_data, "build_hash", lambda: "another build")
         assert evaluated(evidence) == everything
         monkeypatch.setattr(type(loaded._engines["embedded"]), "identity", lambda _: {"name": "another engine"})
