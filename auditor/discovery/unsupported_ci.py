@@ -100,7 +100,7 @@ def _split_pattern(pattern: str) -> tuple[str, str]:
 def _list_files(root: Path, folder: str, unread: dict[str, str]) -> list[str]:
     """Return the files in a folder, or an empty list if it does not exist."""
     try:
-        with os.scandir(f"{root}/{folder}") as entries:
+        with os.scandir(root / folder) as entries:
             return [entry.name for entry in entries if not entry.is_dir()]
     except (FileNotFoundError, NotADirectoryError):
         return []

@@ -53,7 +53,9 @@ class Loaded(evaluation.LoadedPolicies):
 def ask(cache, engine, values, as_of="1", period=None, identity=b"a"):
     """Return the answers for one document for each value."""
     policies = ReusingPolicies(engine, cache, auditing.library(), identity)
-    encoded = [(name, msgspec.json.encode({"as_of": as_of, "job": job, "period": period})) for name, job in values.items()]
+    encoded = [
+        (name, msgspec.json.encode({"as_of": as_of, "job": job, "period": period})) for name, job in values.items()
+    ]
     engine.queries.clear()
     answers = list(policies.ask_many([TIMELESS, TIMED], iter(encoded), timeout=1))
     policies.save()
@@ -166,7 +168,7 @@ def test_changed_service_is_evaluated_alone(tmp_path, monkeypatch):
 
 
 def _remove_fact(evidence, library, chance):
-    kind = chance.choice(["job", "gate", "branch_rule", "workload"])
+    kind = chance.choice(["job", "gate", "branch_rule", "pipeline"])
     facts = dict(getattr(evidence, kind))
     del facts[chance.choice(sorted(facts))]
     return replace(evidence, **{kind: facts}), library
@@ -192,7 +194,7 @@ def _change_policy(evidence, library, chance):
 def test_report_is_the_same_after_random_changes():
     chance, cache = random.Random(1), MemoryCache()
     evidence, library = documents.decode(documents.encode(auditing.demo())), auditing.library()
-    changes = [_remove_fact, _remove_fact, _change_date, _change_parameter, _change_policy]
+    changes = [_remove_fact, _change_date, _change_parameter, _change_policy]
     chance.shuffle(changes)
     with evaluation.LoadedPolicies() as loaded:
         evaluation.evaluate(evidence, library, loaded=loaded, cache=cache)

@@ -30,7 +30,7 @@ def _next_day(evidence):
 def _changed(evidence, seed):
     """Return the evidence of the next day, with fewer facts and a gap that changes the numbers of all others."""
     chance = random.Random(seed)
-    kind = chance.choice(["job", "branch_rule", "workload"])
+    kind = chance.choice(["job", "branch_rule", "pipeline"])
     facts, live = dict(getattr(evidence, kind)), dict(evidence.live.workload)
     del facts[chance.choice(sorted(facts))]
     if seed % 2:
