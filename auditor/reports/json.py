@@ -17,6 +17,7 @@ from auditor.errors import EvidenceError
 from auditor.evidence.chunks import hash_pieces
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import REPORT_VERSION, Report
+from auditor.reports import json_sharing
 from auditor.reports.words import COMMAND
 
 suffix = ".json"
@@ -87,14 +88,14 @@ def _replace_surrogates(value: Any) -> Any:
     return value
 
 
-def decode(data: bytes) -> Report:
+def decode(data: bytes, beside: Report | None = None) -> Report:
     """Read a report. Raises EvidenceError with the location for unknown fields, wrong types, invalid references and
-    wrong counts."""
+    wrong counts. To save memory, it shares equal parts with the report `beside`."""
     if len(data) > MAX_BYTES:
         raise EvidenceError(f"the report has {len(data):,} bytes, more than the limit of {MAX_BYTES:,}")
     _check_version(data)
     try:
-        report = msgspec.json.decode(data, type=Report)
+        report = json_sharing.decode(data, beside)
     except msgspec.ValidationError as error:
         raise EvidenceError(
             f"not a report of this version of `auditor`: {_with_path_first(str(error))}",
