@@ -57,6 +57,22 @@ class Reevaluation(Struct, frozen=True):
     """Built-in policies that differ from this build. Another build can have had them."""
 
 
+class _Answers:
+    """The engine's answers for the previous run, because consecutive runs share nearly all documents.
+
+    This `RunCache` exists only in the memory of one verification. A bundle or a run store cannot add to it.
+    """
+
+    def __init__(self) -> None:
+        self._objects: dict[str, bytes] = {}
+
+    def load(self, name: str) -> bytes | None:
+        return self._objects.get(name)
+
+    def save(self, name: str, data: bytes) -> None:
+        self._objects[name] = data
+
+
 def check(
     store: Store, runs: Sequence[Run], sizes: Mapping[str, int], most: int, progress: Callable[[str], None]
 ) -> Reevaluation:
@@ -70,6 +86,7 @@ def check(
     selected = set(random.SystemRandom().sample(needed, most) if 0 < most < len(needed) else needed)
     positions = {number: position for position, number in enumerate(sorted(selected), 1)}
     exact, failure_time = 0, 0.0
+    answers = _Answers() if len(selected) > 1 else None
     custom_policies: set[str] = set()
     changed_policies: set[str] = set()
     for _, group in groupby(runs, lambda run: (run.policies, run.build)):
@@ -78,6 +95,7 @@ def check(
         custom_policies.update(library.modules.keys() - _builtin_library().modules.keys())
         changed_policies.update(_changed_policies(library.modules))
         with evaluation.LoadedPolicies() as loaded:
+            evaluate = functools.partial(evaluation.evaluate, library=library, loaded=loaded, cache=answers)
             for run in same_policies:
                 if run.number not in selected:
                     continue
@@ -86,7 +104,7 @@ def check(
                     label += f" ({positions[run.number]:,} of {len(selected):,})"
                 progress(label)
                 start = time.monotonic()
-                exact += _evaluate_again(run, *load_documents(store, run, sizes), library, loaded, progress, label)
+                exact += _evaluate_again(run, *load_documents(store, run, sizes), evaluate, progress, label)
                 failure_time += time.monotonic() - start if run.summary.get("error") else 0
                 if failure_time > MAX_FAILURE_TIME:
                     raise InvalidBundle(
@@ -185,8 +203,7 @@ def _evaluate_again(
     run: Run,
     evidence: Evidence,
     old: Report,
-    library: Library,
-    loaded: evaluation.LoadedPolicies,
+    evaluate: Callable[..., Report],
     progress: Callable[[str], None],
     label: str,
 ) -> bool:
@@ -197,13 +214,7 @@ def _evaluate_again(
     """
     same_build = run.build == package_data.build_hash()
     try:
-        new = evaluation.evaluate(
-            evidence,
-            library,
-            loaded=loaded,
-            timeout=TIMEOUT,
-            progress=lambda part: progress(f"{label}: {part}"),
-        )
+        new = evaluate(evidence, timeout=TIMEOUT, progress=lambda part: progress(f"{label}: {part}"))
     except AuditorError as error:
         raise InvalidBundle(f"Run {run.number}: it cannot be evaluated again: {error}") from None
     if differences := list(_different_results(old, new)):
