@@ -59,7 +59,8 @@ def select_jobs(jobs: Mapping[str, Job], audit: Audit) -> list[SelectedJob]:
         if changes := list_changes(job, audit.scope):
             selected.append(SelectedJob(identity, job, changes, unread=_find_rejection(job, audit)))
     selected.sort(key=lambda item: all(touch.verb != "deploy" for touch in item.changes))
-    others = {identity: job for identity, job in jobs.items() if not list_changes(job, audit.scope)}
+    changing = {item.identity for item in selected}
+    others = {identity: job for identity, job in jobs.items() if identity not in changing}
     possible = [
         SelectedJob(identity, job, unread=unread)
         for identity, job in others.items()
@@ -87,6 +88,8 @@ def _find_unknown_target(identity: str, job: Job, audit: Audit) -> Unread:
 
 def _find_unread_deployment(job: Job) -> Unread:
     """Return a reason if a job with credentials runs an unknown command such as `./deploy.py prod`."""
+    if not job.unread:
+        return ()
     has_credentials = job.id_tokens or any(not is_public_name(secret.name) for secret in job.secrets)
     for remark in job.unread if has_credentials and not names_other_environment(job.environment) else ():
         if rate_as_deployment(remark.message) == _DEPLOYS + _PRODUCTION:
@@ -112,7 +115,7 @@ def _select_holders(
             is_declared = matches_any(audit.scope.production.secrets, secret.name)
             is_used = (job.product, secret.name) in used
             is_harmless = secret.name in signing or secret.name.startswith(_SIGNING_PREFIX)
-            if is_public_name(secret.name) or not (is_used or (is_declared and not is_harmless)):
+            if not (is_used or (is_declared and not is_harmless)) or is_public_name(secret.name):
                 continue
             is_workflow = job.product == "GitHub Actions"
             if is_workflow and job.environment and not is_declared:  # each environment can have a secret of this name
