@@ -160,12 +160,14 @@ def _load_library(store: Store, run: Run) -> Library:
         library = policies.load_stored(modules)
     except MALFORMED as error:
         raise InvalidBundle(f"Run {run.number}: its policies cannot be read: {error}") from None
-    if run.build == package_data.build_hash() and (changed := _changed_policies(modules)):
+    changed = _changed_policies(modules)
+    if changed and run.build == package_data.build_hash():
         raise InvalidBundle(
             f"Run {run.number}: its policies differ from those of the build of `auditor` in its record.",
             shorten_list(changed),
         )
-    return library
+    # answers are reused on another day only for built-in controls that are known not to read the time
+    return library if changed else replace(library, ours=_builtin_library().ours)
 
 
 def _changed_policies(modules: Mapping[str, str]) -> list[str]:
