@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from auditor.cli import common
+from auditor.cli import common, workers
 from auditor.errors import UsageError
 
 if TYPE_CHECKING:
@@ -42,6 +42,7 @@ NAMES = {"judgement": "results", "answers": "responses"}
     metavar="N",
     help="Maximum number of runs to evaluate again, chosen at random (default: all runs with changes).",
 )
+@workers.jobs_option
 @common.option(
     "--write-pages",
     type=click.Path(path_type=Path, file_okay=False),
@@ -93,7 +94,12 @@ def command(
     )
     with common.Progress() as progress:
         verification = verifying.verify(
-            bundle, trusted, most or 0, lambda step: progress(f"Evaluating {step}"), on_pages=pages.update
+            bundle,
+            trusted,
+            most or 0,
+            lambda step: progress(f"Evaluating {step}"),
+            on_pages=pages.update,
+            workers=workers.of_command(),
         )
     if write_pages:
         _write_pages(write_pages, pages)

@@ -14,10 +14,11 @@ from auditor.evidence.chunks import hash_pieces
 from auditor.readers.http.response_store import ResponseStore, StoredResponse
 from auditor.readers.text import files
 from auditor.reports import json as report_format
-from auditor.runs.bundle import compare_replay, replay
+from auditor.runs.bundle import compare_replay, parallel, replay
 from auditor.runs.bundle.archive import InvalidBundle
 from auditor.runs.store import NewRun, Store
 from auditor.runs.store import configuration as configured
+from auditor.workers import Workers
 from tests import answering, auditing
 
 DIFFERENCE = '[{"code_owners":true}] in the evidence, [{"code_owners":false}] in the responses'
@@ -102,6 +103,16 @@ def test_changed_response_is_detected(tmp_path):
         compare(save_run(tmp_path, change_response))
     assert any(DIFFERENCE in text for text in raised.value.details), raised.value.details
     assert raised.value.hint
+
+
+@pytest.mark.slow
+def test_workers_detect_a_changed_response(tmp_path, monkeypatch):
+    monkeypatch.setattr(parallel, "RUNS_PER_PROCESS", 1)
+    monkeypatch.setattr(compare_replay, "_write_files", None)  # only the workers have the function
+    save_run(tmp_path)
+    store = save_run(tmp_path, change_response)
+    with Workers(2) as workers, pytest.raises(InvalidBundle, match="Run 2: its evidence does not match"):
+        compare_replay.check(store, store.runs(), defaultdict(int), 0, lambda _: None, workers=workers, evaluated={1})
 
 
 @pytest.mark.parametrize(("change", "build"), [(change_response, "another"), (remove_code_owners, "")])

@@ -7,13 +7,14 @@ If several runs have the same responses, only the last one is compared, so that 
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 import random
 import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from itertools import islice
 from pathlib import Path
 
@@ -27,10 +28,11 @@ from auditor.model.run import ResponseReference, Run, Tree
 from auditor.policy.engine.run import Runs
 from auditor.readers.http.response_store import ResponseStore
 from auditor.reports.words import plural
-from auditor.runs.bundle import reevaluate
+from auditor.runs.bundle import parallel, reevaluate
 from auditor.runs.bundle.archive import MAX_FILE, MAX_FILES, NOT_CHECKED_HERE, InvalidBundle
 from auditor.runs.bundle.replay import ANSWERS, EVIDENCE, FILES, ReplayResult, servers
 from auditor.runs.store import Store
+from auditor.workers import Workers
 
 WHAT = "answers"
 """Name of the check in the output."""
@@ -69,11 +71,15 @@ def check(
     most: int,
     progress: Callable[[str], None],
     replay: Replay = replay_in_subprocess,
+    *,
+    workers: Workers | None = None,
+    evaluated: Collection[int] = (),
 ) -> Check:
     """Return whether the recorded responses give the facts in the evidence. Raises InvalidBundle if this build
     evaluated the run and the facts differ.
 
-    `sizes` and `most` are the same as in `reevaluate.check`.
+    `sizes`, `most` and `workers` are the same as in `reevaluate.check`. `evaluated` contains the numbers of the runs
+    that it accepted.
     """
     supported = [run for run in runs if not reevaluate.is_later(run)]
     last_by_responses = {run.answers: run for run in supported if run.answers}
@@ -82,18 +88,22 @@ def check(
     selected = random.SystemRandom().sample(distinct, most) if 0 < most < len(distinct) else distinct
     results: dict[int, ReplayResult] = {}
     failure_time = 0.0
-    for run in sorted(selected, key=lambda run: run.number):
-        if failure_time > reevaluate.MAX_FAILURE_TIME:
-            break
-        progress(f"run {run.number}")
-        start = time.monotonic()
-        results[run.number] = result = _replay_run(store, run, sizes, replay)
-        failure_time += time.monotonic() - start if result.error else 0
-        if result.unexplained and _has_changed_responses(store, run):
-            results[run.number] = msgspec.structs.replace(result, not_compared=[*result.not_compared, CHANGED])
-        elif result.unexplained and run.build == package_data.build_hash():
-            message = f"Run {run.number}: its evidence does not match the recorded responses."
-            raise InvalidBundle(message, reevaluate.shorten_list(result.examples, result.differing), _HINT)
+    selected.sort(key=lambda run: run.number)
+    replay_run = functools.partial(_replay_run, sizes=sizes, evaluated=evaluated, replay=replay)
+    outcomes = parallel.check_runs(
+        workers, store, selected, replay_run, replay_run, lambda run: progress(f"run {run.number}")
+    )
+    with contextlib.closing(outcomes):
+        for run, (result, seconds) in zip(selected, outcomes, strict=True):
+            results[run.number] = result
+            if result.unexplained and _has_changed_responses(store, run):
+                results[run.number] = msgspec.structs.replace(result, not_compared=[*result.not_compared, CHANGED])
+            elif result.unexplained and run.build == package_data.build_hash():
+                message = f"Run {run.number}: its evidence does not match the recorded responses."
+                raise InvalidBundle(message, reevaluate.shorten_list(result.examples, result.differing), _HINT)
+            failure_time += seconds if result.error else 0
+            if failure_time > reevaluate.MAX_FAILURE_TIME:
+                break
     if not results and not without_responses:
         return _nothing_to_compare(len(runs) - len(supported))
     same_responses = len(supported) - len(without_responses) - len(distinct)
@@ -171,13 +181,17 @@ def _has_changed_responses(store: Store, run: Run) -> bool:
     )
 
 
-def _replay_run(store: Store, run: Run, sizes: Mapping[str, int], replay: Replay) -> ReplayResult:
-    """Replay a run in a separate folder. Raises InvalidBundle if the recorded data is damaged."""
+def _replay_run(
+    store: Store, run: Run, *, sizes: Mapping[str, int], evaluated: Collection[int], replay: Replay
+) -> tuple[ReplayResult, float]:
+    """Replay a run in a separate folder. Return the result and the seconds that this took. Raises InvalidBundle if the
+    recorded data is damaged."""
     if not run.configuration:
-        return ReplayResult(error="it was saved without its configuration")
+        return ReplayResult(error="it was saved without its configuration"), 0.0
+    start = time.monotonic()
     with tempfile.TemporaryDirectory(prefix="auditor-verify-") as name:
         folder = Path(name).resolve()
-        evidence, _ = reevaluate.load_documents(store, run, sizes)
+        evidence = store.evidence(run) if run.number in evaluated else reevaluate.load_documents(store, run, sizes)[0]
         with (folder / EVIDENCE).open("wb") as file:
             file.writelines(documents.pieces(evidence))
         try:
@@ -185,7 +199,7 @@ def _replay_run(store: Store, run: Run, sizes: Mapping[str, int], replay: Replay
             _write_responses(ResponseStore(folder / ANSWERS, now=run.as_of), store, run)
         except reevaluate.MALFORMED as error:
             raise InvalidBundle(f"Run {run.number}: its recorded responses cannot be read: {error}") from None
-        return replay(folder)
+        return replay(folder), time.monotonic() - start
 
 
 def _write_files(folder: Path, texts: Mapping[str, str]) -> None:

@@ -7,6 +7,7 @@ from pathlib import Path
 from auditor.model.bundle import Check
 from auditor.runs.bundle import compare_replay, keyless, signing, timestamp
 from auditor.runs.bundle.replay import ReplayResult
+from auditor.workers import Workers
 
 
 class Primitives:
@@ -14,6 +15,8 @@ class Primitives:
 
     keys: signing.Keys = signing.Keys()
     timestamps: timestamp.Timestamps = timestamp.NATIVE
+    workers: Workers | None = None
+    """Processes that check the runs. None to check them in this process."""
 
     def verify_keyless(self, signature: bytes, manifest: bytes, identity: keyless.Identity, custom: bytes) -> str:
         """See `keyless.verify_signature`."""

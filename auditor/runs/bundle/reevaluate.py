@@ -6,6 +6,7 @@ import functools
 import random
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import closing
 from itertools import groupby
 from typing import Any
 
@@ -27,8 +28,10 @@ from auditor.policy import library as policies
 from auditor.policy.library import MAX_MODULE_BYTES, MAX_MODULES, Library
 from auditor.reports import json
 from auditor.reports.words import plural
+from auditor.runs.bundle import parallel
 from auditor.runs.bundle.archive import MAX_FILE, InvalidBundle
 from auditor.runs.store import Store
+from auditor.workers import Workers
 
 TIMEOUT = 60.0
 """Seconds for one query, as in an audit."""
@@ -73,8 +76,41 @@ class _Answers:
         self._objects[name] = data
 
 
+class _Evaluator:
+    """Evaluates runs that have the same policies. A worker receives it before the first run."""
+
+    def __init__(self, library: Library, sizes: Mapping[str, int], answers: _Answers | None) -> None:
+        self._library, self._sizes, self._answers = library, sizes, answers
+        self.loaded = evaluation.LoadedPolicies()
+
+    def in_worker(self, store: Store, run: Run) -> tuple[bool, float]:
+        """Call `evaluate` with one engine, because the other workers use the other processors."""
+        return self.evaluate(store, run, jobs=1)
+
+    def evaluate(
+        self, store: Store, run: Run, *, jobs: int, progress: Callable[[Run, str], None] = lambda *_: None
+    ) -> tuple[bool, float]:
+        """Return whether the report is identical, and the seconds that this took. Raises InvalidBundle."""
+        start = time.monotonic()
+        evaluate = functools.partial(
+            evaluation.evaluate,
+            library=self._library,
+            loaded=self.loaded,
+            timeout=TIMEOUT,
+            jobs=jobs,
+            progress=functools.partial(progress, run),
+            cache=self._answers,
+        )
+        return _evaluate_again(run, *load_documents(store, run, self._sizes), evaluate), time.monotonic() - start
+
+
 def check(
-    store: Store, runs: Sequence[Run], sizes: Mapping[str, int], most: int, progress: Callable[[str], None]
+    store: Store,
+    runs: Sequence[Run],
+    sizes: Mapping[str, int],
+    most: int,
+    progress: Callable[[str], None],
+    workers: Workers | None = None,
 ) -> Reevaluation:
     """Evaluate the runs again. Raises InvalidBundle for the first run whose report does not match.
 
@@ -85,6 +121,11 @@ def check(
     # the selection must be unpredictable, or the other runs could be manipulated
     selected = set(random.SystemRandom().sample(needed, most) if 0 < most < len(needed) else needed)
     positions = {number: position for position, number in enumerate(sorted(selected), 1)}
+
+    def show(run: Run, part: str = "") -> None:
+        position = f" ({positions[run.number]:,} of {len(selected):,})" if len(selected) > 1 else ""
+        progress(f"run {run.number}{position}{': ' if part else ''}{part}")
+
     exact, failure_time = 0, 0.0
     answers = _Answers() if len(selected) > 1 else None
     custom_policies: set[str] = set()
@@ -94,18 +135,14 @@ def check(
         library = _load_library(store, same_policies[0])
         custom_policies.update(library.modules.keys() - _builtin_library().modules.keys())
         changed_policies.update(_changed_policies(library.modules))
-        with evaluation.LoadedPolicies() as loaded:
-            evaluate = functools.partial(evaluation.evaluate, library=library, loaded=loaded, cache=answers)
-            for run in same_policies:
-                if run.number not in selected:
-                    continue
-                label = f"run {run.number}"
-                if len(selected) > 1:
-                    label += f" ({positions[run.number]:,} of {len(selected):,})"
-                progress(label)
-                start = time.monotonic()
-                exact += _evaluate_again(run, *load_documents(store, run, sizes), evaluate, progress, label)
-                failure_time += time.monotonic() - start if run.summary.get("error") else 0
+        chosen = [run for run in same_policies if run.number in selected]
+        evaluator = _Evaluator(library, sizes, answers)
+        here = functools.partial(evaluator.evaluate, jobs=workers.jobs if workers else 0, progress=show)
+        outcomes = parallel.check_runs(workers, store, chosen, evaluator.in_worker, here, show)
+        with evaluator.loaded, closing(outcomes):
+            for run, (is_identical, seconds) in zip(chosen, outcomes, strict=True):
+                exact += is_identical
+                failure_time += seconds if run.summary.get("error") else 0
                 if failure_time > MAX_FAILURE_TIME:
                     raise InvalidBundle(
                         f"Run {run.number}: its policies fail, after {failure_time:,.0f} seconds in total."
@@ -201,14 +238,7 @@ def load_documents(store: Store, run: Run, sizes: Mapping[str, int]) -> tuple[Ev
     return evidence, report
 
 
-def _evaluate_again(
-    run: Run,
-    evidence: Evidence,
-    old: Report,
-    evaluate: Callable[..., Report],
-    progress: Callable[[str], None],
-    label: str,
-) -> bool:
+def _evaluate_again(run: Run, evidence: Evidence, old: Report, evaluate: Callable[[Evidence], Report]) -> bool:
     """Evaluate a run again. Return whether the report is identical, and not only its statuses. Raises InvalidBundle if
     it differs.
 
@@ -216,7 +246,7 @@ def _evaluate_again(
     """
     same_build = run.build == package_data.build_hash()
     try:
-        new = evaluate(evidence, timeout=TIMEOUT, progress=lambda part: progress(f"{label}: {part}"))
+        new = evaluate(evidence)
     except AuditorError as error:
         raise InvalidBundle(f"Run {run.number}: it cannot be evaluated again: {error}") from None
     if differences := list(_different_results(old, new)):

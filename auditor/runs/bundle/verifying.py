@@ -56,6 +56,7 @@ from auditor.runs.store import Store
 from auditor.runs.store.contents import CONTENTS, REGISTER, content_folder
 from auditor.runs.store.references import referenced_paths
 from auditor.runs.store.timestamps import TIMESTAMPS
+from auditor.workers import Workers
 
 MAX_MANIFEST = 1 << 28
 PROGRESS_BYTES = 1 << 25
@@ -120,13 +121,16 @@ def verify(
     progress: Progress = lambda _: None,
     *,
     on_pages: PagesHandler = lambda _: None,
+    workers: Workers | None = None,
 ) -> Verification:
     """Run all checks of a bundle. Raises BundleError if it cannot be read.
 
     At most `most` runs are evaluated again, or all if it is 0. `on_pages` receives the pages as this build derives
     them, path -> content, unless an earlier check fails.
     """
-    for step in verify_in_steps(path, str(path), trusted, Primitives(), most, progress):
+    primitives = Primitives()
+    primitives.workers = workers
+    for step in verify_in_steps(path, str(path), trusted, primitives, most, progress):
         if isinstance(step, VerifiedBundle):
             bundle = step
     if bundle.pages:
@@ -206,6 +210,8 @@ class _BundleChecks:
         self._runs: list[Run] = []
         """Runs with contents."""
         self._all_runs: list[Run] = []
+        self._evaluated: frozenset[int] = frozenset()
+        """Numbers of the runs whose documents were checked and evaluated again."""
         self._register: Register | None = None
         self.derived: Mapping[str, bytes] = {}
         """Pages as this build derives them."""
@@ -442,7 +448,10 @@ class _BundleChecks:
         name = "judgement"
         if not self._runs:
             return Check(what=name, state="not proven", said="There is no run to evaluate.")
-        reevaluation = reevaluate.check(self._store, self._runs, self._sizes, self._most, self._progress)
+        reevaluation = reevaluate.check(
+            self._store, self._runs, self._sizes, self._most, self._progress, self._primitives.workers
+        )
+        self._evaluated = frozenset(reevaluation.evaluated)
         details = [
             *(f"custom policy of the organization: {path}" for path in reevaluation.custom_policies),
             *_describe_changed_policies(reevaluation.changed_policies),
@@ -489,7 +498,14 @@ class _BundleChecks:
                 what=compare_replay.WHAT, state="not proven", said="There is no run with responses to compare."
             )
         return compare_replay.check(
-            self._store, self._runs, self._sizes, self._most, self._progress, self._primitives.replay
+            self._store,
+            self._runs,
+            self._sizes,
+            self._most,
+            self._progress,
+            self._primitives.replay,
+            workers=self._primitives.workers,
+            evaluated=self._evaluated,
         )
 
     def register(self) -> Check | None:
