@@ -73,6 +73,7 @@ def test_tasks_do_not_grow_with_the_number_of_services(tmp_path, monkeypatch):
     assert largest[0] == largest[1]
 
 
+@pytest.mark.slow
 def test_a_small_audit_starts_only_one_engine(auditor, monkeypatch):
     started, start = [], Process.__init__
     monkeypatch.setattr(Process, "__init__", lambda *arguments: started.append(start(*arguments)))
