@@ -52,7 +52,8 @@ def _results(entries: list[msgspec.Raw], existing: list[Result]) -> Iterator[Res
 
 
 def _records(entries: dict[str, msgspec.Raw], record: type, existing: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
-    for name, value in zip(entries, map(msgspec.json.Decoder(record).decode, entries.values()), strict=True):
+    decoder: msgspec.json.Decoder[Any] = msgspec.json.Decoder(record)
+    for name, value in zip(entries, map(decoder.decode, entries.values()), strict=True):
         yield intern(name), existing[name] if existing.get(name) == value else _share(value)
 
 
