@@ -143,7 +143,7 @@ class Branches:
         for possible in fact.possible_bypasses:
             group = self._accounts.pushing_actor(self.repository, possible.actor, possible.at)
             reason = f"GitHub does not show whether all rules of {branch.name} apply to custom roles and listed actors."
-            hint = 'Turn on "Do not allow bypassing the above settings", and let nobody bypass pull requests.'
+            hint = 'Turn on "Do not allow bypassing the above settings", and remove all actors that can bypass pull requests.'
             requirements = _REQUIREMENTS.intersection(possible.requirements)
             yield self._as_possible(group, requirements, doubt(reason, hint, possible.at), possible.at)
         for bypass in branch.bypasses:
