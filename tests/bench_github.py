@@ -4,12 +4,15 @@ number, against the one of the tests."""
 from __future__ import annotations
 
 import os
+import tempfile
 from pathlib import Path
 from unittest import mock
 
+from tests import bench_page
 from tests.github import compliant
 from tests.github.server import GitHub
 
+TITLE = "## Requests to GitHub"
 SIZES = (1, 20, 200)
 
 
@@ -39,10 +42,16 @@ def measure(folder: Path) -> list[str]:
                     f"| {what} | {(github.spent() - spent) / size:.1f} | {cost.wall:.2f} s | {cost.cpu:.2f} s | {cost.peak:.0f} MB |"
                 )
     return [
+        TITLE,
         "",
-        "`auditor collect` from GitHub, which runs on the same machine:",
+        "`auditor collect` from the fake GitHub of the tests, on the same machine. `python -m tests.bench_github` writes this part.",
         "",
         "| what | requests that count, each | wall | processor | peak memory |",
         "|---|---|---|---|---|",
         *rows,
     ]
+
+
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory() as temporary:
+        bench_page.write(measure(Path(temporary)))

@@ -80,6 +80,9 @@ branch_rule.force_pushers: {survives: 'the branch has two rules, and the other o
 branch_rule.linear_history: {survives: 'the branch has two rules, and the other one asks for it too; traps show it'}
 branch_rule.merge_queue: {survives: 'the branch has two rules, and the other one asks for it too; traps show it'}
 branch_rule.name: {survives: 'it is told beside a finding, and decides nothing'}
+branch_rule.pushers: {survives: 'only the count of people reads it, before the policies run; tests/services shows it', silent: 'only the count of people reads it, before the policies run; tests/services shows it'}
+branch_rule.required_teams: {survives: 'only the count of people reads it, before the policies run; tests/services shows it'}
+branch_rule.restricts_pushes: {survives: 'only the count of people reads it, before the policies run; tests/services shows it'}
 branch_rule.reviews: {survives: 'the branch has two rules, and the other one asks for it too; traps show it'}
 branch_rule.workflows: {survives: 'it counts only beside another form or field than the service has; traps show it'}
 change.approvals:
@@ -116,6 +119,7 @@ cluster.engine: {survives: 'it is told beside a finding, and decides nothing'}
 cluster.version: {silent: 'it is told beside a finding, and decides nothing', survives: 'it is told beside a finding, and decides nothing'}
 cluster.whole: {survives: 'what the collector computes from it counts, not itself'}
 cluster_access.running: {survives: 'it is for the number of people, and this control evaluates both sources'}
+code_owners.content: {survives: 'only the count of people reads it, before the policies run; tests/services shows it', silent: 'only the count of people reads it, before the policies run; tests/services shows it'}
 code_owners.garbled:
   fails: [duties.code_owners_valid]
 code_owners.idle:
@@ -124,6 +128,7 @@ code_owners.invalid:
   fails: [duties.code_owners_valid]
 code_owners.loaded:
   fails: [duties.code_owners_valid]
+code_owners.pipelines: {survives: 'only the count of people reads it, before the policies run; tests/services shows it', silent: 'only the count of people reads it, before the policies run; tests/services shows it'}
 code_owners.size: {survives: 'it is told beside a finding, and decides nothing'}
 code_owners.standing:
   fails: [duties.code_owners_valid]
@@ -356,6 +361,11 @@ schema_change.releases_apart:
 schema_change.unsure: {survives: 'it is told beside a finding, and decides nothing'}
 schema_change.unused: {survives: it counts only beside another form or field than the service has; traps show it}
 schema_change.used_by: {survives: 'it is told beside a finding, and decides nothing'}
+service.exact: {survives: it only explains an interval, silent: a service that needs enough people passes with any interval}
+service.fixes: {survives: 'it is told beside a finding, and decides nothing'}
+service.least: {survives: 'a lower bound gives unknown, and never a finding'}
+service.most: {survives: 'only 1 is too few, and 0 means that no path is proven; traps show it'}
+service.paths: {survives: 'it is told beside a finding, and decides nothing'}
 signer.fingerprint:
   fails: [signatures.trust_anchor]
 signer.identities: {survives: 'the service has none of that kind, or it is unread there in version 0.93; traps show it'}
