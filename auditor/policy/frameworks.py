@@ -11,8 +11,8 @@ import msgspec
 from auditor.errors import UsageError
 from auditor.model.framework import Clause, Framework, Relationship
 from auditor.model.record import Record
-from auditor.readers.text.decode import decode_node, did_you_mean
-from auditor.readers.text.yaml import Node, parse
+from auditor.readers.text.decode import did_you_mean
+from auditor.readers.text.word_lists import load_table
 
 FILE = Path(__file__).with_name("frameworks.yaml")
 _RESERVED_PREFIXES = dict.fromkeys(("n", "ni", "nis"), "nist-800-53-r5")
@@ -37,8 +37,7 @@ class _Framework(Record, frozen=True, kw_only=True):
 @cache
 def frameworks() -> dict[str, Framework]:
     """Return all editions by their ID, such as `soc2-tsc-2017-2022`, in the order of the file."""
-    document: Node = parse(FILE.read_bytes())[0]
-    raw: dict[str, _Framework] = decode_node(dict[str, _Framework], document, "frameworks.yaml")
+    raw = msgspec.convert(load_table(FILE), dict[str, _Framework])
     return {key: _framework(value) for key, value in raw.items()}
 
 

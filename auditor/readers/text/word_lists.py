@@ -13,13 +13,17 @@ except ImportError:  # PyYAML without libyaml
     from yaml import BaseLoader as _Loader  # type: ignore[assignment]
 
 
+def load_table(file: Path) -> object:
+    """Return the content of a YAML file of this package, without locations. All scalars are strings."""
+    return yaml.load(file.read_bytes(), _Loader)  # noqa: S506 - this loader creates only strings, lists and dictionaries
+
+
 class WordLists:
     """The lists of one YAML file. All words are strings, also `true` and `1`."""
 
     def __init__(self, module: str, name: str) -> None:
         """`module`: the `__file__` of the code that uses the lists; `name`: the YAML file in the same folder."""
-        text = Path(module).with_name(name).read_bytes()
-        lists = yaml.load(text, _Loader)  # noqa: S506 - this loader creates only strings, lists and dictionaries
+        lists = load_table(Path(module).with_name(name))
         self._lists = msgspec.convert(lists, dict[str, list[str] | dict[str, str]])
 
     def words(self, name: str) -> frozenset[str]:
