@@ -9,9 +9,9 @@ from collections.abc import Iterable, Iterator, Mapping
 from auditor.model.evidence import KINDS
 
 _PACKAGE = re.compile(r"^package\s+(\S+)", re.MULTILINE)
-_RULE = re.compile(r"^(?=[a-z_])", re.MULTILINE)
+_RULE = re.compile(r"\n(?=[a-z_])")  # searching for a line break is much faster than searching for `^`
 _HEAD = re.compile(r"(?:default\s+)?([a-z_][a-z0-9_]*)")
-_COMMENT = re.compile(r"^\s*#.*$", re.MULTILINE)
+_COMMENT = re.compile(r"\n\s*#.*")
 _KIND = re.compile(r"\binput\.([a-z_]+)")
 _PRODUCTION = re.compile(r"\binput\.scope\.production\.([a-z_]+)")
 _FULL = re.compile(r"\bdata\.([a-z0-9_.]+)")
@@ -25,11 +25,12 @@ class Rules:
     def __init__(self, modules: Mapping[str, str]) -> None:
         self._texts: dict[str, str] = defaultdict(str)
         for source in modules.values():
-            package = _PACKAGE.search(source)
-            for text in _RULE.split(_COMMENT.sub("", source)) if package else ():
+            code = _COMMENT.sub("\n", f"\n{source}").removesuffix("\n")
+            package = _PACKAGE.search(code)
+            for text in _RULE.split(code) if package else ():
                 head = _HEAD.match(text)
                 if package and head and head[1] not in {"package", "import"}:
-                    self._texts[f"{package[1]}.{head[1]}"] += text
+                    self._texts[f"{package[1]}.{head[1]}"] += f"{text}\n"
 
     def kinds(self, control: str) -> set[str]:
         """Return the fact types that `subjects` and `failures` of a control read, including those that other rules read
