@@ -14,7 +14,7 @@ from auditor.policy.engine.document import check
 
 MAX_CRASHES = 3  # of the engine with one document, and of one control with all documents
 _CONTROL = re.compile(r"[A-Za-z_][A-Za-z0-9_]*(\.[A-Za-z_][A-Za-z0-9_]*)*", re.ASCII)
-_PACKAGE = re.compile(r"^package[ \t]+([A-Za-z0-9_.]+)", re.MULTILINE | re.ASCII)
+_PACKAGE = re.compile(r"\npackage[ \t]+([A-Za-z0-9_.]+)")  # a line break is found much faster than `^`
 CONTROLS_PER_QUERY = 100  # one query evaluates shared rules only once, but long queries are slow in the embedded engine
 
 Query = Callable[[str], Outcome]
@@ -24,7 +24,7 @@ class ControlQueries:
     """Queries for controls. Controls that crash the engine repeatedly are skipped afterwards."""
 
     def __init__(self, modules: Mapping[str, str]) -> None:
-        self.files = {package: path for path, source in modules.items() for package in _PACKAGE.findall(source)[:1]}
+        self.files = _files_by_package(modules)
         self._crashes: dict[str, int] = {}
 
     def ask(
@@ -126,6 +126,11 @@ def document_error(document: bytes) -> QueryFailure | None:
     return None
 
 
+def _files_by_package(modules: Mapping[str, str]) -> dict[str, str]:
+    """Return the path of the last module of each package."""
+    return {match[1]: path for path, source in modules.items() if (match := _PACKAGE.search(f"\n{source}"))}
+
+
 def check_loadable(modules: Mapping[str, str], data: bytes) -> None:
     """Raise CompileError for input that the engines read differently: invalid Unicode, and data at the path of a
     package."""
@@ -138,7 +143,7 @@ def check_loadable(modules: Mapping[str, str], data: bytes) -> None:
         check(data)
     except EvidenceError as error:
         raise CompileError("data", 0, 0, "", str(error)) from None
-    roots = {package.split(".")[0] for source in modules.values() for package in _PACKAGE.findall(source)[:1]}
+    roots = {package.split(".")[0] for package in _files_by_package(modules)}
     for root in sorted(roots & set(json.loads(data))):
         raise CompileError(
             "data",
