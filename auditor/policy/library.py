@@ -160,8 +160,9 @@ def _add_control(control: Control, built_in: bool, controls: dict[str, Control])
         raise AnnotationError(
             path, control.line, 0, "package", f"the control {control.id} already exists in {existing.path}"
         )
-    families = {known.family for known in controls.values() if known.path.startswith("policies/")}
-    if not built_in and control.family in families:
+    if not built_in and any(
+        known.family == control.family and known.path.startswith("policies/") for known in controls.values()
+    ):
         raise AnnotationError(
             path, control.line, 0, "package", f"the control family `{control.family}` is built in. Use another name"
         )
