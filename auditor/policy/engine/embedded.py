@@ -46,7 +46,7 @@ class EmbeddedEngine:
     def identity(self) -> dict[str, str]:
         """Return name, version and hash of the module, and the wheel that contains it."""
         libraries = sorted(path for path in Path(self.library, "regorus").iterdir() if path.suffix in {".so", ".pyd"})
-        digest = hashlib.sha256(b"".join(path.read_bytes() for path in libraries)).hexdigest()
+        digest = _sha256(libraries)
         wheel = json.loads(_WHEELS.read_bytes()).get(digest, {})
         origin = (
             {"wheel": wheel["wheel"], "wheel_sha256": wheel["sha256"]} if wheel else {"wheel": "unrecognized build"}
@@ -314,6 +314,16 @@ def open_embedded() -> EmbeddedEngine:
 
 
 _tested_libraries: set[tuple[str, str]] = set()  # folder and version; one self-test in each process is sufficient
+
+
+def _sha256(files: Iterable[Path]) -> str:
+    """Return the hash of the concatenated files. Reading them in blocks is faster than allocating their size."""
+    digest = hashlib.sha256()
+    for path in files:
+        with path.open("rb") as file:
+            while block := file.read(64 * 1024):
+                digest.update(block)
+    return digest.hexdigest()
 
 
 def _installed_version(library: Path) -> str:
