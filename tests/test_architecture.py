@@ -126,6 +126,7 @@ def test_a_small_audit_loads_little(tmp_path):
         "auditor.readers.sarif",
         "auditor.reports.html",
         "auditor.reports.xlsx",
+        "auditor.runs.store",
     ]
     code = (
         "import dataclasses, re, sys; from auditor.cli import run; run(['audit', '--offline', '-q', '--format', 'json=report.json'])\n"

@@ -10,11 +10,9 @@ from typing import TYPE_CHECKING, Self
 from auditor import config
 from auditor.cli import common
 from auditor.cli.execution import Terminated
-from auditor.cli.raw_settings import read_setting, read_store_place
 from auditor.errors import AuditorError, StoreError
 from auditor.model.record import ORGANIZATION
 from auditor.readers.text.times import now
-from auditor.runs.store import Store
 
 if TYPE_CHECKING:
     from auditor.cli.delivering import Delivery
@@ -93,6 +91,8 @@ class Alerts:
         sent = delivering.send(notification)
         if self.runs is None and (not place or isinstance(error, StoreError) or common.setting("offline")):
             return
+        from auditor.runs.store import Store
+
         with contextlib.suppress(StoreError):
             store = self.runs.store if self.runs is not None else Store(place)
             if store.organization == organization:
@@ -102,6 +102,8 @@ class Alerts:
 
     def _read_settings(self) -> tuple[str, str]:
         """Return the organization and the location of the store, even if auditor.yaml has an error elsewhere."""
+        from auditor.cli.raw_settings import read_setting, read_store_place
+
         if self.runs is not None:
             return self.runs.store.organization, self.runs.settings.place
         with contextlib.suppress(AuditorError, OSError):

@@ -7,11 +7,11 @@ from pathlib import Path
 import click
 from msgspec.structs import replace
 
-from auditor.cli import common, importing, output, publishing, running, storing, workers
+from auditor.cli import common, importing, output, publishing, running, workers
 from auditor.cli.alerting import Alerts
+from auditor.cli.default_store import note_default_register
 from auditor.errors import StoreError
 from auditor.model.run import Run
-from auditor.runs.store.cache import StoreCache
 
 
 @click.command("audit")
@@ -21,7 +21,8 @@ from auditor.runs.store.cache import StoreCache
 @running.probe_option
 @workers.options
 @importing.option
-@storing.option
+@common.option("--store", metavar="PLACE", help="Folder or bucket for the run (default: `store` in auditor.yaml).")
+@common.option("--no-store", is_flag=True, help="Do not save this run.")
 @common.option("--no-reuse", is_flag=True, help="Read and evaluate all repositories, also those that did not change.")
 @publishing.option
 @output.all_controls
@@ -51,13 +52,18 @@ def command(
         imported = importing.read_imports(imports, common.current_folder() if path is None else path.absolute())
         library, configuration, assumed = running.demo(path) if demo else running.prepare(path)
         configuration = running.override(configuration, library, options)
-        runs = alerts.runs = storing.open_for_run(configuration, store, no_store)
+        runs = cache = None
+        if store or configuration.store is not None:
+            from auditor.cli import storing
+
+            runs = alerts.runs = storing.open_for_run(configuration, store, no_store)
         if runs is not None:
             from auditor.cli.register_copying import copy_default_register
+            from auditor.runs.store.cache import StoreCache
 
             copy_default_register(configuration.root, runs.store, runs.store.organization)
             configuration = runs.with_previous_schedule(configuration)
-        cache = None if runs is None or no_reuse else StoreCache(runs.store)
+            cache = None if no_reuse else StoreCache(runs.store)
         files_cache = None if common.setting("record") else cache  # a recording must contain all archives
         with common.Progress() as progress:
             evidence = running.collect(configuration, library, assumed, progress, probe=probe, cache=files_cache)
@@ -83,8 +89,6 @@ def command(
 
             update_after_audit(runs.store, configuration)
         if runs is None and configuration.store is None and not (demo or no_store or store):
-            from auditor.cli.register_store import note_default_register
-
             note_default_register(configuration.root)
         if runs is not None and isinstance(stored, StoreError):
             raise stored

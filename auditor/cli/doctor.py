@@ -157,7 +157,7 @@ def _retention_without_configuration() -> Iterator[tuple[str, str]]:
 
 def _register_without_store(configuration: Configuration) -> Iterator[tuple[str, str]]:
     """Yield a note if audits are expected to update a register of changes, but have no store for it."""
-    from auditor.cli.register_store import default_place
+    from auditor.cli.default_store import default_place
 
     if configuration.changes is not None or Path(default_place(configuration.root)).is_dir():
         step = "Add `store: {place: PLACE}`, or run `auditor changes` regularly."

@@ -9,7 +9,7 @@ from pathlib import Path
 import msgspec
 
 from auditor.cli import common
-from auditor.cli.register_store import default_place
+from auditor.cli.default_store import default_place
 from auditor.errors import StoreError, UsageError
 from auditor.evidence.chunks import hash_content
 from auditor.model.readings import Reading

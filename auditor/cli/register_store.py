@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import hashlib
-import os
 from pathlib import Path
 
 from msgspec import Struct
 
 from auditor import config
 from auditor.cli import common, runs
+from auditor.cli.default_store import default_place
 from auditor.collect.defaults import assume_hosted, with_detected_sources
 from auditor.collect.repositories import repository_at
 from auditor.config import Configuration
@@ -39,23 +38,6 @@ def load_configuration() -> Configuration:
     if path is not None:
         return with_detected_sources(config.load(path))[0]
     return assume_hosted(git_root(folder) or folder, common.response_store())
-
-
-def default_place(root: Path) -> str:
-    """Return the store of a folder in the user's data directory. There, it is neither committed nor removed with a
-    cache."""
-    data = Path(os.environ.get("XDG_DATA_HOME") or Path.home() / ".local" / "share")
-    root = root.resolve()
-    return str(data / "auditor" / "stores" / f"{root.name}-{hashlib.sha256(os.fsencode(root)).hexdigest()[:8]}")
-
-
-def note_default_register(root: Path) -> None:
-    """After an audit without a store, print that the register of this folder was not updated, if there is one."""
-    if any(Path(default_place(folder)).is_dir() for folder in (root, git_root(root) or root)):
-        common.print_note(
-            "The register of changes was not updated, because no run store is configured. Run `auditor changes`, or "
-            "add `store: {place: PLACE}` to auditor.yaml."
-        )
 
 
 def open_register_store(configuration: Configuration, option: str | None, *, may_create: bool) -> RegisterStore:

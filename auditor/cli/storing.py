@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from pathlib import Path
-from typing import Any
 
 import msgspec
 from msgspec import Struct
@@ -31,14 +30,6 @@ from auditor.runs.store.divided import Divided
 from auditor.runs.store.objects import BUCKETS
 from auditor.runs.store.previous_run import find_previous_run
 from auditor.runs.store.pruning import prune
-
-
-def option(command: Callable[..., Any]) -> Callable[..., Any]:
-    """Add `--store` and `--no-store`."""
-    command = common.option("--no-store", is_flag=True, help="Do not save this run.")(command)
-    return common.option(
-        "--store", metavar="PLACE", help="Folder or bucket for the run (default: `store` in auditor.yaml)."
-    )(command)
 
 
 class Runs(Struct, frozen=True):

@@ -1,0 +1,27 @@
+"""The location of the run store for users who have configured none."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+from pathlib import Path
+
+from auditor.cli import common
+from auditor.readers.text.files import git_root
+
+
+def default_place(root: Path) -> str:
+    """Return the store of a folder in the user's data directory. There, it is neither committed nor removed with a
+    cache."""
+    data = Path(os.environ.get("XDG_DATA_HOME") or Path.home() / ".local" / "share")
+    root = root.resolve()
+    return str(data / "auditor" / "stores" / f"{root.name}-{hashlib.sha256(os.fsencode(root)).hexdigest()[:8]}")
+
+
+def note_default_register(root: Path) -> None:
+    """After an audit without a store, print that the register of this folder was not updated, if there is one."""
+    if any(Path(default_place(folder)).is_dir() for folder in (root, git_root(root) or root)):
+        common.print_note(
+            "The register of changes was not updated, because no run store is configured. Run `auditor changes`, or "
+            "add `store: {place: PLACE}` to auditor.yaml."
+        )
