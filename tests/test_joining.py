@@ -1,8 +1,10 @@
 """What one source names and another holds: the chart that a job deploys, the pipeline that a cloud trusts."""
 
+from types import SimpleNamespace
+
 import pytest
 
-from auditor.collect.resolve import connect_charts, deployments_of, resolve_pull_request_trusts
+from auditor.collect.resolve import charts, connect_charts, deployments_of, resolve_pull_request_trusts
 from auditor.model.configuration import Production, Scope
 from auditor.model.facts.actions import Release, Touch
 from auditor.model.facts.charts import Chart
@@ -220,3 +222,15 @@ def test_a_pull_request_from_a_branch_of_that_name(claims, cause, gap, expected)
         "unread": revised is None and found[0].kind == "federation_trust.pull_requests" if found else False,
         None: found == [],
     }[expected]
+
+
+def test_a_chart_is_compared_only_with_the_releases_of_its_repository(monkeypatch):
+    jobs = {f"o/r{number}#p/a": deploying("charts/my-app", "prod") for number in range(20)}
+    jobs["o/r1/charts#p/a"] = deploying("my-app", "prod")
+    assert len(deployments_of(jobs, SCOPE)("o/r1/charts/my-app")) == 2
+    sizes, find = [], charts._find_chart
+    monkeypatch.setattr(charts, "_find_chart", lambda *args: sizes.append(len(args[2])) or find(*args))
+    known = {f"o/r{number}/charts/my-app": SimpleNamespace(name="my-app", version="") for number in range(20)}
+    found = {identity: job.releases[0].chart for identity, job in connect_charts(jobs, known, SCOPE)}
+    assert found["o/r1#p/a"] == found["o/r1/charts#p/a"] == "o/r1/charts/my-app"
+    assert sizes == [1] * len(jobs)

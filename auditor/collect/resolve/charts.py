@@ -41,14 +41,16 @@ def deployments_of(
         for release in job.releases or ()
         if (certain := _is_to_production(release, job, scope)) is not False
     ]
+    numbers: dict[str, list[int]] = {}  # repository -> indexes of its releases
+    for number, (identity, _, _) in enumerate(releases):
+        numbers.setdefault(identity.partition("#")[0], []).append(number)
 
     def find_deployments(chart: str) -> list[ChartDeployment]:
         names = {chart: (posixpath.basename(chart), "")}
         chart_deployments = []
-        for job, release, certain in releases:
+        for number in sorted(number for folder in _folders_of(chart) for number in numbers.get(folder, ())):
+            job, release, certain = releases[number]
             repository = job.partition("#")[0]
-            if not chart.startswith(f"{repository}/"):
-                continue
             is_this_chart = _find_chart(release, repository, names, scope) == chart
             if is_this_chart or _may_be_chart(release, repository, chart, scope):
                 settings = (
@@ -76,13 +78,16 @@ def connect_charts(
 
     If the chart of a release was not read, yield gaps for it and for what it deploys.
     """
-    names = {identity: (chart.name, chart.version) for identity, chart in known.items()}
+    names: dict[str, dict[str, tuple[str, str]]] = {}  # folder -> the charts in it, which its jobs can deploy
+    for identity, chart in known.items():
+        for folder in (identity, *_folders_of(identity)):
+            names.setdefault(folder, {})[identity] = (chart.name, chart.version)
     for identity, job in list(jobs.items()):
         if not job.releases:
             continue
         repository = identity.partition("#")[0]
         releases = [
-            msgspec.structs.replace(release, chart=_find_chart(release, repository, names, scope))
+            msgspec.structs.replace(release, chart=_find_chart(release, repository, names.get(repository, {}), scope))
             for release in job.releases
         ]
         yield identity, msgspec.structs.replace(job, releases=releases)
@@ -111,6 +116,11 @@ def connect_charts(
                     source=release.at.source,
                     line=release.at.line,
                 )
+
+
+def _folders_of(chart: str) -> list[str]:
+    """Return the IDs of all folders that contain a chart. Each one can be a repository."""
+    return [chart[:index] for index, letter in enumerate(chart) if letter == "/"]
 
 
 def _is_to_production(release: Release, job: Job, scope: Scope) -> bool | None:
