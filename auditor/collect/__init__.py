@@ -84,6 +84,7 @@ def collect(
         gathered.hosted_repositories |= earlier.add_to(gathered, replaced, configuration)
     if cache is not None:
         gathered.facts["job"].keep_open(steps.OPEN_JOBS)
+        gathered.sources.keep_open(steps.OPEN_SOURCES)
     context = steps.connect_sources(tasks, needing_images, context, gathered, declared=configuration.path is not None)
     gathered.gaps = explain_missing_paths(gathered.gaps, configuration, gathered.facts["repository"])
     document = build(msgspec.structs.replace(configuration, scope=context.scope), tasks, context, gathered, assumed)

@@ -20,6 +20,8 @@ from auditor.model.record import prefixes
 
 OPEN_JOBS = 64 * 1024 * 1024
 """Bytes of jobs that stay decompressed in an audit with a cache. It reads them seven times, and does little else."""
+OPEN_SOURCES = 24 * 1024 * 1024
+"""The same for sources, which it reads four times."""
 
 
 def run_collectors(tasks: Sequence[Task], context: CollectContext, gathered: EvidenceBuilder) -> None:

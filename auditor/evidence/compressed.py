@@ -76,7 +76,8 @@ class PackedRecords(Mapping[str, R]):
         self._room = 0
 
     def keep_open(self, size: int) -> None:
-        """Keep up to `size` more bytes of JSON decompressed, for records that are read many times."""
+        """Keep up to `size` more bytes of JSON decompressed, for records that are read many times. This includes
+        the records that are added later."""
         self._room = size
 
     def add(self, identity: str, record: R) -> None:
@@ -110,7 +111,10 @@ class PackedRecords(Mapping[str, R]):
     def _compress_block(self) -> None:
         """Compress the current block."""
         if self._filling:
-            self._blocks.append(zlib.compress(encode(self._filling), 1))
+            data = encode(self._filling)
+            has_room = len(data) <= self._room
+            self._room -= len(data) if has_room else 0
+            self._blocks.append(zlib.compress(data, zlib.Z_NO_COMPRESSION if has_room else zlib.Z_BEST_SPEED))
             self._filling, self._size = {}, 0
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -149,7 +153,7 @@ class PackedRecords(Mapping[str, R]):
         if block is None:
             data = zlib.decompress(self._blocks[number])
             block = _raw(data)
-            if len(data) <= self._room:
+            if len(self._blocks[number]) < len(data) <= self._room:
                 self._room -= len(data)
                 self._kept[number] = block
             else:

@@ -95,3 +95,12 @@ def test_blocks_stay_open_up_to_a_size(monkeypatch, size, passes):
     records.keep_open(size)
     assert dict(records) == dict(records) == sources(100)
     assert len(calls) == passes * len(set(calls))
+
+
+def test_new_blocks_are_not_compressed_up_to_a_size():
+    records, size = PackedRecords(Source), 10_000
+    records.keep_open(size)
+    for identity, record in sources(100).items():
+        records.add(identity, record)
+    assert size / 2 < sum(len(block) for block in records.blocks()[1] if b"x" * 200 in block) < size * 1.1
+    assert dict(records) == sources(100)
