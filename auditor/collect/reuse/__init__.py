@@ -73,10 +73,10 @@ class Reuse:
     def read(self, tasks: list[Task], context: CollectContext, gathered: EvidenceBuilder) -> None:
         """Run collectors in order, and list the files that none of them reads. Raises ConfigurationError."""
         early = parallel.independent_tasks(tasks, context)
-        outcomes = functools.cache(Outcomes(context, self.folder).of)  # the parts of a repository share many inputs
+        outcomes = Outcomes(context, self.folder).cached()  # the parts of a repository share many inputs
         parts = {id(task): self._parts(task, context, outcomes) for task in early}
         unread = self._unread_parts(context, outcomes)
-        outcomes.cache_clear()
+        del outcomes
         self._read_on_workers([*(part for some in parts.values() for part in some), *unread], early, context)
         for task in tasks:
             context.progress(task.name)

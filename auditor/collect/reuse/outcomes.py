@@ -23,6 +23,8 @@ from auditor.readers.text.files import Unreadable, git_root
 MAX_HASHED = 64 * 1024 * 1024
 """Bytes of the largest file that is compared. Collectors do not read files of this size."""
 _GIT_CONFIG = "/.git/config"
+_LINK = "l"
+"""The status of a symbolic link. For all other paths, `stat` and `lstat` are equal."""
 _UNUSED_GIT_SECTIONS = frozenset({"http", "credential", "includeif", "gc", "maintenance", "user", "branch", "safe"})
 """No collector uses these settings, and CI systems write other values into each clone."""
 
@@ -112,6 +114,18 @@ class Outcomes:
         except (ValueError, NotImplementedError, RuntimeError) as error:
             raise TypeError(type(error).__name__) from None
 
+    def cached(self) -> Callable[[Input], object]:
+        """Return a function like `of` that determines each input once. Use it only to check earlier results."""
+
+        of = functools.cache(self.of)
+
+        def outcome(item: Input) -> object:
+            if item[0] == "stat" and (status := of(("lstat", item[1], item[2]))) != _LINK:
+                return status
+            return of(item)
+
+        return outcome
+
     def _content(self, path: str) -> object:
         descriptor = os.open(path, os.O_RDONLY | os.O_NONBLOCK | os.O_CLOEXEC)
         try:
@@ -120,8 +134,10 @@ class Outcomes:
                 return _status(status, path)
             if status.st_size > MAX_HASHED:
                 raise TypeError("a large file")
-            with open(descriptor, "rb", buffering=0, closefd=False) as file:
-                data = file.read()
+            data = os.read(descriptor, status.st_size + 1)
+            if len(data) != status.st_size:  # the file has changed, or the file system reports no size
+                with open(descriptor, "rb", buffering=0, closefd=False) as file:
+                    data += file.read()
         finally:
             os.close(descriptor)
         return self._hash(_used_git_settings(data) if path.endswith(_GIT_CONFIG) else data)
