@@ -11,8 +11,8 @@ import msgspec
 from auditor.errors import EvidenceError
 from auditor.readers.text import files
 
-MAX_DOCUMENT = 1024 * 1024 * 1024
-"""Maximum size in bytes."""
+MAX_DOCUMENT = 2 * 1024**3
+"""Maximum size in bytes. The evidence of 10,000 services has about 850 MB."""
 _CHUNK = 1024 * 1024
 _ENCODING_HINT = "Save it as UTF-8. To write a report without the shell, use `--format json=FILE`."
 

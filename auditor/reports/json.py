@@ -24,8 +24,8 @@ suffix = ".json"
 
 OPTIONAL = frozenset({"comparison", "history", "imported", "known", "no_production", "services", "shown_step", "world"})
 """Fields that are left out if they are empty."""
-MAX_BYTES = 512 * 1024 * 1024
-"""Maximum size of a report that can be read."""
+MAX_BYTES = 2 * 1024**3
+"""Maximum size of a report that can be read. A report of 10,000 services has about 500 MB."""
 BATCH = 200
 """Number of entries of a long list that are encoded at a time."""
 
