@@ -83,7 +83,8 @@ def collect(
         tasks += replaced
         gathered.hosted_repositories |= earlier.add_to(gathered, replaced, configuration)
     if cache is not None:
-        gathered.facts["job"].keep_open(steps.OPEN_JOBS)
+        for kind, facts in gathered.facts.items():
+            facts.keep_open(steps.OPEN_JOBS if kind == "job" else steps.OPEN_FACTS)
         gathered.sources.keep_open(steps.OPEN_SOURCES)
     context = steps.connect_sources(tasks, needing_images, context, gathered, declared=configuration.path is not None)
     gathered.gaps = explain_missing_paths(gathered.gaps, configuration, gathered.facts["repository"])

@@ -22,6 +22,8 @@ OPEN_JOBS = 64 * 1024 * 1024
 """Bytes of jobs that stay decompressed in an audit with a cache. It reads them seven times, and does little else."""
 OPEN_SOURCES = 24 * 1024 * 1024
 """The same for sources, which it reads four times."""
+OPEN_FACTS = 4 * 1024 * 1024
+"""The same for each other type of fact."""
 
 
 def run_collectors(tasks: Sequence[Task], context: CollectContext, gathered: EvidenceBuilder) -> None:
