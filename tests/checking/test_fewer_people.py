@@ -37,7 +37,7 @@ def test_files_alone_prove_that_one_person_is_enough(tmp_path, monkeypatch, capf
     assert run(["check", "--offline", "--format", "github"]) == 1
     (annotation,) = (line for line in capfd.readouterr().out.splitlines() if "number of people to 1" in line)
     assert annotation.startswith("::error file=.github/workflows/main.yml,line=6,")
-    assert "my-org/app: from an unknown number of people to 1: a pipeline change reaches any branch" in annotation
+    assert "my-org/app: from an unknown number of people to 1: a pipeline change reaches a new branch" in annotation
 
 
 @pytest.mark.slow

@@ -34,7 +34,6 @@ FOR_READERS = {
     "which part of a file or cloud a fact is about": {
         "analysis.part",
         "job.smokes.host",
-        "migration.order",
     },
     "what a policy of an organisation may ask, and none of ours does": {
         "admission_policy.timeout_seconds",
@@ -42,7 +41,6 @@ FOR_READERS = {
         "attestor.purpose",
         "code_owners.unspecified",
         "gate.timeout",
-        "job.id_tokens.audiences",
         "job.tag_creations.forced",
     },
 }
