@@ -37,6 +37,10 @@ class Checkpoint:
         """Record that a repository was read completely."""
         self._times[name] = time
 
+    def forget(self, name: str) -> None:
+        """Make the next run read a repository completely."""
+        self._times.pop(name, None)
+
     def save(self) -> None:
         """Store the checkpoint for the next run."""
         if self._is_used:

@@ -62,8 +62,9 @@ def read_with_any(pool: Pool, repository: ConfiguredRepository, *, files: bool, 
         if result is not None and used is not None:  # another credential can get other responses, which is no change
             replaced |= {key: used.pop(key) for key in result.attempt.requested if key in used}
         api = _choose(pool, available, gaps) if available else next(filter(pool.is_accepted, candidates), candidates[0])
+        attempt_start = times.now()
         result = _attempt(pool, api, repository, files, since, start)
-        since = since or start
+        since = result.attempt.since or attempt_start  # after a change, earlier responses are outdated
         if not available or (result.attempt.lacks_organization and not result.attempt.is_stopped):
             break
         if result.attempt.is_stopped:

@@ -44,6 +44,8 @@ def read_repositories(
         result = read_with_any(pool, repository, files=config.files, since=since[repository])
         if result.is_complete:
             checkpoint.record(repository.name, result.since)
+        elif checkpoint.read_today(repository.name) not in {"", result.attempt.since}:
+            checkpoint.forget(repository.name)  # the changed response is stored, so the next run would find no change
         return result
 
     threads = ThreadPoolExecutor(AT_ONCE, thread_name_prefix="github")
