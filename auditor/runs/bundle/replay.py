@@ -210,7 +210,11 @@ class _Comparison:
             if _comes_from_server(gap) and not _is_newer_than_run(gap.kind, evidence)
         }
         additional_gaps = [gap for key, gap in new_gaps.items() if key not in recorded_gaps]
-        self._resolved_gaps = [gap for key, gap in recorded_gaps.items() if key not in new_gaps]
+        # a request that failed in the run, such as at the rate limit, has no recorded response
+        unrecorded = {(gap.kind, gap.path) for gap in replayed.gaps if gap.reason.startswith(UNRECORDED)}
+        self._resolved_gaps = [
+            gap for key, gap in recorded_gaps.items() if key not in new_gaps and key not in unrecorded
+        ]
         self._missing_responses = [
             gap
             for gap in additional_gaps

@@ -236,6 +236,26 @@ def test_resuming_notices_changes(run, github, clock):
     assert spent(github)[1] >= 5 * 3
 
 
+@pytest.mark.usefixtures("sequential")
+@pytest.mark.parametrize("max_wait", ["0m", "3h"])
+@pytest.mark.slow
+def test_a_change_is_not_forgotten_at_the_limit(run, github, clock, max_wait):
+    """The limit interrupts a repository after its change was noticed. Its earlier responses are not reused later."""
+    exhaust_points(run, github, clock)
+    github.limit = 5000
+    clock.now += HOUR + 2
+    repository = github.world.repositories["my-org/pay-0001"]
+    repository.activity = [*repository.activity[:-1], {**repository.activity[-1], "timestamp": github.world.now}]
+    github.order("/graphql", **{**SECONDARY, "headers": {"Retry-After": str(HOUR)}}, times=1)
+    evidence = run(ADA, max_wait=max_wait).evidence
+    if max_wait == "0m":
+        assert "pay-0001" in unread(evidence)
+        clock.now += HOUR + 2
+        evidence = run(ADA).evidence
+    (note,) = [note for note in evidence["assumed"] if "unchanged since" in note["value"]]
+    assert "of 2 repositories" in note["what"], "only the two other finished repositories are resumed"
+
+
 @pytest.mark.slow
 def test_an_app_resumes_with_a_new_token(run, github, clock, pem, monkeypatch):
     """The ETags of its previous token are invalid, so it checks each finished repository with one request."""
@@ -264,6 +284,22 @@ def test_a_job_without_a_cache_continues_from_the_store(run, github, clock, tmp_
         messages.append("repositories are unknown" in outcome.err)
         clock.now += HOUR + 2
     assert messages == [True, True, False]
+
+
+@pytest.mark.parametrize("case", ["resumed", "handed over"])
+@pytest.mark.slow
+def test_the_bundle_matches_its_responses(run, auditor, github, clock, tmp_path, case):  # noqa: F811
+    """`verify` compares all responses of runs that reach the limit or use several credentials."""
+    store = ("--store", str(tmp_path / "store"))
+    github.limit, tokens, runs = (LIMIT, [ADA], 2) if case == "resumed" else (5000, [BO, ADA], 1)
+    github.world.tokens[BO] = Token(BO, "rita")
+    for _ in range(runs):
+        assert run(*tokens, command=("audit", *store)).code != 2
+        clock.now += HOUR + 2
+    assert auditor("export", *store, "-o", "bundle.zip").code == 0
+    outcome = auditor("verify", "bundle.zip")
+    assert outcome.code == 0
+    assert re.search(r"✓ proven +responses", outcome.out), outcome.out
 
 
 def readers(tmp_path):
