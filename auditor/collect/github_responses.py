@@ -1,6 +1,7 @@
 """Keep GitHub's responses in the cache of the run store, because a CI job starts without the user's cache.
 
-With them, the next run sends conditional requests, and continues a run that reached the rate limit.
+With them, the next run sends conditional requests, and continues a run that reached the rate limit. More people
+can read a store than a repository, so archives and responses with secrets are omitted, and requested again.
 """
 
 from __future__ import annotations
@@ -16,11 +17,14 @@ import msgspec
 
 from auditor.evidence.reuse import RunCache
 from auditor.readers.http.response_store import ResponseStore, StoredResponse
+from auditor.readers.text import redact
 
 NAME = "github-responses"
 MAX_BYTES = 256 * 1024 * 1024
-"""The compressed size from which further responses are left out. Archives of repositories come last."""
+"""The compressed size from which further responses are omitted."""
 _GITHUB = re.compile(r"POST /graphql#|GET (?:credential-\d+:)?/(?:repos|repositories|orgs|users?)\b")
+_CLONE_TOKEN = re.compile(rb'("temp_clone_token":\s*")[^"]+')
+"""A token in the settings of each private repository, which no collector reads."""
 _Record = tuple[StoredResponse, str]
 """A response and its audience."""
 
@@ -34,7 +38,7 @@ def kept(cache: RunCache, answers: ResponseStore) -> Iterator[None]:
     requests |= answers.checkpoints.keys()
     if not answers.checkpoints or any(answers.checkpoints.values()):
         requests |= earlier  # this run did not reach all repositories
-    cache.save(NAME, _pack(sorted(requests, key=lambda request: (request.endswith("/tarball"), request)), answers))
+    cache.save(NAME, _pack(sorted(requests), answers))
 
 
 def _restore(data: bytes, answers: ResponseStore) -> set[str]:
@@ -55,7 +59,18 @@ def _pack(requests: Iterable[str], answers: ResponseStore) -> bytes:
     packed = io.BytesIO()
     with gzip.GzipFile(fileobj=packed, mode="wb", compresslevel=1, mtime=0) as stream:
         for request in requests:
-            if packed.tell() < MAX_BYTES and (record := answers.find_with_audience(request)):
+            if packed.tell() < MAX_BYTES and (record := _find_without_secrets(request, answers)):
                 data = msgspec.msgpack.encode(record)
                 stream.write(len(data).to_bytes(4) + data)
     return packed.getvalue()
+
+
+def _find_without_secrets(request: str, answers: ResponseStore) -> _Record | None:
+    """Return a stored response, or None if it may contain a secret. A redacted response could give other facts."""
+    record = None if request.endswith("/tarball") else answers.find_with_audience(request)
+    if record is None or not _GITHUB.match(request):  # a checkpoint contains only names and times
+        return record
+    answer, audience = record
+    body = _CLONE_TOKEN.sub(rb"\1" + redact.MARK.encode(), answer.body)
+    text = body.decode(errors="replace")
+    return (msgspec.structs.replace(answer, body=body), audience) if redact.remove_secrets(text) == text else None
