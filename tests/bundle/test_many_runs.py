@@ -67,7 +67,17 @@ def test_edited_policies_are_not_trusted_to_ignore_the_time(tmp_path):
     store = save(tmp_path, making.daily_runs()[:1])
     making.save_run(store, *making.daily_runs()[1], modules | {path: modules[path] + "\n"})
     unchanged, edited = (reevaluate._load_library(store, replace(run, build="another")) for run in store.runs())
-    assert (unchanged.ours, edited.ours) == (auditing.library().ours, frozenset())
+    assert (unchanged.ours, edited.ours) == (modules.keys(), frozenset())
+
+
+def test_a_module_with_the_path_of_a_built_in_test_is_not_built_in(tmp_path):
+    """Linking and the search for the time would overlook its indented rule."""
+    library, store = auditing.library(), Store(str(tmp_path))
+    path = min(path for path in library.test_files if path.startswith("policies/lib/"))
+    making.save_run(
+        store, *making.daily_runs()[0], library.modules | {path: "package lib.own\n today := input.as_of\n"}
+    )
+    assert path not in reevaluate._load_library(store, store.runs()[0]).ours
 
 
 @pytest.mark.slow

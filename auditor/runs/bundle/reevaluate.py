@@ -204,7 +204,7 @@ def _load_library(store: Store, run: Run) -> Library:
             shorten_list(changed),
         )
     # answers are reused on another day only for built-in controls that are known not to read the time
-    return library if changed else replace(library, ours=_builtin_library().ours)
+    return library if changed else replace(library, ours=frozenset(_builtin_library().modules))
 
 
 def _changed_policies(modules: Mapping[str, str]) -> list[str]:
