@@ -212,7 +212,9 @@ def test_equal_responses_are_compared_once(tmp_path, monkeypatch):
     save_run(tmp_path, lambda answers: answers.used.pop(RULES_REQUEST))
     read = []
     monkeypatch.setattr(
-        compare_replay, "_replay_run", lambda _, run, *__, **___: read.append(run.number) or replay.ReplayResult()
+        compare_replay,
+        "_replay_run",
+        lambda _, run, *__, **___: read.append(run.number) or (replay.ReplayResult(), 0.0),
     )
     result = compare(store)
     assert (result.state, result.said.endswith(". 1 other run had the same responses, or none.")) == ("proven", True)
