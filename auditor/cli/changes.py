@@ -41,7 +41,7 @@ _FIRST_COMMAND = "`auditor changes --since 365d`"
     envvar="AUDITOR_CHANGES_FORMAT",
     help=f"Format, with an optional file; can be repeated. Formats: {', '.join(FORMATS)}.",
 )
-@common.option("--sample", type=click.IntRange(1), metavar="N", help="Number of changes to sample (default: none).")
+@common.option("--sample", type=common.WholeNumber(1), metavar="N", help="Number of changes to sample (default: none).")
 @common.option("--seed", type=int, default=1, metavar="N", help="Seed of the sample (default: 1).")
 @common.option(
     "--store",

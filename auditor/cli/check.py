@@ -43,7 +43,7 @@ from auditor.policy.library import Library
 @common.option(
     "--max-age",
     metavar="DAYS",
-    type=click.IntRange(min=0),
+    type=common.WholeNumber(0),
     default=7,
     help="Maximum age of the evidence file in days (default: 7). Older evidence gives unknown results.",
 )

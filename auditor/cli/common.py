@@ -22,6 +22,21 @@ F = TypeVar("F", bound=Callable[..., Any])
 CONFIG_HELP = "Configuration file (default: auditor.yaml)."
 
 
+class WholeNumber(click.IntRange):
+    """An integer option whose error message states the allowed values in words."""
+
+    def __init__(self, least: int, most: int | None = None) -> None:
+        super().__init__(least, most)
+
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
+        """See click.ParamType."""
+        try:
+            return super().convert(value, param, ctx)
+        except click.BadParameter:
+            allowed = f"of {self.min} or more" if self.max is None else f"from {self.min} to {self.max}"
+            self.fail(f"{value!r}. Use a whole number {allowed}.", param, ctx)
+
+
 def option(*names: str, **settings: Any) -> Callable[[F], F]:
     """Return a click option that users can also set with the environment variable AUDITOR_NAME."""
     long = next(name for name in names if name.startswith("--")).split("/")[0]

@@ -31,7 +31,7 @@ FILE = click.Path(path_type=Path, dir_okay=False, exists=True)
 @common.option("--period", metavar="FROM..TO", help="Audit period, such as 2026-07-01..2026-09-30 (default: all runs).")
 @common.option(
     "--sample",
-    type=click.IntRange(1),
+    type=common.WholeNumber(1),
     metavar="N",
     help="Number of changes, and of other events of each control, to sample (default: no sample).",
 )

@@ -38,7 +38,7 @@ NAMES = {"judgement": "results", "answers": "responses"}
 @common.option("--timestamp-ca", type=FILE, metavar="FILE", help="Certificates (PEM) of trusted timestamp authorities.")
 @common.option(
     "--most",
-    type=click.IntRange(min=1),
+    type=common.WholeNumber(1),
     metavar="N",
     help="Maximum number of runs to evaluate again, chosen at random (default: all runs with changes).",
 )

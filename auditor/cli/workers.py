@@ -25,7 +25,7 @@ def jobs_option(command: Callable[..., Any]) -> Callable[..., Any]:
     return common.option(
         "--jobs",
         metavar="N",
-        type=click.IntRange(1, MAX_JOBS),
+        type=common.WholeNumber(1, MAX_JOBS),
         callback=_save,
         expose_value=False,
         help="Parallel processes (default: usable processors).",

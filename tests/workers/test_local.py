@@ -93,9 +93,10 @@ def test_jobs_reaches_collecting_and_evaluating(auditor, monkeypatch):
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
-        (["check", "--jobs=0"], "1<=x<=1024"),
+        (["check", "--jobs=0"], "'0'. Use a whole number from 1 to 1024."),
         (["collect", "--dask=tcp://me:secret@127.0.0.1:1"], "Use tls://HOST:PORT"),
-        (["evaluate", "-", "--jobs=many"], "not a valid integer"),
+        (["evaluate", "-", "--jobs=many"], "'many'. Use a whole number from 1 to 1024."),
+        (["export", "--sample=0"], "Use a whole number of 1 or more."),
         (["audit", "--dask=tcp://127.0.0.1:99999"], "Use tls://HOST:PORT"),
         (["audit", "--dask=tcp://127.0.0.1:1", "--jobs=2"], "cannot be combined"),
         (["audit", "--dask=tcp://127.0.0.1:1"], "needs the extra `dask`"),
