@@ -34,9 +34,11 @@ class DaskPool:
         try:
             from distributed import Client
         except ImportError:
-            raise UsageError("--dask needs the extra `dask`.", "Run `pip install 'PATH[dask]'`.") from None
+            raise UsageError("--dask needs the extra `dask`.", "Run `pip install distributed`.") from None
         if not log.isEnabledFor(logging.DEBUG):
             logging.getLogger("distributed").setLevel(logging.CRITICAL + 1)
+        if address.startswith("tls://"):
+            _check_certificates()
         self._address = address
         try:
             self._client: Any = Client(address, timeout=TIMEOUT, set_as_default=False, name="auditor")
@@ -127,6 +129,22 @@ class DaskPool:
     def close(self) -> None:
         with contextlib.suppress(Exception):  # the same
             self._client.close(timeout=TIMEOUT)
+
+
+def _check_certificates() -> None:
+    """Raise UsageError unless Dask's configuration names certificates that this client can use."""
+    from distributed import Security
+
+    hint = (
+        "Set DASK_DISTRIBUTED__COMM__TLS__CA_FILE, DASK_DISTRIBUTED__COMM__TLS__CLIENT__CERT and "
+        "DASK_DISTRIBUTED__COMM__TLS__CLIENT__KEY to the paths of PEM files."
+    )
+    try:
+        context = Security().get_connection_args("client")["ssl_context"]
+    except (OSError, ValueError) as error:
+        raise UsageError(f"--dask: cannot load the certificates for tls:// ({error}).", hint) from None
+    if context is None:
+        raise UsageError("--dask: tls:// needs a CA and a client certificate.", hint)
 
 
 class _Call:
