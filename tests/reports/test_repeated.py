@@ -66,6 +66,12 @@ def test_html_shows_each_distinct_finding_first_and_keeps_all_for_the_filters():
     assert folded.count('<li class="item fail"') == 11
 
 
+def test_html_summary_states_how_many_resources_a_finding_affects():
+    page = html.render(organization([failed(name) for name in NAMES]))
+    summary = page.partition('<ol class="worst">')[2].partition("</ol>")[0]
+    assert "The same finding affects 11 other resources" in summary
+
+
 @pytest.mark.parametrize("name", ["csv", "json", "sarif"])
 def test_programs_get_every_result(name, tmp_path):
     with click.Context(click.Command("report")):
