@@ -66,6 +66,8 @@ def _on_event(event: str, arguments: tuple[Any, ...]) -> None:
         inputs.prevent_reuse()
     elif event in _GLOBS:
         _report("glob", arguments[0], f"{_GLOBS[event]}{arguments[1]}")
+    elif arguments[0] == f"/proc/{os.getpid()}/statm":
+        return  # Dask measures the memory after each full garbage collection, in the thread that it interrupts
     elif not sys._getframe(1).f_code.co_filename.startswith("<frozen importlib"):  # noqa: SLF001 - imports are no input
         _report(_EVENTS[event], "." if arguments[0] is None else arguments[0])
 
