@@ -54,6 +54,7 @@ def test_everything_is_seen(audited):
     }
 
 
+PEOPLE = "duties.two_people_at_least"
 COSTS = {
     ("administration", ""): {
         "branches.no_bypass",
@@ -61,10 +62,11 @@ COSTS = {
         "branches.squash_only",
         "branches.tags_restricted",
         "duties.bypasses_explained",
+        PEOPLE,
     },
-    ("administration", "read"): {"branches.no_bypass", "branches.tags_restricted"},
-    ("organization_administration", ""): {"branches.no_bypass", "duties.changes_reviewed"},
-    ("organization_administration", "read"): {"branches.no_bypass", "duties.changes_reviewed"},
+    ("administration", "read"): {"branches.no_bypass", "branches.tags_restricted", PEOPLE},
+    ("organization_administration", ""): {"branches.no_bypass", "duties.changes_reviewed", PEOPLE},
+    ("organization_administration", "read"): {"branches.no_bypass", "duties.changes_reviewed", PEOPLE},
     ("pull_requests", ""): {"branches.required_checks", "branches.small_changes", "duties.changes_reviewed"},
     ("checks", ""): {"branches.required_checks"},
     ("actions", ""): {"duties.environments_guarded", "duties.deployments_approved", "duties.no_gate_bypass"},
