@@ -8,7 +8,6 @@ import socket
 import time
 
 import pytest
-from distributed import Client
 
 from auditor.collect.shared_paths import SharedPaths
 from auditor.errors import EvaluationError, WorkerError
@@ -20,6 +19,7 @@ from tests import auditing, bench_cluster
 from tests.github import compliant
 from tests.workers import cluster, tasks
 
+distributed = pytest.importorskip("distributed")
 pytestmark = pytest.mark.slow
 AS_OF = f"--as-of={auditing.AS_OF}"
 
@@ -41,7 +41,7 @@ def dask(started, monkeypatch):
 
 @pytest.fixture
 def client(dask):
-    with Client(dask.address, set_as_default=False) as connected:
+    with distributed.Client(dask.address, set_as_default=False) as connected:
         yield connected
 
 
