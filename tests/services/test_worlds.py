@@ -29,6 +29,7 @@ def build_files(world):
     return files, environments
 
 
+@pytest.mark.skipif(not WORLDS, reason="AUDITOR_CORPUS is not set")
 @pytest.mark.parametrize("path", WORLDS, ids=lambda path: path.stem)
 def test_world(tmp_path, path):
     world = msgspec.yaml.decode(path.read_bytes())

@@ -259,7 +259,10 @@ def _code_owners_facts(tree: _RepositoryFiles, owned: RepositoryOwners) -> Itera
             content = [path for path in tree.files if not _NOT_DEPLOYED.search(path)]
             content = [path for path in content if not path.startswith(tuple(f"{folder}/" for folder in folders))]
             fields: dict[str, list[Ownership] | None] = {
-                "content": owned.ownerships(tree.prefix + path for path in content or [_NEW_FILE]),
+                "content": [  # without an example, so that a new file such as a report does not change the evidence
+                    structs.replace(ownership, example="")
+                    for ownership in owned.ownerships(tree.prefix + path for path in content or [_NEW_FILE])
+                ],
                 "pipelines": [
                     ownership
                     for folder in folders

@@ -34,7 +34,7 @@ class Ownership(Record, frozen=True, kw_only=True):
     teams: list[str]
     """Owners that are teams."""
     example: str
-    """One of the files."""
+    """One of the files. Empty in `code_owners.content`."""
     at: At
     """Location of the line. If no line matches, the location of CODEOWNERS or of the repository."""
 
