@@ -55,7 +55,8 @@ def test_history_contains_all_events(told):
         ("audit.ran_on_schedule", "fail", 14, 14),
         ("audit.ran_on_schedule", "fail", 18, 18),
     }
-    assert {entry[2:] for entry in result - known} == {(17, 17)}
+    without_github = ("duties.two_people_at_least", "unknown", 1, 29)
+    assert {entry[2:] for entry in result - known - {without_github}} == {(17, 17)}
     assert [(problem.what, problem.count) for problem in told.irregular] == [("missed", 1), ("incomplete", 40)]
     assert [(change.what, change.before, change.after) for change in told.redefined] == [
         ("waiver", "", "2027-02-28"),

@@ -106,7 +106,7 @@ class CiServer:
             approvers = self.find_approvers(gate.groups, gate.approvers, gate.at)
             yield Gate(
                 name=gate.name,
-                required=gate.required,
+                required=max(gate.required, 0),
                 approvers=approvers,
                 kept_by_server=True,
                 unread=unread,

@@ -115,7 +115,7 @@ def _list_gates(
         gates.append(
             Gate(
                 name=fact.name,
-                required=required,
+                required=max(required, 0),  # gocdnext rejects a negative number
                 approvers=server.find_approvers(fact.groups, fact.approvers, fact.at),
                 excludes="author" if fact.author_exclusion == "honoured" else "",
                 unread=audit.gaps(identity, *kinds),
