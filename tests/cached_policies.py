@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections import OrderedDict
 from collections.abc import Iterable, Iterator, Sequence
 
@@ -19,7 +20,7 @@ class CachedPolicies(Policies):
 
     def ask(self, controls: Sequence[str], document: bytes, *, timeout: float) -> Answers:
         """See `Policies.ask`. Do not modify the result."""
-        key = tuple(controls), document
+        key = tuple(controls), hashlib.sha256(document).digest()
         answers = self._answers.pop(key, None) or self._policies.ask(controls, document, timeout=timeout)
         if not any(isinstance(answer, QueryFailure) for answer in answers.values()):
             self._answers[key] = answers
