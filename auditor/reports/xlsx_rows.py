@@ -14,7 +14,7 @@ from typing import IO, NamedTuple
 
 _STYLE = "\0"
 """Placeholder for the number of the style, which XlsxWriter assigns when it closes the workbook. No cell contains it."""
-_CHUNK = 1 << 20
+_CHUNK = 1 << 16
 _EXCEL_ESCAPE = re.compile("_x[0-9a-fA-F]{4}_")
 """Text that Excel would read as an escaped character."""
 

@@ -13,7 +13,7 @@ import pytest
 
 from auditor.model.control import SEVERITIES, STATUSES
 from auditor.model.report import Report, Result
-from auditor.reports import html, shared, view
+from auditor.reports import html, repeated, shared, view
 from auditor.reports.html import lazy_rows
 from tests import regenerate
 from tests.reports import sample
@@ -249,7 +249,9 @@ def test_long_lists_are_shown_in_steps(browser: Any, rendered: tuple[Report, Pat
     body = f'[id="c-{name}"]'
     with Page(browser, path, f"#c-{name}") as page:
         first = page.count(f"{body} .item")
-        assert first == (number if number <= html.pages.MOST_ROWS else html.pages.FIRST_ROWS)
+        listed = [r for r in report.results if r.control == name and r.status not in html.pages.LISTED_BY_NAME]
+        groups = len(repeated.group(report, listed))
+        assert first == (groups if groups <= html.pages.MOST_ROWS else html.pages.FIRST_ROWS)
         if number > first:
             button = page.page.locator(f"{body} button.more")
             assert button.inner_text() == f"Show {min(number - first, 100)} more of {number - first}"
