@@ -173,7 +173,7 @@ CONFIGURATIONS: list[tuple[str, Callable[[Path], Any], str]] = [
     (
         "10,000 open lists",
         text("a: " + "[" * 10_000),
-        "auditor.yaml:1:1003: invalid YAML: nested deeper than 64 levels",
+        ": invalid YAML: nested deeper than 64 levels",  # the column depends on the version of PyYAML
     ),
     (
         "a bomb of aliases",

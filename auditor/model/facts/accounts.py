@@ -22,7 +22,7 @@ class Deployer(Fact, frozen=True, kw_only=True):
 class ClusterAccess(Fact, frozen=True, kw_only=True):
     """A production cluster whose bindings were searched for people. The people with access are `cluster_user` facts.
 
-    Nobody else has access only if `running` is `true` and the cluster has no gap of the type `cluster_user`. Manifests
+    The list is complete only if `running` is `true` and the cluster has no gap of the type `cluster_user`. Manifests
     prove access, but not its absence. If no binding in them names a person, they have no such fact.
 
     ID: `CLUSTER`.
