@@ -139,6 +139,7 @@ def consistent_evidence(folder: Path) -> Evidence:
     """Return the evidence of a folder after asserting that it has no inconsistencies."""
     evidence = collect(folder)
     assert not list(inconsistencies(evidence))
+    assert not [gap for gap in evidence.gaps if gap.reason.startswith("Internal error while counting")]
     return evidence
 
 

@@ -19,6 +19,18 @@ def call(name):
     return {f"pay/.github/workflows/{name}.yml": {"on": {"push": {}}, "jobs": {"run": job}}}
 
 
+def test_an_internal_error_makes_only_the_number_unknown(tmp_path, monkeypatch):
+    monkeypatch.setattr("auditor.collect.resolve.services.count_people", lambda _: {}["gate"])
+
+    evidence = collect(tmp_path, workflow(WITH_SECRET))
+
+    assert evidence.job
+    assert (dict(evidence.service), reasons(evidence, "service")) == (
+        {},
+        ["Internal error while counting people (KeyError)."],
+    )
+
+
 def test_an_unknown_command_that_names_production_may_deploy(tmp_path):
     evidence = collect(tmp_path, workflow(SCRIPT))
 

@@ -14,6 +14,7 @@ line in `not_evaluated`, except for GitHub, because every path through Git depen
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Iterator
 
 from msgspec.structs import replace
@@ -30,6 +31,8 @@ __all__ = ["Audit", "resolve_services"]
 
 MAX_GAPS = 10
 """Reasons that are kept for one service."""
+
+log = logging.getLogger("auditor")
 
 
 def resolve_services(audit: Audit) -> Iterator[tuple[str, Service] | Gap]:
@@ -49,7 +52,14 @@ def _count_services(audit: Audit) -> Iterator[tuple[str, Service] | Gap]:
         if paths.at is None:
             yield from _copy_gaps(paths.unread, "service", paths.repository, lacks_github=lacks_github)
             continue
-        count = count_people(Permissions(people=people, jobs=tuple(paths.jobs), direct=tuple(paths.direct)))
+        try:
+            count = count_people(Permissions(people=people, jobs=tuple(paths.jobs), direct=tuple(paths.direct)))
+        except Exception as error:  # an internal error for one service does not stop the audit
+            log.debug("count the people of %s", paths.repository, exc_info=True)
+            reason = f"Internal error while counting people ({type(error).__name__})."
+            hint = "Run the command again with `-vv` and report the output."
+            yield Gap(kind="service", path=paths.repository, reason=reason, hint=hint)
+            continue
         # Without GitHub, reading it is the next step: no other evidence can prove that the service passes.
         unread = unhosted if count.unread and lacks_github else count.unread
         yield from _copy_gaps(unread, "service.exact", paths.repository, lacks_github=lacks_github)
