@@ -106,13 +106,13 @@ def unread(report: Report) -> dict[str, list[Cause]]:
 def describe_number(service: Service, required: int) -> str:
     """Return `1 person is enough`, `at least 2 people` or `1 or 2 people`."""
     if 0 < service.most < required:
-        return f"{count_people(service.most)} {'is' if service.most == 1 else 'are'} enough"
+        return f"{describe_people(service.most)} {'is' if service.most == 1 else 'are'} enough"
     if service.least >= required:
-        return f"at least {count_people(service.least)}"
+        return f"at least {describe_people(service.least)}"
     return describe_interval(service.least, service.most)
 
 
-def count_people(number: int) -> str:
+def describe_people(number: int) -> str:
     """Return `1 person`, `2 people`."""
     return plural(number, "person", "people")
 
@@ -121,7 +121,7 @@ def describe_interval(least: int, most: int) -> str:
     """Return `2 people`, `1 or 2 people`, `between 1 and 3 people` or `1 or more people`. `most` is 0 if no number is
     proven to be enough."""
     if least == most:
-        return count_people(most)
+        return describe_people(most)
     if not most:
         return f"{least} or more people"
     return f"{least} or {most} people" if most == least + 1 else f"between {least} and {most} people"

@@ -73,7 +73,7 @@ class Actor(NamedTuple):
 
 
 class Directory:
-    """Converts between accounts and masks. Accounts that nobody holds are in no set."""
+    """Converts between accounts and masks. Accounts without a holder are in no set."""
 
     def __init__(self, people: People) -> None:
         self._names: list[str] = []

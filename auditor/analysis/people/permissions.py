@@ -91,7 +91,7 @@ class Branch(Struct, frozen=True, kw_only=True, cache_hash=True):
     bypasses: tuple[Bypass, ...] = ()
     """A bypass list that could not be read is one entry, whose group has `unread` and no accounts."""
     unread: Unread = ()
-    """If not empty, there can be more rules: nobody can change the branch in the closed run."""
+    """If not empty, there can be more rules: the branch cannot be changed in the closed run."""
     reviews_unread: Unread = ()
     """If not empty, more reviews can be required: in the closed run, only a bypass of the approvals can change it."""
     fix: Fix | None = None
@@ -113,7 +113,7 @@ class Gate(Struct, frozen=True, kw_only=True, cache_hash=True):
     bypass: Group | None = None
     """Accounts that can start the job without the approvals."""
     unread: Unread = ()
-    """If not empty, the gate is absent in the open run, and nobody can pass it in the closed run."""
+    """If not empty, the gate is absent in the open run, and blocks the job in the closed run."""
     at: At
 
 

@@ -1,4 +1,4 @@
-"""Add the people without whom nobody could deploy after a fix."""
+"""Add people to groups that would be too small to approve a deployment after a fix."""
 
 from __future__ import annotations
 

@@ -45,7 +45,7 @@ def _is_lower(was: Service, now: Service, required: int) -> bool:
 def _describe_before(was: Service) -> str:
     if was.most:
         return services.describe_interval(was.least, was.most)
-    return f"at least {services.count_people(was.least)}" if was.least > 1 else "an unknown number of people"
+    return f"at least {services.describe_people(was.least)}" if was.least > 1 else "an unknown number of people"
 
 
 def _describe_after(now: Service) -> str:

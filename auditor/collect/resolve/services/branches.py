@@ -109,11 +109,11 @@ class Branches:
     def _find_pushers(self, identity: str, rules: list[hosting.BranchRule]) -> Group | None:
         groups = []
         for rule in (rule for rule in rules if rule.restricts_pushes):
-            nobody = self._accounts.group("an account that can push", GITHUB, [], rule.at)
+            unnamed = self._accounts.group("an account that can push", GITHUB, [], rule.at)
             if rule.pushers is None:
-                nobody = replace(nobody, unread=self._audit.gaps(identity, "branch_rule.pushers"))
+                unnamed = replace(unnamed, unread=self._audit.gaps(identity, "branch_rule.pushers"))
             actors = [self._accounts.pushing_actor(self.repository, actor, rule.at) for actor in rule.pushers or ()]
-            groups.append(self._accounts.union(actors or [nobody]))
+            groups.append(self._accounts.union(actors or [unnamed]))
         return reduce(self._accounts.intersection, groups) if groups else None
 
     def _with_bypasses(self, branch: Branch, identity: str, reviews: list[hosting.Reviews]) -> Branch:
@@ -180,9 +180,9 @@ class Branches:
         moved = {tag for rule in rules if rule.blocks_update for tag in rule.tags}
         if not (created & moved).issuperset(examples):
             return replace(tags, unread=unread)
-        nobody = self._accounts.group("an account that can create tags", GITHUB, [], rules[0].at)
-        nobody = replace(nobody, unread=self._audit.gaps(self.repository, "tag_bypass"))
-        pushers = replace(self._accounts.union([*self._list_taggers(), nobody]), name=nobody.name)
+        unnamed = self._accounts.group("an account that can create tags", GITHUB, [], rules[0].at)
+        unnamed = replace(unnamed, unread=self._audit.gaps(self.repository, "tag_bypass"))
+        pushers = replace(self._accounts.union([*self._list_taggers(), unnamed]), name=unnamed.name)
         return replace(tags, pushers=pushers, unread=unread, at=rules[0].at)
 
     def _list_taggers(self) -> Iterator[Group]:

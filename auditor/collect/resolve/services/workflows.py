@@ -32,7 +32,7 @@ class _Run(Struct, frozen=True):
     trigger: str
     needs_starter: bool = False
     by_machine: bool = False
-    """Whether no person counts as the starter, so that "Prevent self-review" excludes nobody."""
+    """Whether no person counts as the starter, so that "Prevent self-review" excludes no reviewer."""
     other_code: bool = False
     """Whether the job checks out the code of any branch or pull request."""
     needs_edit: bool = False
