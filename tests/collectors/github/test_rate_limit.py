@@ -18,6 +18,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 from auditor.cli import common
 from auditor.collectors.github import installation, scheduling
 from auditor.readers.http import rate_limits
+from auditor.readers.http.client import Client
 from auditor.readers.text import times
 from tests.cli.conftest import auditor  # noqa: F401 - a fixture
 from tests.github import compliant
@@ -31,19 +32,50 @@ LIMIT = 45
 
 
 class Clock:
-    """The clock of the client and the server. It starts at 03:00 UTC, and sleeping only moves it."""
+    """The clock of the client and the server. It starts at 03:00 UTC, and sleeping only moves it.
+
+    It moves only while no other thread sends a request. Otherwise, this request could take an hour.
+    """
 
     def __init__(self, monkeypatch):
         self.now, self.waits = time.time() // 86400 * 86400 + 3 * HOUR, []
+        self._sending, self._changed = set(), threading.Condition()
         monkeypatch.setattr(time, "time", lambda: self.now)
         monkeypatch.setattr(times, "now", lambda: times.format_time(datetime.fromtimestamp(self.now, UTC)))
         monkeypatch.setattr(rate_limits, "time", SimpleNamespace(**{**vars(time), "monotonic": time.time}))
-        monkeypatch.setattr(rate_limits, "sleep", self.sleep)
+        monkeypatch.setattr(rate_limits, "sleep", self._during(self._sleep, is_sending=False))
+        monkeypatch.setattr(
+            Client, "_request_with_retries", self._during(Client._request_with_retries, is_sending=True)
+        )
 
-    def sleep(self, seconds, _):
-        self.waits.append(seconds)
-        self.now += seconds
+    def _sleep(self, seconds, _):
+        end = self.now + seconds
+        with self._changed:
+            assert self._changed.wait_for(lambda: not self._sending, timeout=60)
+            self.waits.append(seconds)
+            self.now = max(self.now, end)
         return True
+
+    def _during(self, function, *, is_sending):
+        """Return a function that records whether the calling thread sends a request."""
+
+        def call(*arguments, **options):
+            before = self._set_sending(is_sending)
+            try:
+                return function(*arguments, **options)
+            finally:
+                self._set_sending(before)
+
+        return call
+
+    def _set_sending(self, is_sending):
+        """Return the previous state of this thread."""
+        thread = threading.get_ident()
+        with self._changed:
+            before = thread in self._sending
+            (self._sending.add if is_sending else self._sending.discard)(thread)
+            self._changed.notify_all()
+        return before
 
 
 @pytest.fixture
