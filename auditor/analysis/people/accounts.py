@@ -97,6 +97,11 @@ class Directory:
                     layer = Layer("", positions[person, system] + (undeclared_in == system), system, home)
                     positions[person, system] += 1
                 self._add(account, person, layer)
+        self._add_undeclared(people.undeclared)
+
+    def _add_undeclared(self, accounts: frozenset[Account]) -> None:
+        for account in sorted(accounts.difference(self._places)):
+            self._add(account, account, Layer("", 0, system_of(account), system_of(account)))
 
     def _add(self, account: Account, person: str, layer: Layer) -> None:
         if person not in self._bits:
@@ -109,8 +114,7 @@ class Directory:
     def known(self, accounts: frozenset[Account]) -> Accounts:
         """Return the masks of these accounts."""
         if accounts not in self._known:
-            for account in sorted(accounts.difference(self._places)):
-                self._add(account, account, Layer("", 0, system_of(account), system_of(account)))
+            self._add_undeclared(accounts)
             masks: dict[Layer, int] = {}
             for account in accounts:
                 for layer, bit in self._places[account]:

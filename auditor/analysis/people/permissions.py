@@ -33,6 +33,9 @@ class People(Struct, frozen=True, eq=False):
     only_in: Mapping[str, str] = {}
     """Name of a person -> the only system for which the person's accounts are declared. In the open run, this person
     can also have one undeclared account in each other system."""
+    undeclared: frozenset[Account] = frozenset()
+    """The other accounts of all services. With them, the people that a path names do not depend on which services were
+    counted before."""
 
 
 class Group(Struct, frozen=True, kw_only=True, cache_hash=True):

@@ -42,7 +42,7 @@ class Accounts:
         self._holders = {
             f"{system}:{name}": people for name, people in self._declared.items() if (system := _guess_system(name))
         }
-        self._unheld = set[Account]()
+        self._unheld, self._undeclared = set[Account](), set[Account]()
         self._machines = [pattern.lower() for pattern in audit.scope.machine_accounts]
         self._sets: dict[frozenset[Account], frozenset[Account]] = {}
         self._converted: dict[tuple[str, ...], frozenset[Account]] = {}
@@ -59,7 +59,13 @@ class Accounts:
             if system in {GITHUB, GOCDNEXT} and not self._is_machine(name):
                 for person in people:
                     systems.setdefault(person, set()).add(system)
-        return People(self._holders, {person: min(own) for person, own in systems.items() if len(own) == 1})
+        only_in = {person: min(own) for person, own in systems.items() if len(own) == 1}
+        return People(self._holders, only_in, frozenset(self._undeclared))
+
+    def add_people(self, people: People) -> None:
+        """Add the accounts of the groups that another process has created."""
+        self._holders.update(people.holders)
+        self._undeclared |= people.undeclared
 
     def has_unheld_account(self, group: Group) -> bool:
         """Return whether a group contains a machine account or App that no person lists."""
@@ -148,6 +154,8 @@ class Accounts:
         elif self._is_machine(name):
             self._holders[account] = frozenset()
             self._unheld.add(account)
+        else:
+            self._undeclared.add(account)
         return account
 
     def _is_machine(self, name: str) -> bool:

@@ -28,14 +28,12 @@ class Handovers:
 
     def __init__(self, audit: Audit, accounts: Accounts) -> None:
         self._audit, self._accounts = audit, accounts
-        self._repositories: dict[str, Repository] = {}
+        self._repositories = lru_cache(1024)(lambda name, at: Repository(audit, accounts, name, at, f" in {name}"))
         self._jobs = lru_cache(16)(lambda name: dict(audit.select("job", f"{name}#")))
 
     def other(self, name: str, at: At) -> Repository:
-        """Return a repository that several services can share."""
-        if name not in self._repositories:
-            self._repositories[name] = Repository(self._audit, self._accounts, name, at, f" in {name}")
-        return self._repositories[name]
+        """Return a repository that several services can share. `at`: where this service refers to it."""
+        return self._repositories(name, at)
 
     def find_review(self, item: SelectedJob) -> tuple[Gate, ...]:
         """Return the review of the pull request with which a job changes production, if it has no other changes."""
