@@ -67,10 +67,13 @@ def command(
         files_cache = None if common.setting("record") else cache  # a recording must contain all archives
         with common.Progress() as progress:
             evidence = running.collect(configuration, library, assumed, progress, probe=probe, cache=files_cache)
+            if runs is not None:
+                runs.prepare_comparison(evidence, workers.of_command())
             report = running.evaluate(evidence, library, progress, cache=cache)
             if runs is not None:
+                report_hash = storing.start_hashing(report, workers.of_command())
                 report = runs.with_earlier_runs(report, evidence, library)
-                stored = runs.try_save(report, evidence, library)
+                stored = runs.try_save(report, evidence, library, report_hash)
                 alerts.prepare(report, evidence, stored if isinstance(stored, Run) else None, configuration)
                 if any(target.format in {"html", "json"} for target in targets):
                     report = runs.with_register(report, configuration)

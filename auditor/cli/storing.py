@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from functools import partial
 from pathlib import Path
 
 import msgspec
@@ -23,6 +25,7 @@ from auditor.policy.library import Library, aliases
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.durations import parse_duration
 from auditor.readers.text.times import now, seconds_between
+from auditor.reports import json
 from auditor.runs.provenance import MAX_DELAY, describe_delay, find_timing
 from auditor.runs.store import NewRun, Store
 from auditor.runs.store import configuration as configured
@@ -30,6 +33,7 @@ from auditor.runs.store.divided import Divided
 from auditor.runs.store.objects import BUCKETS
 from auditor.runs.store.previous_run import find_previous_run
 from auditor.runs.store.pruning import prune
+from auditor.workers import Workers
 
 
 class Runs(Struct, frozen=True):
@@ -59,6 +63,12 @@ class Runs(Struct, frozen=True):
             as_of = last.as_of if last is not None else as_of
         return msgspec.structs.replace(configuration, before=find_previous_run(self.store, last, interval, as_of))
 
+    def prepare_comparison(self, evidence: Evidence, workers: Workers) -> None:
+        """Let another process divide the evidence while this one evaluates it."""
+        if self.last is not None:
+            with suppress(StoreError):  # `with_earlier_runs` reports it
+                self.divided[:] = [self.store.start_dividing(self.last, evidence, workers)]
+
     def with_earlier_runs(self, report: Report, evidence: Evidence, library: Library) -> Report:
         """Return the report with the differences from the previous run, and the daily status of each control. If
         earlier runs cannot be read, print an error and return the report without them."""
@@ -69,8 +79,9 @@ class Runs(Struct, frozen=True):
         names = Names(self.settings.renamed, lambda: aliases(library.controls))
         try:
             comparison = self._compare_with(self.last, report, evidence, library)
+            tree = next(divided.parts.tree for divided in self.divided if divided.document is report)
             report = msgspec.structs.replace(report, comparison=comparison)
-            days = past(self.store, self.store.runs(), report, parse_duration(self.settings.every), names)
+            days = past(self.store, self.store.runs(), report, parse_duration(self.settings.every), names, tree)
         except (EvidenceError, StoreError) as error:
             common.print_error(f"The report does not include earlier runs: {error}", *filter(None, [error.hint]))
             return report
@@ -95,25 +106,32 @@ class Runs(Struct, frozen=True):
         from auditor.changes.compare import Changes, Sides, compare
         from auditor.policy.former_subjects import current_ids
 
-        old_evidence, old, self.divided[:] = self.store.documents_before(previous, evidence, report)
+        old_evidence, old, self.divided[:] = self.store.documents_before(previous, evidence, report, self.divided)
         renamed = {**self.settings.renamed, **current_ids(evidence)}
         changes, policies = Changes(old_evidence, evidence, renamed), (self.store.policies(previous), library.modules)
         name = f"run {previous.number}"
         sides = Sides(old, report, name, renamed, changes, policies=policies, root=self.root, current=True)
         return msgspec.structs.replace(compare(sides), whole=True, decides=False)
 
-    def try_save(self, report: Report, evidence: Evidence, library: Library) -> Run | StoreError:
+    def try_save(
+        self, report: Report, evidence: Evidence, library: Library, report_hash: Callable[[], str] | None = None
+    ) -> Run | StoreError:
         """Save this run. Returns the error if this fails, so that the findings are still reported."""
         try:
-            return self.save(report, evidence, library, common.response_store())
+            return self.save(report, evidence, library, common.response_store(), report_hash)
         except StoreError as error:
             return StoreError(f"This run was not saved: {error}", error.hint)
 
-    def save(self, report: Report, evidence: Evidence, library: Library, answers: ResponseStore | None = None) -> Run:
+    def save(
+        self,
+        report: Report,
+        evidence: Evidence,
+        library: Library,
+        answers: ResponseStore | None = None,
+        report_hash: Callable[[], str] | None = None,
+    ) -> Run:
         """Save this run and prune old ones. The comparison with the previous run is not saved, because it can be
-        calculated from the runs."""
-        from auditor.reports import json
-
+        calculated from the runs. `report_hash`: the result of `start_hashing`."""
         differences = report.comparison.differences if report.comparison is not None else []
         alone = msgspec.structs.replace(report, comparison=None, history=None)
         run = self.store.add(
@@ -121,7 +139,7 @@ class Runs(Struct, frozen=True):
                 evidence=evidence,
                 report=alone,
                 evidence_sha256=documents.file_sha256(evidence, report.evidence_sha256),
-                report_sha256=json.sha256(alone),
+                report_sha256=report_hash() if report_hash is not None else json.sha256(alone),
                 divided=self.divided,
                 policies=library.modules,
                 configuration=self.configuration,
@@ -157,6 +175,11 @@ class Runs(Struct, frozen=True):
         if self.last is None or not any(difference.change in LOSSES for difference in differences):
             return 0
         return count_losses(differences, self.store.report(self.last, report), report, self.settings.renamed)
+
+
+def start_hashing(report: Report, workers: Workers) -> Callable[[], str]:
+    """Let another process hash a report without earlier runs. Return a function that waits for the hash."""
+    return workers.start(partial(json.sha256, report), len(report.containers))
 
 
 def _is_backdated(run: Run, interval: int) -> bool:

@@ -65,10 +65,10 @@ def collect(
         selected = [task for task in selected if not task.compares_with_git]
     settings.check_selection(configuration.resolved, library, configuration.path)
     settings.check_known(configuration, library)
-    context = _context(configuration, library, selected, as_of, progress, answers)
+    workers = workers or Workers()
+    context = _context(configuration, library, selected, as_of, progress, answers, workers)
     tasks = [task for task in selected if earlier is None or "design" in task.aspects]
 
-    workers = workers or Workers()
     reuse = None if cache is None else _open_reuse(cache, context, workers)
     try:
         context, gathered, needing_images = _read_sources(tasks, configured, context, collector_cache, workers, reuse)
@@ -86,9 +86,13 @@ def collect(
         for kind, facts in gathered.facts.items():
             facts.keep_open(steps.OPEN_JOBS if kind == "job" else steps.OPEN_FACTS)
         gathered.sources.keep_open(steps.OPEN_SOURCES)
-    context = steps.connect_sources(tasks, needing_images, context, gathered, declared=configuration.path is not None)
+    context = steps.connect_sources(
+        tasks, needing_images, context, gathered, declared=configuration.path is not None, workers=workers
+    )
     gathered.gaps = explain_missing_paths(gathered.gaps, configuration, gathered.facts["repository"])
-    document = build(msgspec.structs.replace(configuration, scope=context.scope), tasks, context, gathered, assumed)
+    document = build(
+        msgspec.structs.replace(configuration, scope=context.scope), tasks, context, gathered, assumed, workers
+    )
     return document if earlier is None else earlier.complete(document)
 
 
@@ -150,6 +154,7 @@ def _context(
     as_of: str,
     progress: Progress,
     answers: ResponseStore | None,
+    workers: Workers,
 ) -> CollectContext:
     """Return the input of the collectors."""
     root, organization = configuration.root.absolute(), configuration.scope.organization
@@ -158,7 +163,7 @@ def _context(
         root,
         as_of,
         configuration.scope,
-        places=find_repositories(root, organization, of_files) if of_files or not tasks else [],
+        places=find_repositories(root, organization, of_files, workers) if of_files or not tasks else [],
         own=repository_at(root, root, organization, named=False),
         risk_paths=settings.parameter(settings.RISK_PARAMETER, configuration.resolved, library) or [],
         rule_paths={

@@ -21,6 +21,7 @@ from auditor.model.gap import Gap
 from auditor.model.record import ORGANIZATION, container_of, is_within, prefixes
 from auditor.readers.git.checkout import find_checkout
 from auditor.readers.text.sentence import sentence
+from auditor.workers import Workers
 
 
 def build(
@@ -29,9 +30,10 @@ def build(
     context: CollectContext,
     gathered: EvidenceBuilder,
     assumed: Sequence[Assumed],
+    workers: Workers,
 ) -> Evidence:
     """Return the evidence. `assumed`: what was assumed before the collectors ran. Raises ConfigurationError."""
-    gathered.add_sources(context.ledger)
+    gathered.add_sources(context.ledger, workers, len(context.places))
     gaps = [
         *_gaps_of_named_repositories(gathered.facts, gathered.gaps, tasks, context),
         *_scope_gaps(configuration, assumed),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -13,10 +13,11 @@ from auditor.errors import ConfigurationError
 from auditor.evidence.context import RepositoryRoot
 from auditor.model.record import ORGANIZATION, SEPARATORS, is_within
 from auditor.readers.git.repository import GitInfo, git_info, git_root
+from auditor.workers import Workers
 
 
 def find_repositories(
-    root: Path, organization: str, configured: Iterable[tuple[Collector, Any]]
+    root: Path, organization: str, configured: Iterable[tuple[Collector, Any]], workers: Workers | None = None
 ) -> list[RepositoryRoot]:
     """Return the repositories that the collectors read, or the configuration's folder if there are none.
 
@@ -31,12 +32,15 @@ def find_repositories(
         folders[root.absolute()] = True
     places: dict[str, RepositoryRoot] = {}
     read = cache(git_info)  # many folders lie in one work tree
-    for folder, named in sorted(folders.items()):
-        place = repository_at(root, folder, organization, named=named, read=read)
+
+    def identify(part: Sequence[Path]) -> list[RepositoryRoot]:
+        return [repository_at(root, folder, organization, named=folders[folder], read=read) for folder in part]
+
+    for place in (workers or Workers(1)).divide(identify, sorted(folders), len(folders)):
         other = places.get(place.name)
         if other is not None:
             raise ConfigurationError(
-                f"{_relative(root, other.root)} and {_relative(root, folder)} are both checkouts of the repository {place.name}."
+                f"{_relative(root, other.root)} and {_relative(root, place.root)} are both checkouts of the repository {place.name}."
             )
         places[place.name] = place
     return list(places.values())

@@ -30,6 +30,7 @@ from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.decode import Mismatch, decode_node, did_you_mean
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.sentence import sentence
+from auditor.workers import Workers
 
 log = logging.getLogger("auditor")
 
@@ -331,9 +332,19 @@ class EvidenceBuilder(Struct):
                 facts.discard(item[0])
                 facts.add(*item)
 
-    def add_sources(self, ledger: SourceLedger) -> None:
-        """Add the recorded sources, with the lines that facts refer to."""
-        self.merge_sources(ledger.excerpts())
+    def add_sources(self, ledger: SourceLedger, workers: Workers | None = None, repositories: int = 0) -> None:
+        """Add the recorded sources, with the lines that facts refer to. `repositories`: the size of the audit."""
+        new = sorted(identity for identity in ledger.sources if identity not in self.sources)
+        self.merge_sources(ledger.excerpts(ledger.sources.keys() - new))
+
+        def pack(identities: Sequence[str]) -> list[PackedRecords[Source]]:
+            part = self.sources.separate(len(identities) / len(new))
+            for identity, source in ledger.excerpts(identities):
+                part.add(identity, source)
+            return [part]
+
+        for part in (workers or Workers(1)).divide(pack, new, repositories):
+            self.sources.join(part)
 
     def merge_sources(self, sources: Iterable[tuple[str, Source]]) -> None:
         """Add sources by ID. An existing one gets the additional lines."""

@@ -17,6 +17,7 @@ from auditor.evidence.context import CollectContext
 from auditor.model.evidence import KINDS, is_from_github
 from auditor.model.gap import Gap
 from auditor.model.record import prefixes
+from auditor.workers import Workers
 
 OPEN_JOBS = 64 * 1024 * 1024
 """Bytes of jobs that stay decompressed in an audit with a cache. It reads them seven times, and does little else."""
@@ -68,6 +69,7 @@ def connect_sources(
     gathered: EvidenceBuilder,
     *,
     declared: bool,
+    workers: Workers,
 ) -> CollectContext:
     """Connect the facts of all sources. Run the collectors `needing_images` as soon as the images in production are
     known, and return the context with these images. `declared`: the scope is configured and not assumed."""
@@ -77,7 +79,7 @@ def connect_sources(
     if needing_images:
         context = with_attestation_sources(with_production_images(context, gathered), tasks)
         run_collectors(needing_images, context, gathered)
-    resolve_references(context, gathered, declared=declared)
+    resolve_references(context, gathered, declared=declared, workers=workers)
     return context
 
 
@@ -110,7 +112,7 @@ def with_attestation_sources(context: CollectContext, tasks: Sequence[Task]) -> 
     return msgspec.structs.replace(context, attestation_sources=sources)
 
 
-def resolve_references(context: CollectContext, gathered: EvidenceBuilder, *, declared: bool) -> None:
+def resolve_references(context: CollectContext, gathered: EvidenceBuilder, *, declared: bool, workers: Workers) -> None:
     """Connect analyses with their templates, and cloud trust policies with pipelines and branches. `declared`: the
     scope is configured and not assumed."""
     facts, containers = gathered.facts, {*context.by_name, *gathered.hosted_repositories}
@@ -138,10 +140,12 @@ def resolve_references(context: CollectContext, gathered: EvidenceBuilder, *, de
     gathered.replace_facts(resolve.resolve_unprotected_branches(facts, list(gathered.gaps), context.scope, containers))
     if not declared or any(assumption.what == "scope.production.namespaces" for assumption in gathered.assumed):
         gathered.replace_facts(resolve.mark_uncertain_scope(facts, list(gathered.gaps), context.scope))
-    resolve_services(context, gathered, hosting)
+    resolve_services(context, gathered, hosting, workers)
 
 
-def resolve_services(context: CollectContext, gathered: EvidenceBuilder, hosting: resolve.Hosting) -> None:
+def resolve_services(
+    context: CollectContext, gathered: EvidenceBuilder, hosting: resolve.Hosting, workers: Workers
+) -> None:
     """Count the people that a change to production needs. This replaces the services of an earlier audit."""
     for identity in list(gathered.facts["service"]):
         gathered.facts["service"].discard(identity)
@@ -150,7 +154,7 @@ def resolve_services(context: CollectContext, gathered: EvidenceBuilder, hosting
     names.update(identity.partition("#")[0] for identity in gathered.facts["job"])
     repositories = resolve.AuditedRepositories(context, hosting, gathered.sources)
     audit = resolve.Audit(gathered.facts, gathered.live, gathered.gaps, repositories, names)
-    gathered.replace_facts(resolve.resolve_services(audit))
+    gathered.replace_facts(resolve.resolve_services(audit, workers))
 
 
 def _has_workflows(gathered: EvidenceBuilder) -> bool:

@@ -69,8 +69,16 @@ def encode(evidence: Evidence) -> bytes:
     return b"".join(pieces(evidence))
 
 
-def sha256(evidence: Evidence) -> str:
-    """Return the hash of the canonical JSON without the final line feed."""
+def sha256(evidence: Evidence, known: tuple[str, str] | None = None) -> str:
+    """Return the hash of the canonical JSON without the final line feed. `known`: the result of `hashes`."""
+    content_hash, file_hash = known or hashes(evidence)
+    _FILE_HASH.clear()
+    _FILE_HASH[content_hash] = file_hash
+    return content_hash
+
+
+def hashes(evidence: Evidence) -> tuple[str, str]:
+    """Return the hash of the canonical JSON without the final line feed, and with it."""
     digest, last = hashlib.sha256(), b""
     for piece in pieces(evidence):
         digest.update(last)
@@ -78,9 +86,7 @@ def sha256(evidence: Evidence) -> str:
     digest.update(last.removesuffix(b"\n"))
     content_hash = digest.hexdigest()
     digest.update(b"\n")
-    _FILE_HASH.clear()
-    _FILE_HASH[content_hash] = digest.hexdigest()
-    return content_hash
+    return content_hash, digest.hexdigest()
 
 
 def file_sha256(evidence: Evidence, content_hash: str) -> str:

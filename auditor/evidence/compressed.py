@@ -80,6 +80,12 @@ class PackedRecords(Mapping[str, R]):
         the records that are added later."""
         self._room = size
 
+    def separate(self, share: float) -> PackedRecords[R]:
+        """Return an empty mapping to `join` later. It keeps this share of the size in `keep_open` decompressed."""
+        part = PackedRecords(self._kind)
+        part.keep_open(int(self._room * share))
+        return part
+
     def add(self, identity: str, record: R) -> None:
         """Add a record. Its ID must be new."""
         identity = escape_undecodable(identity)

@@ -70,6 +70,11 @@ def earlier_report(tree: Tree, head: Mapping[str, Any], read: Read, newer: Repor
     )
 
 
+def results_by_part(report: Report, tree: Tree) -> dict[str, list[Result]]:
+    """Return the results of a report by the hash of the part that contains them. `tree`: from `divide`."""
+    return {tree.pieces[name]: results for name, results in _split(tree, "results", report.results).items()}
+
+
 class _Parts:
     """The parts of a stored document, compared with those of a newer one."""
 
@@ -96,16 +101,22 @@ class _Parts:
 
     def merge(self, field: str, changed: Sequence[T], newer: Sequence[T]) -> list[T]:
         """Return a list of the stored document, from its entries in `self.changed` and the list of the newer one."""
-        by_part: dict[str, list[T]] = {}
-        start = 0
-        for name, count in _runs(self._newer, field):
-            by_part.setdefault(name, []).extend(newer[start : start + count])
-            start += count
+        by_part = _split(self._newer, field, newer)
         shared, own = {name: iter(by_part[name]) for name in self._same & by_part.keys()}, iter(changed)
         merged: list[T] = []
         for name, count in _runs(self._tree, field):
             merged.extend(islice(shared.get(name, own), count))
         return merged
+
+
+def _split(tree: Tree, field: str, entries: Sequence[T]) -> dict[str, list[T]]:
+    """Return the entries of a list by their container."""
+    by_part: dict[str, list[T]] = {}
+    start = 0
+    for name, count in _runs(tree, field):
+        by_part.setdefault(name, []).extend(entries[start : start + count])
+        start += count
+    return by_part
 
 
 def _runs(tree: Tree, field: str) -> Iterator[tuple[str, int]]:

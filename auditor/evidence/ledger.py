@@ -108,14 +108,15 @@ class SourceLedger(Struct):
             if at.line > 0:
                 self._quoted_lines.setdefault(at.source, array("Q")).append(at.line)
 
-    def excerpts(self) -> Iterator[tuple[str, Source]]:
-        """Yield each source by ID, with its quoted lines and the lines around them. Secrets are redacted."""
-        for identity, source in sorted(self.sources.items()):
-            quoted, packed = self._quoted_lines.get(identity), self._texts.get(identity)
+    def excerpts(self, identities: Iterable[str] | None = None) -> Iterator[tuple[str, Source]]:
+        """Yield these sources (default: all) by ID, with their quoted lines and the lines around them. Secrets are
+        redacted."""
+        for identity in sorted(self.sources if identities is None else identities):
+            source, quoted, packed = self.sources[identity], self._quoted_lines.get(identity), self._texts.get(identity)
             data = zlib.decompress(packed) if quoted and packed is not None else None
             if quoted and data is None and (earlier := self._excerpts.get(identity)):
                 lines = {number: line for excerpt in earlier for number, line in excerpt.source.lines.items()}
-                source = msgspec.structs.replace(source, lines=lines)  # noqa: PLW2901
+                source = msgspec.structs.replace(source, lines=lines)
                 if set(quoted).difference(*(excerpt.quoted for excerpt in earlier)):
                     data = self._read_again(source)  # another collector refers to further lines
             if not quoted or data is None:

@@ -64,8 +64,9 @@ def report(
     engine: dict[str, str],
     policies_sha256: str,
     no_production: MissingProduction | None = None,
+    evidence_hashes: tuple[str, str] | None = None,
 ) -> Report:
-    """Return the report of an evaluation."""
+    """Return the report of an evaluation. `evidence_hashes`: the result of `evidence.hashes`, if it is known."""
     configuration = evidence.configuration
     sources = {identity: _line(evidence.sources[identity]) for identity in sorted(evidence.sources)}
     ci_systems = ci_examples.used_ci_systems(sources.values())
@@ -92,7 +93,7 @@ def report(
             period=evidence.period,
             checkout=evidence.checkout,
             world=evidence.world,
-            evidence_sha256=documents.sha256(evidence),
+            evidence_sha256=documents.sha256(evidence, evidence_hashes),
             policies_sha256=policies_sha256,
             configuration_sha256=hashlib.sha256(encode(_configuration(evidence))).hexdigest(),
             organization=evidence.scope.organization,

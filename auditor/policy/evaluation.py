@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 from typing import TYPE_CHECKING, Self
 
 import msgspec
 
+from auditor.evidence import hashes
 from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
@@ -86,8 +88,9 @@ def evaluate(
             )
     parameters = resolve(library.controls, evidence.configuration.controls.parameters)
     data = msgspec.json.encode({"parameters": parameters}, order="sorted")
-    rego, policies = loaded.load(engine, library, data)
     workers = workers or Workers()
+    evidence_hashes = workers.start(partial(hashes, evidence), len(evidence.containers))  # before the engine's threads
+    rego, policies = loaded.load(engine, library, data)
     jobs = jobs or workers.jobs_for(len(evidence.containers), CONTAINERS_PER_PROCESS)
     if workers.scheduler:
         from auditor.policy.engine.remote import RemotePolicies
@@ -117,6 +120,7 @@ def evaluate(
         engine=rego.identity(),
         policies_sha256=library.sha256,
         no_production=missing,
+        evidence_hashes=evidence_hashes(),
     )
     names, former = aliases(library.controls), FormerSubjects(evidence)
     baseline = [

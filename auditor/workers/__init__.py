@@ -4,12 +4,15 @@
         for result in workers.map(function, shared, items): ...
 
 Both kinds are a `concurrent.futures.Executor`. Tasks can run more than once, and must not contain credentials.
+
+`Workers.start` and `Workers.divide` use copies of the main process instead, for work on the whole evidence.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager
+from functools import partial
 from typing import TYPE_CHECKING, Any, Protocol, Self, TypeVar
 
 from auditor.workers.limits import usable_jobs
@@ -23,6 +26,8 @@ B = TypeVar("B")
 
 TASKS_PER_JOB = 3
 """Unfinished tasks for each process, so that it does not wait for the next one."""
+REPOSITORIES_PER_FORK = 100
+"""Repositories from which on it takes less time to copy the main process than it saves."""
 
 
 class Pool(Protocol):
@@ -87,6 +92,30 @@ class Workers:
 
         pool = self._start(jobs)
         return run_in_order(pool, function, shared, items, TASKS_PER_JOB * pool.jobs)
+
+    def start(self, function: Callable[[], B], repositories: int) -> Callable[[], B]:
+        """Start `function` in a copy of this process, and return a function that waits for its value. Call that once.
+
+        `function` must have no effects and use no connections, because it can also run later in this process.
+        `repositories`: the size of the audit.
+        """
+        if self._count_forks(repositories) == 1:
+            return function
+        from auditor.workers.forks import Fork
+
+        return Fork(function).result
+
+    def divide(self, function: Callable[[Sequence[A]], list[B]], items: Sequence[A], repositories: int) -> list[B]:
+        """Call `function` for consecutive parts of the items, as in `start`. Return its values in one list."""
+        size = max(1, -(-len(items) // self._count_forks(repositories)))
+        parts = [partial(function, items[start : start + size]) for start in range(0, len(items), size)]
+        others = [self.start(part, repositories) for part in parts[1:]]
+        results: list[Callable[[], list[B]]] = [*parts[:1], *others]
+        return [value for result in results for value in result()]
+
+    def _count_forks(self, repositories: int) -> int:
+        """Return the number of processes, including this one. The client of a scheduler has threads, so it is 1 then."""
+        return 1 if self.scheduler else self.jobs_for(repositories, REPOSITORIES_PER_FORK)
 
     def _start(self, jobs: int = 0) -> Pool:
         if self._pool is None and self.scheduler:

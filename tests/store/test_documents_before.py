@@ -61,7 +61,7 @@ def test_unchanged_repositories_are_not_read(tmp_path, demo, monkeypatch):
     monkeypatch.setattr(store, "contents", lambda month, names: read.extend(names) or original(month, names))
     *_, divided = store.documents_before(run, evidence, auditing.judge(evidence))
     assert read
-    assert not {parts.tree.pieces["my-org/shop"] for parts in divided} & set(read)
+    assert not {one.parts.tree.pieces["my-org/shop"] for one in divided} & set(read)
 
 
 @pytest.mark.parametrize(("written_at", "divisions"), [(LATER, 0), ("2026-12-01T00:00:00Z", 2)])

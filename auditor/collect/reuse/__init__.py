@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import functools
 import logging
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import Any
 
@@ -24,7 +24,7 @@ from auditor.collect import parallel, unread_files
 from auditor.collect.document import repository_folders
 from auditor.collect.reuse import file_access
 from auditor.collect.reuse.entries import Entries, Entry
-from auditor.collect.reuse.outcomes import Folder, Input, Outcomes
+from auditor.collect.reuse.outcomes import Folder, Outcomes
 from auditor.collect.reuse.recording import Inputs, Recording
 from auditor.collect.runner import EvidenceBuilder, Task
 from auditor.errors import WorkerError
@@ -33,7 +33,6 @@ from auditor.evidence.reuse import RunCache
 from auditor.workers import Workers
 
 log = logging.getLogger("auditor")
-_Outcome = Callable[[Input], object]
 
 
 class _Work(Struct, frozen=True):
@@ -49,8 +48,8 @@ class _Part(Struct):
     """"" if the part does not belong to one repository."""
     work: _Work
     key: bytes
-    entry: Entry | None
-    is_reused: bool
+    entry: Entry | None = None
+    is_reused: bool = False
 
 
 class Reuse:
@@ -73,18 +72,21 @@ class Reuse:
     def read(self, tasks: list[Task], context: CollectContext, gathered: EvidenceBuilder) -> None:
         """Run collectors in order, and list the files that none of them reads. Raises ConfigurationError."""
         early = parallel.independent_tasks(tasks, context)
-        outcomes = Outcomes(context, self.folder).cached()  # the parts of a repository share many inputs
-        parts = {id(task): self._parts(task, context, outcomes) for task in early}
-        unread = self._unread_parts(context, outcomes)
-        del outcomes
-        self._read_on_workers([*(part for some in parts.values() for part in some), *unread], early, context)
+        parts = {id(task): self._parts(task, context) for task in early}
+        checkouts = unread_files.list_checkouts(context, repository_folders(context))
+        unread = [self._part("", _Work("", checkout)) for checkout in checkouts]
+        independent = [*(part for some in parts.values() for part in some), *unread]
+        self._find_unchanged(independent, context)
+        self._read_on_workers(independent, early, context)
+        del independent
         for task in tasks:
             context.progress(task.name)
             if task.reads_server:
                 gathered.run(task, context)
                 continue
             prepared = gathered.prepare(task, context)
-            own = parts.pop(id(task), None) or self._parts(task, prepared, Outcomes(prepared, self.folder).of)
+            if not (own := parts.pop(id(task), None)):
+                self._find_unchanged(own := self._parts(task, prepared), prepared)
             self._add(task, own, prepared, gathered)
         for part in unread:
             if (entry := self._entry(part, context)) is not None:
@@ -106,20 +108,25 @@ class Reuse:
         reused, total = sum(self.repositories.values()), len(self.repositories)
         return f"Reused {reused:,} of {total:,} {'repository' if total == 1 else 'repositories'}." if reused else ""
 
-    def _parts(self, task: Task, context: CollectContext, outcomes: _Outcome) -> list[_Part]:
-        return [self._find(name, _Work(task.name, part.options), outcomes) for name, part in task.divide(context)]
+    def _parts(self, task: Task, context: CollectContext) -> list[_Part]:
+        return [self._part(name, _Work(task.name, part.options)) for name, part in task.divide(context)]
 
-    def _unread_parts(self, context: CollectContext, outcomes: _Outcome) -> list[_Part]:
-        checkouts = unread_files.list_checkouts(context, repository_folders(context))
-        return [self._find("", _Work("", checkout), outcomes) for checkout in checkouts]
+    def _part(self, repository: str, work: _Work) -> _Part:
+        return _Part(repository, work, self.entries.key(work))
 
-    def _find(self, repository: str, work: _Work, outcomes: _Outcome) -> _Part:
-        """Return a part, with its entry if its inputs are unchanged."""
-        key = self.entries.key(work)
-        entry = self.entries.find(key)
-        if entry is None or entry.inputs is None or not entry.inputs.is_current(outcomes, self.folder):
-            return _Part(repository, work, key, None, is_reused=False)
-        return _Part(repository, work, key, entry, is_reused=True)
+    def _find_unchanged(self, parts: list[_Part], context: CollectContext) -> None:
+        """Give each part whose inputs are unchanged its entry."""
+        outcomes = Outcomes(context, self.folder).cached()
+
+        def check(some: Sequence[_Part]) -> list[bool]:
+            recorded = (self.entries.find_inputs(part.key) for part in some)
+            return [inputs is not None and inputs.is_current(outcomes, self.folder) for inputs in recorded]
+
+        known = [part for part in parts if part.key in self.entries]
+        known.sort(key=lambda part: part.repository)  # the parts of a repository share many inputs
+        for part, is_current in zip(known, self._workers.divide(check, known, len(self._names)), strict=True):
+            part.entry = self.entries.find(part.key) if is_current else None
+            part.is_reused = part.entry is not None
 
     def _read_on_workers(self, parts: list[_Part], tasks: list[Task], context: CollectContext) -> None:
         """Read the changed parts, if there are enough for other processes. Those that fail remain unread."""

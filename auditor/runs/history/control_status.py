@@ -12,6 +12,7 @@ from msgspec import Struct
 from auditor.evidence.chunks import hash_content
 from auditor.model.control import STATUSES, Status
 from auditor.model.history import State
+from auditor.model.report import Result
 from auditor.runs.history.reading import RunEntry
 from auditor.runs.store import Store
 
@@ -32,9 +33,17 @@ _RESULTS = msgspec.json.Decoder(list[_Result])
 
 
 def control_states(
-    store: Store, all_entries: Sequence[RunEntry], aliases: Mapping[str, str]
+    store: Store,
+    all_entries: Sequence[RunEntry],
+    aliases: Mapping[str, str],
+    known: Mapping[str, Sequence[Result]] | None = None,
 ) -> dict[str, StateChanges]:
-    """Return the state changes of each control. Raises StoreError."""
+    """Return the state changes of each control. `known`: hash of a content -> its results, so that it need not be read.
+    Raises StoreError."""
+
+    def count(results: Sequence[Result | _Result]) -> Counter[tuple[str, Status]]:
+        return Counter([(aliases.get(result.control, result.control), result.status) for result in results])
+
     changes: dict[str, StateChanges] = defaultdict(list)
     counts: dict[str, Counter[Status]] = defaultdict(Counter)
     pieces: dict[str, Counter[tuple[str, Status]]] = {}
@@ -47,21 +56,19 @@ def control_states(
         runs = [set((entry.pieces or {}).values()) for entry in entries]
         needed = set().union(*runs)
         pieces = {name: piece for name, piece in pieces.items() if name in needed or name in previous_names}
+        pieces |= {name: count(known[name]) for name in needed - pieces.keys() if known and name in known}
         missing = sorted(needed - pieces.keys())
         for name, data in zip(missing, store.contents(month, missing), strict=True):
             results = msgspec.json.decode(data, type=_Piece).results
             if (digest := hash_content(bytes(results))) not in by_results:
-                decoded = _RESULTS.decode(results)
-                by_results[digest] = Counter(
-                    (aliases.get(result.control, result.control), result.status) for result in decoded
-                )
+                by_results[digest] = count(_RESULTS.decode(results))
             pieces[name] = by_results[digest]
         for current_names in runs:
             changed_controls = set()
             for names, sign in ((previous_names - current_names, -1), (current_names - previous_names, 1)):
                 for name in names:
-                    for (control, status), count in pieces[name].items():
-                        counts[control][status] += sign * count
+                    for (control, status), amount in pieces[name].items():
+                        counts[control][status] += sign * amount
                         changed_controls.add(control)
             for control in changed_controls:
                 state: State = next((status for status in STATUSES if counts[control][status]), "not asked")

@@ -43,6 +43,7 @@ from auditor.readers.text.times import now
 from auditor.runs.store import answers, bucket_errors, contents, objects, origin
 from auditor.runs.store.contents import CONTENTS as CONTENTS
 from auditor.runs.store.divided import Divided
+from auditor.workers import Workers
 
 D = TypeVar("D", Evidence, Report)
 
@@ -214,7 +215,7 @@ class Store:
         writing = contents.ContentWriter(self.objects, self._contents_month(moment))
         documents = []
         for document, digest in ((new.evidence, new.evidence_sha256), (report, new.report_sha256)):
-            parts = next((parts for parts in new.divided if parts.is_of(document)), None)
+            parts = next((divided.parts for divided in new.divided if divided.is_of(document)), None)
             if parts is not None and writing.add_compressed(parts.contents):
                 tree, head = parts.tree_name, parts.head
             else:
@@ -283,15 +284,24 @@ class Store:
         """
         return self._join_document(run, run.report, partial(join_report, beside=beside), REPORT_VERSION)
 
-    def documents_before(self, run: Run, evidence: Evidence, report: Report) -> tuple[Evidence, Report, list[Divided]]:
+    def start_dividing(self, run: Run, evidence: Evidence, workers: Workers) -> Divided:
+        """Start to divide newer evidence for `documents_before`. Raises StoreError."""
+        try:
+            return Divided(evidence, self._tree(run, run.evidence), workers)
+        except msgspec.MsgspecError as error:
+            raise self._unreadable(run, error) from None
+
+    def documents_before(
+        self, run: Run, evidence: Evidence, report: Report, started: Sequence[Divided] = ()
+    ) -> tuple[Evidence, Report, list[Divided]]:
         """Return the evidence and the report of a run, and the parts of the newer documents for `NewRun.divided`. Only
         the parts that differ from the newer documents are read. Raises StoreError."""
         divided: list[Divided] = []
 
         def join(earlier: Callable[..., D], newer: D, tree: Tree, head: Mapping[str, Any], read: Read) -> D:
-            parts = Divided(newer, {*tree.pieces.values(), *tree.members.values()})
-            divided.append(parts)
-            return earlier(tree, head, partial(parts.read, read), newer, parts.tree)
+            own = next((other for other in started if other.is_of(newer)), None) or Divided(newer, tree)
+            divided.append(own)
+            return earlier(tree, head, partial(own.read, read), newer, own.parts.tree)
 
         old_report = self._join_document(run, run.report, partial(join, earlier_report, report), REPORT_VERSION)
         old_evidence = self._join_document(run, run.evidence, partial(join, earlier_evidence, evidence), SCHEMA_VERSION)
@@ -300,13 +310,15 @@ class Store:
     def _join_document(self, run: Run, stored: Document, join: Callable[..., D], version: str) -> D:
         """Assemble a document from its parts."""
         try:
-            tree = msgspec.json.decode(self.content(run.month, stored.tree), type=Tree)
-            document = join(tree, stored.head, lambda names: self.contents(run.month, names))
+            document = join(self._tree(run, stored), stored.head, lambda names: self.contents(run.month, names))
             if document.schema_version != version:
                 raise msgspec.ValidationError(f"its schema_version is {document.schema_version}, not {version}")
             return document
         except msgspec.MsgspecError as error:
             raise self._unreadable(run, error) from None
+
+    def _tree(self, run: Run, stored: Document) -> Tree:
+        return msgspec.json.decode(self.content(run.month, stored.tree), type=Tree)
 
     def _unreadable(self, run: Run, error: msgspec.MsgspecError) -> StoreError:
         """Return the error for an unchanged content that this version cannot decode."""

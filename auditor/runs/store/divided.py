@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import zlib
 from collections.abc import Collection, Iterable, Iterator
-from typing import Any
+from functools import cached_property, partial
+from typing import Any, NamedTuple
 
 import msgspec
 
@@ -12,26 +13,31 @@ from auditor.evidence.chunks import Read, divide, hash_content
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.model.run import Tree
+from auditor.workers import Workers
+
+
+class Parts(NamedTuple):
+    """The result of `divide`."""
+
+    contents: dict[str, bytes | None]
+    """Hash -> compressed content, None if the previous run has the same one."""
+    tree_name: str
+    tree: Tree
+    head: dict[str, Any]
 
 
 class Divided:
-    """The parts of evidence or of a report. `stored`: hashes of the contents that need not be kept in memory."""
+    """Evidence or a report with its parts. `previous`: the same document in the previous run. With `workers`, another
+    process can divide it until `parts` is used."""
 
-    def __init__(self, document: Evidence | Report, stored: Collection[str]) -> None:
+    def __init__(self, document: Evidence | Report, previous: Tree, workers: Workers | None = None) -> None:
         self.document = document
-        self.contents: dict[str, bytes | None] = {}
-        """Hash -> compressed content, None if it is in `stored`."""
-        last = b""
+        work = partial(_divide, document, {*previous.pieces.values(), *previous.members.values()})
+        self._result = work if workers is None else workers.start(work, len(document.containers))
 
-        def keep(data: bytes) -> str:
-            nonlocal last
-            last, name = data, hash_content(data)
-            self.contents[name] = None if name in stored else zlib.compress(data)
-            return name
-
-        self.head: dict[str, Any]
-        self.tree_name, self.head = divide(document, keep)
-        self.tree = msgspec.json.decode(last, type=Tree)
+    @cached_property
+    def parts(self) -> Parts:
+        return self._result()
 
     def is_of(self, document: Evidence | Report) -> bool:
         """Return whether these are the parts of a document."""
@@ -39,7 +45,21 @@ class Divided:
 
     def read(self, read_stored: Read, names: Iterable[str]) -> Iterator[bytes]:
         """Yield contents by their hashes. `read_stored` returns those that are not in memory."""
-        wanted = [(name, self.contents.get(name)) for name in names]
+        wanted = [(name, self.parts.contents.get(name)) for name in names]
         stored = iter(read_stored([name for name, data in wanted if data is None]))
         for _, data in wanted:
             yield next(stored) if data is None else zlib.decompress(data)
+
+
+def _divide(document: Evidence | Report, stored: Collection[str]) -> Parts:
+    contents: dict[str, bytes | None] = {}
+    last = b""
+
+    def keep(data: bytes) -> str:
+        nonlocal last
+        last, name = data, hash_content(data)
+        contents[name] = None if name in stored else zlib.compress(data)
+        return name
+
+    tree_name, head = divide(document, keep)
+    return Parts(contents, tree_name, msgspec.json.decode(last, type=Tree), head)

@@ -15,17 +15,19 @@ line in `not_evaluated`, except for GitHub, because every path through Git depen
 from __future__ import annotations
 
 import logging
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace
 
 from auditor.analysis.people import count_people
-from auditor.analysis.people.permissions import Permissions, Unread
+from auditor.analysis.people.permissions import People, Permissions, Unread
 from auditor.collect.resolve.services.audit import Audit
 from auditor.collect.resolve.services.paths import PathFinder
+from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.model.facts.services import ProductionPath, Service
 from auditor.model.gap import Gap
 from auditor.model.place import At
+from auditor.workers import Workers
 
 __all__ = ["Audit", "resolve_services"]
 
@@ -35,49 +37,63 @@ MAX_GAPS = 10
 log = logging.getLogger("auditor")
 
 
-def resolve_services(audit: Audit) -> Iterator[tuple[str, Service] | Gap]:
+def resolve_services(audit: Audit, workers: Workers | None = None) -> Iterator[tuple[str, Service] | Gap]:
     """Yield a fact for each repository that changes production, and a gap for each one that may do so. Without
     GitHub, no other evidence could prove that a service passes, so the gaps do not affect the exit code."""
-    for item in _count_services(audit):
+    for item in _count_services(audit, workers or Workers(1)):
         yield replace(item, unconfigured=True) if isinstance(item, Gap) and not audit.hosting.hosted else item
 
 
-def _count_services(audit: Audit) -> Iterator[tuple[str, Service] | Gap]:
-    finder = PathFinder(audit)
-    services = [finder.find(repository) for repository in audit.repositories_in_scope()]
+def _count_services(audit: Audit, workers: Workers) -> Iterator[tuple[str, Service] | Gap]:
+    finder, names = PathFinder(audit), audit.repositories_in_scope()
+
+    def find(part: Sequence[str]) -> list[tuple[list[ServicePaths], People]]:
+        return [([finder.find(name) for name in part], finder.accounts.people())]
+
+    services: list[ServicePaths] = []
+    for part, own_people in workers.divide(find, names, len(names)):
+        services += part
+        finder.accounts.add_people(own_people)
     people = finder.accounts.people()  # it is complete only after all groups were created
-    for paths in services:
-        unhosted = audit.explain_unhosted(paths.repository)
-        lacks_github = any(gap.unconfigured for gap in unhosted)
-        if paths.at is None:
-            yield from _copy_gaps(paths.unread, "service", paths.repository, lacks_github=lacks_github)
-            continue
-        try:
-            count = count_people(Permissions(people=people, jobs=tuple(paths.jobs), direct=tuple(paths.direct)))
-        except Exception as error:  # an internal error for one service does not stop the audit
-            log.debug("count the people of %s", paths.repository, exc_info=True)
-            reason = f"Internal error while counting people ({type(error).__name__})."
-            hint = "Run the command again with `-vv` and report the output."
-            yield Gap(kind="service", path=paths.repository, reason=reason, hint=hint)
-            continue
-        # Without GitHub, reading it is the next step: no other evidence can prove that the service passes.
-        unread = unhosted if count.unread and lacks_github else count.unread
-        yield from _copy_gaps(unread, "service.exact", paths.repository, lacks_github=lacks_github)
-        yield (
-            paths.repository,
-            Service(
-                at=paths.at,
-                least=count.least,
-                most=count.most,
-                exact=None if count.unread else True,
-                paths=[_locate_steps(path, paths.at) for path in count.paths],
-                fixes=count.fixes,
-                not_evaluated=sorted(paths.not_evaluated.union(paths.gate_limits if count.least > 1 else ())),
-                administrators=paths.administrators,
-            ),
-        )
+
+    def count(part: Sequence[ServicePaths]) -> list[tuple[str, Service] | Gap]:
+        return [item for paths in part for item in _count_service(audit, people, paths)]
+
+    yield from workers.divide(count, services, len(services))
     for gap in audit.gaps_outside_repositories("job"):
         yield from _copy_gaps((gap,), "service", gap.path)
+
+
+def _count_service(audit: Audit, people: People, paths: ServicePaths) -> Iterator[tuple[str, Service] | Gap]:
+    unhosted = audit.explain_unhosted(paths.repository)
+    lacks_github = any(gap.unconfigured for gap in unhosted)
+    if paths.at is None:
+        yield from _copy_gaps(paths.unread, "service", paths.repository, lacks_github=lacks_github)
+        return
+    try:
+        count = count_people(Permissions(people=people, jobs=tuple(paths.jobs), direct=tuple(paths.direct)))
+    except Exception as error:  # an internal error for one service does not stop the audit
+        log.debug("count the people of %s", paths.repository, exc_info=True)
+        reason = f"Internal error while counting people ({type(error).__name__})."
+        hint = "Run the command again with `-vv` and report the output."
+        yield Gap(kind="service", path=paths.repository, reason=reason, hint=hint)
+        return
+    # Without GitHub, reading it is the next step: no other evidence can prove that the service passes.
+    unread = unhosted if count.unread and lacks_github else count.unread
+    yield from _copy_gaps(unread, "service.exact", paths.repository, lacks_github=lacks_github)
+    yield (
+        paths.repository,
+        Service(
+            at=paths.at,
+            least=count.least,
+            most=count.most,
+            exact=None if count.unread else True,
+            paths=[_locate_steps(path, paths.at) for path in count.paths],
+            fixes=count.fixes,
+            not_evaluated=sorted(paths.not_evaluated.union(paths.gate_limits if count.least > 1 else ())),
+            administrators=paths.administrators,
+        ),
+    )
 
 
 def _locate_steps(path: ProductionPath, service: At) -> ProductionPath:

@@ -1,0 +1,119 @@
+"""Copies of the main process: their results are those of one process, also if they fail."""
+
+import os
+import signal
+import sys
+import threading
+import time
+
+import psutil
+import pytest
+
+from auditor import evidence, workers
+from auditor.runs.store import Store
+from auditor.workers import Workers, forks
+from tests import auditing, bench_organization
+from tests.services import cases, organization
+
+pytestmark = [
+    pytest.mark.skipif(sys.platform != "linux", reason="other systems use one process"),
+    pytest.mark.filterwarnings("ignore:.*use of fork:DeprecationWarning"),
+]
+
+
+@pytest.fixture
+def copies(monkeypatch):
+    """Use a copy for each repository, although pytest has threads. Return the process IDs of the copies."""
+    started, fork = [], os.fork
+    monkeypatch.setattr(workers, "REPOSITORIES_PER_FORK", 1)
+    monkeypatch.setattr(forks, "_has_one_thread", lambda: True)
+    monkeypatch.setattr(os, "fork", lambda: started.append(fork()) or started[-1])
+    return started
+
+
+def test_parts_run_in_other_processes_and_keep_their_order(copies):
+    values = Workers(3).divide(lambda part: [(item, os.getpid()) for item in part], range(8), 8)
+    assert [item for item, _ in values] == list(range(8))
+    assert list(dict.fromkeys(process for _, process in values)) == [os.getpid(), *copies]
+    assert len(copies) == 2
+    assert not any(map(psutil.pid_exists, copies))
+
+
+@pytest.mark.parametrize("failure", ["killed", "error", "no pickle"])
+def test_a_failed_copy_loses_nothing(copies, failure):
+    main = os.getpid()
+
+    def compute():
+        if os.getpid() == main:
+            return "value"
+        if failure == "killed":
+            os.kill(os.getpid(), signal.SIGKILL)
+        return 1 / 0 if failure == "error" else compute
+
+    assert Workers(2).start(compute, 2)() == "value"
+    assert len(copies) == 1
+
+
+def test_an_error_is_raised_once_and_ends_the_other_copies(copies, capfd):
+    def compute(part):
+        return [time.sleep(600) if 2 in part else 1 / part[0]]
+
+    with pytest.raises(ZeroDivisionError):
+        Workers(3).divide(compute, [1, 0, 2], 3)
+    assert len(copies) == 2
+    assert not any(map(psutil.pid_exists, copies))
+    assert capfd.readouterr() == ("", "")
+
+
+@pytest.mark.parametrize(("jobs", "repositories"), [(1, 10_000), (8, 2 * workers.REPOSITORIES_PER_FORK - 1)])
+def test_one_job_and_small_audits_use_one_process(monkeypatch, jobs, repositories):
+    monkeypatch.setattr(forks, "_has_one_thread", lambda: True)
+    assert Workers(jobs).start(os.getpid, repositories)() == os.getpid()
+
+
+def test_a_process_with_threads_is_not_copied():
+    done = threading.Event()
+    threading.Thread(target=done.wait).start()
+    try:
+        assert Workers(2).start(os.getpid, 10_000)() == os.getpid()
+    finally:
+        done.set()
+
+
+def test_services_that_share_people_and_a_repository(tmp_path, copies):
+    """Neither the people nor the locations in a path depend on the services that the same process counted before."""
+    files, answers = {}, {}
+    for name, writers in (("a", ["zoe"]), ("b", ["ana", "zoe"]), ("c", ["ben", "zoe"])):
+        files[f"{name}/.github/workflows/commit.yml"] = next(iter(organization.workflow(cases.PULL_REQUEST).values()))
+        files[f"{name}/.github/workflows/deploy.yml"] = next(iter(organization.workflow().values()))
+        keys = [{"title": "ci", "added_by": f"keeper-{name}"}]
+        answers |= organization.github({"approvals": 1, "bypass": "keys"}, {"write": writers}, name=name, keys=keys)
+    organization.collect(tmp_path, files, answers)
+    alone, divided = (auditing.collect(tmp_path, workers=Workers(jobs)) for jobs in (1, 4))
+    assert sorted(alone.service) == ["my-org/a", "my-org/b", "my-org/c"]
+    assert copies
+    assert evidence.encode(divided).split(b",") == evidence.encode(alone).split(b",")
+
+
+def test_a_daily_run_has_the_same_report_and_parts(tmp_path, auditor, copies, monkeypatch):
+    monkeypatch.chdir(folder := bench_organization.create(tmp_path / "organization", 3))
+    stores = {jobs: tmp_path / f"store-{jobs}" for jobs in (1, 3)}
+
+    def audit(jobs, day):
+        outcome = auditor(
+            "audit", f"--jobs={jobs}", f"--store={stores[jobs]}", f"--as-of={day}T06:00:00Z", "--format=json"
+        )
+        assert outcome.code == 1, outcome.err
+        return outcome
+
+    for jobs in stores:
+        audit(jobs, "2026-11-23")
+    bench_organization.change(folder, 1)
+    copies.clear()
+    alone, divided = (audit(jobs, "2026-11-24") for jobs in stores)
+    assert "Reused 2 of 3 repositories" in divided.err
+    assert copies
+    assert divided.out == alone.out
+    runs = [Store(str(store)).run(2) for store in stores.values()]
+    assert (runs[0].evidence, runs[0].report) == (runs[1].evidence, runs[1].report)
+    assert auditor("store", "verify", f"--store={stores[3]}").code == 0
