@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import math
 import platform
+import re
 import subprocess
 import sys
 import tempfile
@@ -53,7 +54,7 @@ def total_memory(place: Path, jobs: int) -> float:
             peak = max(peak, sum(part.memory_full_info().pss for part in (process, *process.children(recursive=True))))
         except psutil.Error:  # a process ended in the meantime
             continue
-        time.sleep(0.1)
+        time.sleep(0.2)
     assert process.returncode == 1
     return peak / 1e6
 
@@ -88,6 +89,13 @@ def growth(start: Cost, smaller: Cost, larger: Cost) -> float:
     return math.log10((larger.cpu - start.cpu) / (smaller.cpu - start.cpu))
 
 
+def processor() -> str:
+    """Return the name of the processor."""
+    info = Path("/proc/cpuinfo")
+    match = re.search(r"model name\s*: (.+)", info.read_text()) if info.exists() else None
+    return match[1] if match else platform.machine()
+
+
 def target_row(what: str, value: float, relation: str, limit: float) -> str:
     is_met = value <= limit if relation == "at most" else value >= limit
     return f"| {what} | {value:.3g} | {relation} {limit:g} | {'yes' if is_met else '**no**'} |"
@@ -102,7 +110,7 @@ def measure(organizations: Path, folder: Path) -> list[str]:
         3,
     )
     first, daily, medium = daily_runs(organization(organizations, MEDIUM), folder)
-    few, many = (total_memory(organization(organizations, SMALL), jobs) for jobs in (FEW_JOBS, MANY_JOBS))
+    few, many = (total_memory(organization(organizations, MEDIUM), jobs) for jobs in (FEW_JOBS, MANY_JOBS))
     one_worker, two_workers = on_dask(organization(organizations, SMALL))
     large = audit(organization(organizations, LARGE), "--format=text", f"--format=json={folder / 'large.json'}")
     targets: list[Target] = [
@@ -131,9 +139,10 @@ def measure(organizations: Path, folder: Path) -> list[str]:
     return [
         TITLE,
         "",
-        f"`make bench` writes this part, here on {usable_jobs()} cores with Python {platform.python_version()}. Each service is a Git repository with four",
-        "pipelines, and one cluster contains all rollouts (`tests/bench_organization.py`). Each figure is one run unless stated",
-        f"otherwise. Peak memory is that of the largest process. Jobs and Dask are measured with {SMALL} services.",
+        f"`make bench` writes this part, here on {usable_jobs()} cores ({processor()}) with Python {platform.python_version()}.",
+        "Each service is a Git repository with four pipelines, and one cluster contains all rollouts",
+        "(`tests/bench_organization.py`). Each figure is one run unless stated otherwise. Peak memory is that of the largest",
+        f"process. The memory for each job is measured with {MEDIUM:,} services, and Dask with {SMALL}.",
         "",
         "| audit | wall | processor | peak memory |",
         "|---|---|---|---|",
