@@ -36,6 +36,8 @@ class Organization:
     lists: dict[str, list[ResponseDocument] | RequestError] = field(default_factory=dict)
     lock: threading.Lock = field(default_factory=threading.Lock)
     used_permissions: set[str] = field(default_factory=set)
+    access_hints: set[str] = field(default_factory=set)
+    """The hints of the errors that other credentials may not have."""
 
 
 class Api:
@@ -171,7 +173,13 @@ class Api:
 
     def permission_hint(self, needs: str, message: str = "") -> str:
         """Return how to get a missing permission, for the type of token in use. `message` is GitHub's error message."""
-        return permission_hint(needs, message, self.credentials.token)
+        return self.mark_access_hint(permission_hint(needs, message, self.credentials.token))
+
+    def mark_access_hint(self, hint: str) -> str:
+        """Return the hint, and record that gaps with it are caused by the access of the credentials."""
+        if hint:
+            self._organization.access_hints.add(hint)
+        return hint
 
     def _record_response(self, answer: StoredResponse, needs: str, page: str) -> ResponseDocument:
         self.used_permissions.add(needs)

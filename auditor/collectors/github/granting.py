@@ -11,6 +11,8 @@ from auditor.readers.http.errors import RequestError
 APPS_ONLY = "Checks: read"
 """A permission that fine-grained tokens cannot have (GitHub Docs, "Permissions required for fine-grained personal
 access tokens")."""
+ENTERPRISE_OWNER = "an owner of the enterprise"
+"""A role that a request needs if no permission is sufficient."""
 HINT_GITHUB_APP = "Use a GitHub App, or a classic token with the scope `repo`."
 _WORKFLOW_PERMISSIONS = ("Actions", "Attestations", "Checks", "Contents", "Deployments", "Metadata", "Pull requests")
 """Permissions that the token of a workflow can have (GitHub Docs, "Workflow syntax", `permissions`)."""
@@ -30,6 +32,8 @@ def permission_hint(needs: str, message: str = "", token: str = "") -> str:
         return hint
     if not needs:
         return ""
+    if needs == ENTERPRISE_OWNER:
+        return f"Use a token of {ENTERPRISE_OWNER}."
     if is_fine_grained(message, token) and APPS_ONLY in needs:
         return f"Fine-grained tokens cannot read checks. {HINT_GITHUB_APP}"
     if _CLASSIC.match(token):

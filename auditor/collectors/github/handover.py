@@ -7,7 +7,6 @@ into "does not exist".
 from __future__ import annotations
 
 import hashlib
-import re
 from dataclasses import dataclass
 
 from auditor.collectors.github import attempts
@@ -20,8 +19,6 @@ from auditor.model.gap import Gap
 from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import UsedResponse
 from auditor.readers.text import times
-
-_NEEDS_PERMISSION = re.compile(r"\b(?:token|App|permission)\b|: (?:read|write)\b")
 
 
 @dataclass(frozen=True)
@@ -74,7 +71,7 @@ def read_with_any(pool: Pool, repository: ConfiguredRepository, *, files: bool, 
             if not candidates:
                 break
             continue
-        gaps[api] = _find_unreadable(result.content)
+        gaps[api] = _find_unreadable(pool, result.content)
         pool.unreadable[api] |= gaps[api]
         if _choose(pool, [api, *pool.available(candidates)], gaps) is api:
             break
@@ -118,7 +115,7 @@ def _choose(pool: Pool, available: list[Api], gaps: dict[Api, frozenset[str]]) -
     return next(api for api in untried if not any(pool.unreadable[one] < pool.unreadable[api] for one in untried))
 
 
-def _find_unreadable(content: Content) -> frozenset[str]:
+def _find_unreadable(pool: Pool, content: Content) -> frozenset[str]:
     """Return the types of facts that need more permissions."""
     gaps = (item for item in content[1] or () if isinstance(item, Gap))
-    return frozenset(gap.kind for gap in gaps if _NEEDS_PERMISSION.search(gap.hint))
+    return frozenset(gap.kind for gap in gaps if gap.hint in pool.organization.access_hints)

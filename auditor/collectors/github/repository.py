@@ -134,7 +134,7 @@ class GithubRepository:
             if "push access" not in error.message:
                 return error
             hint = "Use a token of an account with write access, or a GitHub App with the permission Metadata: read."
-            return RequestError(error.reason, hint, status=error.status, source=error.source)
+            return RequestError(error.reason, self.api.mark_access_hint(hint), status=error.status, source=error.source)
 
     @functools.cached_property
     def key_pages(self) -> list[ResponseDocument]:

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from auditor.collectors.github.api import encode_path
+from auditor.collectors.github.granting import ENTERPRISE_OWNER
 from auditor.collectors.github.repository import GithubRepository, build_gaps
 from auditor.collectors.github.rule_types import (
     ALL_REQUIREMENTS,
@@ -99,14 +100,12 @@ def read_bypass_list(
     name = redact.remove_secrets(f"ruleset {detail.value.get('name') or identity}{owner_suffix}")
     if isinstance(detail.value.get("bypass_actors"), list):
         return name, tuple(list_bypass_actors(detail)), None
-    hint = "" if kind in _NEEDS_BYPASS else "Use a token of an owner of the enterprise."
     return (
         name,
         (),
         BypassDoubt(
             f"GitHub shows the bypass list of {name} only to accounts that can change it.",
-            hint,
-            _NEEDS_BYPASS.get(kind, ""),
+            needs=_NEEDS_BYPASS.get(kind, ENTERPRISE_OWNER),
         ),
     )
 

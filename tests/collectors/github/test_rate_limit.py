@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import rsa
 
 from auditor.cli import common
-from auditor.collectors.github import installation, scheduling
+from auditor.collectors.github import api, installation, scheduling
 from auditor.readers.http import rate_limits
 from auditor.readers.http.client import Client
 from auditor.readers.text import times
@@ -373,6 +373,18 @@ def test_a_token_hands_over(complete, run, github, tmp_path, trouble):
     assert facts(outcome.evidence) == complete
     assert ("GitHub rejected GITHUB_TOKEN" in outcome.err) == (trouble == "revoked")
     assert facts(run(command=("collect", "--replay", str(tmp_path / "cache/auditor/answers"))).evidence) == complete
+
+
+def test_the_handover_does_not_depend_on_the_words_of_a_hint(run, github, monkeypatch, tmp_path):
+    """Whichever token is tried first, the one with all permissions reads the repository."""
+    monkeypatch.setattr(api, "permission_hint", lambda needs, *_: "Get more rights." if needs else "")
+    github.world.tokens[BO] = Token(BO, "ada", permissions={"metadata": "read", "contents": "read"})
+    github.order("/repos/*/rulesets/rule-suites*", status=403, message="Forbidden")
+    alone, *together = (
+        run(*tokens, repositories=["my-org/pay"], command=("collect", "--record", str(tmp_path / str(number)))).evidence
+        for number, tokens in enumerate([(ADA,), (ADA, BO), (BO, ADA)])
+    )
+    assert [facts(evidence) for evidence in together] == [facts(alone)] * 2
 
 
 @pytest.mark.slow
