@@ -35,8 +35,12 @@ def _open(pool: Pool, credentials: Credentials, context: CollectContext) -> Api:
     """Return an API whose responses are stored separately for each number. Only the first list is a source."""
     if credentials.number == 1:
         return pool.open_api(pool.apis[0].url, credentials, context)
-    prefix = f"credential-{credentials.number}:"
-    return pool.open_api(pool.apis[0].url, credentials, context.separate(), key_prefix=prefix)
+    return pool.open_api(pool.apis[0].url, credentials, context.separate(), key_prefix=list_prefix(credentials))
+
+
+def list_prefix(credentials: Credentials) -> str:
+    """Return the prefix under which the list of credentials with a number is stored."""
+    return f"credential-{credentials.number}:"
 
 
 def _read_recorded(pool: Pool) -> _Repositories:
@@ -49,7 +53,7 @@ def _read_recorded(pool: Pool) -> _Repositories:
             errors.append(error)
     if not lists:
         raise errors[0]
-    return _combine(lists)
+    return combine_lists(lists)
 
 
 def _read_live(pool: Pool, assumed: list[Assumed]) -> _Repositories:
@@ -70,7 +74,7 @@ def _read_live(pool: Pool, assumed: list[Assumed]) -> _Repositories:
             if len(lists) == count and member not in pool.unusable:
                 failed.append(member.credentials)
         if lists:
-            return _combine([*lists, *(_read_earlier(pool, credentials, assumed) for credentials in failed)])
+            return combine_lists([*lists, *(_read_earlier(pool, credentials, assumed) for credentials in failed)])
         if not resets or not pool.run.wait_until(min(resets)):
             break
     pool.run.has_unlisted |= bool(resets)
@@ -95,5 +99,6 @@ def _read_earlier(pool: Pool, credentials: Credentials, assumed: list[Assumed]) 
     return repositories
 
 
-def _combine(lists: list[_Repositories]) -> _Repositories:
+def combine_lists(lists: list[_Repositories]) -> _Repositories:
+    """Return the repositories of all lists, each with its settings from the first list that contains it."""
     return {name: settings for repositories in reversed(lists) for name, settings in repositories.items()}

@@ -405,6 +405,20 @@ def test_repositories_of_a_revoked_token_are_unknown(run, github):
     assert len({gap["path"] for gap in evidence["gaps"] if gap["kind"] == "hosted_repository"}) == 5
 
 
+@pytest.mark.slow
+def test_changes_of_two_tokens_can_be_replayed(run, github, tmp_path):
+    """Each token can list and read one of the repositories."""
+    github.world.tokens[ADA].repositories = {"my-org/pay-0001"}
+    github.world.tokens[BO].repositories = {"my-org/pay-0002"}
+    registers = []
+    for tokens, option in (((ADA, BO), "--record"), ((), "--replay")):
+        options = ("--store", str(tmp_path / option[2:]), option, str(tmp_path / "responses"), "--format", "json")
+        registers.append(json.loads(run(*tokens, command=("changes", "--since", "30d", *options)).out))
+    assert {row["repository"] for row in registers[0]["rows"]} == {"my-org/pay-0001", "my-org/pay-0002"}
+    assert registers[0]["rows"] == registers[1]["rows"]
+    assert not any(register.get("notices") for register in registers)
+
+
 def test_all_tokens_are_rejected(run, github):
     """This ends the run, as with one token."""
     github.world.tokens[BO].expired = github.world.tokens[ADA].expired = True

@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import islice
+
+from msgspec.structs import replace
 
 from auditor.collectors.github import Config
-from auditor.collectors.github.auth import Credentials, read_credentials
 from auditor.collectors.github.register import bypasses, deployments, releases, rules
 from auditor.collectors.github.register.checks import Checks
 from auditor.collectors.github.register.commits import Commits
+from auditor.collectors.github.register.credentials import OwnerCredentials, select_stop
 from auditor.collectors.github.register.months import list_parts, read_months
-from auditor.collectors.github.register.requests import Interrupted, InterruptingApi, stopping_on_errors
+from auditor.collectors.github.register.requests import Interrupted
 from auditor.collectors.github.register.retention import read_retention
-from auditor.collectors.github.repositories import ConfiguredRepository, group_by_owner, list_repositories
+from auditor.collectors.github.repositories import ConfiguredRepository, group_by_owner
 from auditor.collectors.github.repository import GithubRepository
 from auditor.collectors.github.steps import find_repository
 from auditor.evidence.context import CollectContext
@@ -24,50 +27,80 @@ EXPIRING_PARTS = 4
 
 def read(config: Config, context: CollectContext, wanted: Wanted) -> Iterator[Reading | Interruption]:
     """Yield the readings of all configured repositories. Nothing follows the interruption of a repository."""
-    repositories: dict[str, GithubRepository] = {}
+    readers: dict[str, _Reader] = {}
     for item in _find_repositories(config, context):
         if isinstance(item, Interruption):
             yield item
         else:
-            repositories.setdefault(item.name, item)  # it can be configured with its previous name, too
-    parts = [_read_until_interrupted(repository, wanted) for repository in repositories.values()]
+            readers.setdefault(item.name, item)  # it can be configured with its previous name, too
+    parts = [reader.read(wanted) for reader in readers.values()]
+    readers.clear()
     for _ in range(EXPIRING_PARTS):
         yield from (part for remaining in parts if (part := next(remaining, None)) is not None)
     while parts:  # one repository at a time, so that only its lists are in memory
         yield from parts.pop(0)
 
 
-def _find_repositories(config: Config, context: CollectContext) -> Iterator[GithubRepository | Interruption]:
-    uses_network = not (context.answers.replay or context.answers.offline)
+def _find_repositories(config: Config, context: CollectContext) -> Iterator[_Reader | Interruption]:
     for owner, patterns in group_by_owner(config.repositories):
-        api = InterruptingApi(config.api_url, read_credentials(owner) if uses_network else Credentials(), context)
-        try:
-            with stopping_on_errors():
-                configured = list(list_repositories(api, patterns, config.without))
-        except Interrupted as stop:
-            yield from (_describe(pattern, stop) for pattern in patterns if not pattern.startswith("!"))
-            continue
-        for item in configured:
+        credentials = OwnerCredentials(config.api_url, owner, context)
+        for item in credentials.list_repositories(patterns, config.without):
             if isinstance(item, tuple):
-                yield _describe(item[0], Interrupted(item[1]))
-            elif isinstance(item, ConfiguredRepository):
-                yield _find_repository(api, item)
+                yield _describe(*item)
+            else:
+                reader = _Reader(credentials, item)
+                yield reader.describe_stop() if reader.repository is None else reader
 
 
-def _find_repository(api: InterruptingApi, configured: ConfiguredRepository) -> GithubRepository | Interruption:
-    try:
-        with stopping_on_errors():
-            return find_repository(api, configured, files=False)
-    except Interrupted as stop:
-        return _describe(configured.name, stop)
+class _Reader:
+    """Reads a repository with one credential after another. Each reading comes from one of them."""
 
+    def __init__(self, credentials: OwnerCredentials, configured: ConfiguredRepository) -> None:
+        self._credentials, self._configured = credentials, configured
+        self._untried = iter(credentials.apis)
+        self._stops: list[Interrupted] = []
+        self.repository = self._find_with_next()
+        self.name = configured.name if self.repository is None else self.repository.name
 
-def _read_until_interrupted(repository: GithubRepository, wanted: Wanted) -> Iterator[Reading | Interruption]:
-    try:
-        with stopping_on_errors():
-            yield from _read_repository(repository, wanted)
-    except Interrupted as stop:
-        yield _describe(repository.name, stop)
+    def read(self, wanted: Wanted) -> Iterator[Reading | Interruption]:
+        """Yield each reading once, and then an interruption if no credential can read the rest."""
+        count = 0
+        months: dict[str, list[tuple[str, str]]] = {}
+        settled: set[str] = set()
+        while self.repository is not None:
+            try:
+                with self._credentials.using(self.repository.api.credentials):
+                    for reading in islice(_read_repository(self.repository, wanted), min(count, EXPIRING_PARTS), None):
+                        count += 1
+                        for span in reading.spans:
+                            months.setdefault(f"{self.name}@{span.branch}", []).append((span.start, span.end))
+                        settled |= {entry.id for entry in reading.deployments if entry.approvers is not None}
+                        yield reading
+                return
+            except Interrupted as stop:
+                self._stops.append(stop)
+            self.repository = self._find_with_next()
+            if self.repository is not None:
+                stored = {branch: [*wanted.stored.get(branch, []), *times] for branch, times in months.items()}
+                wanted = replace(
+                    wanted, stored=wanted.stored | stored, settled_deployments=wanted.settled_deployments | settled
+                )
+        yield self.describe_stop()
+
+    def describe_stop(self) -> Interruption:
+        return _describe(self.name, select_stop(self._stops))
+
+    def _find_with_next(self) -> GithubRepository | None:
+        """Return the repository with the next credential that can read it, or None."""
+        for api in self._untried:
+            if self._stops and self._stops[-1].is_outage:
+                break
+            try:
+                with self._credentials.using(api.credentials):
+                    return find_repository(api, self._configured, files=False)
+            except Interrupted as stop:
+                self._stops.append(stop)
+        return None
 
 
 def _read_repository(repository: GithubRepository, wanted: Wanted) -> Iterator[Reading]:

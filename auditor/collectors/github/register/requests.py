@@ -33,7 +33,12 @@ class Interrupted(Exception):
     def __init__(self, error: RequestError, resumes_at: str = "") -> None:
         super().__init__(error.reason)
         self.unread = Unread(reason=redact.remove_secrets(error.reason), hint=error.hint)
-        self.resumes_at = resumes_at
+        self.error, self.resumes_at = error, resumes_at
+
+    @property
+    def is_outage(self) -> bool:
+        """Return whether the server fails, so that other credentials would get the same error."""
+        return self.error.is_unreachable or self.error.status >= 500
 
 
 class InterruptingApi(Api):
@@ -77,7 +82,7 @@ class InterruptingApi(Api):
             yield
         except RequestError as error:
             if self._limit_end:
-                limit = RequestError("The rate limit of GitHub is exceeded.", RETRY_HINT)
+                limit = RequestError("The rate limit of GitHub is exceeded.", RETRY_HINT, is_stopped=True)
                 self._outage = Interrupted(limit, self._limit_end)
             elif error.is_unreachable:
                 self._outage = Interrupted(error)
