@@ -269,3 +269,11 @@ def test_first_step_of_the_fix(fix: str, step: str) -> None:
     report = minimal.make([failed])
     assert pages.first_step(report, failed) == step
     assert ("How to fix it:</span>" in html.render(report)) == bool(step)
+
+
+@pytest.mark.parametrize(("fix", "has_code"), [("Add this policy.\n\n    kind: Policy", True), ("Do it.", False)])
+def test_code_of_a_first_fix_can_be_opened_at_the_top(fix: str, has_code: bool) -> None:
+    """The first sentence can refer to it."""
+    failed = minimal.result("branches.no_bypass", "fail", findings=[minimal.finding("no", fix=fix)])
+    top = html.render(minimal.make([failed])).partition('<ol class="worst">')[2].partition("</ol>")[0]
+    assert ("<details" in top, '<pre class="code">kind: Policy' in top) == (has_code, has_code)

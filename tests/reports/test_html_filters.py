@@ -254,7 +254,8 @@ def test_long_lists_are_shown_in_steps(browser: Any, rendered: tuple[Report, Pat
         assert first == (groups if groups <= html.pages.MOST_ROWS else html.pages.FIRST_ROWS)
         if number > first:
             button = page.page.locator(f"{body} button.more")
-            assert button.inner_text() == f"Show {min(number - first, 100)} more of {number - first}"
+            left = number - first
+            assert button.inner_text() == (f"Show 100 more of {left}" if left > 100 else f"Show {left} more")
             button.click()
             assert page.count(f"{body} .item") == min(number, first + 100)
 

@@ -139,3 +139,37 @@ def test_a_service_that_nobody_can_change_is_explained():
     report = people.report({"my-org/pay": msgspec.structs.replace(people.service(7, 7), most=0, paths=[], fixes=[])})
     assert "No group of up to 6 people" in plain(text_services.all_paths(report, services.rows(report)[0]))
     assert services.NO_PATH in html.render(report)
+
+
+def shown_part(page, start):
+    """Return the rows of a table that are visible at first, and the rest of the page."""
+    shown, _, more = page.partition(start)[2].partition('<details class="more"')
+    return shown, more
+
+
+def many(count=12):
+    """Return services whose paths differ only in their names, and `my-org/other` with another path."""
+    entries = {
+        f"my-org/app-{n:02}": people.service(1, 2, summary=f"A push deploys `app-{n:02}`.") for n in range(count)
+    }
+    return people.report(entries | {"my-org/other": people.service(1, 2, summary="A tag deploys it.")})
+
+
+def test_the_page_shows_a_repeated_service_once_and_the_others_on_demand():
+    shown, more = shown_part(html.render(many()), '<section id="services"')
+    assert (shown.count('<li class="service">'), more.count('<li class="service">')) == (2, 11)
+    assert "A tag deploys it." in shown
+    assert "The same applies to 11 other services: my-org/app-01, my-org/app-02, my-org/app-03 and 8 more." in shown
+    assert "The same applies" not in html.render(many(9))
+
+
+def test_the_page_shows_a_repeated_gap_once_and_the_others_on_demand():
+    report = many()
+    gaps = [minimal.changed(gap, reason=f"The rules of {gap.path} were not read.") for gap in report.gaps[:-1]]
+    shown, more = shown_part(html.render(minimal.changed(report, gaps=[*gaps, report.gaps[-1]])), '<h3 id="h-gaps"')
+    assert (shown.count("were not read."), shown.count("The team was not read."), more.count("were not read.")) == (
+        1,
+        1,
+        11,
+    )
+    assert "The same reason affects 11 other resources (12 unknown results in total): my-org/app-01, " in shown

@@ -17,7 +17,7 @@ from markupsafe import Markup
 from auditor.model.report import Report
 from auditor.readers.text.images import shorten_digests
 from auditor.reports import changes, imported, no_production, services, shared, view
-from auditor.reports.html import comparison, history_chart, matrix, pages, tables, templates
+from auditor.reports.html import comparison, history_chart, matrix, pages, repeated_rows, tables, templates
 from auditor.reports.html.lazy_rows import LazyLists
 from auditor.reports.register import months
 from auditor.reports.register.wording import ORIGIN_MEANINGS
@@ -56,6 +56,7 @@ def pieces(report: Report) -> Iterator[str]:
     )
     script = inflate + filters
     controls = pages.control_sections(report)
+    service_rows = services.rows(report)
     page = _environment(report).get_template("page.html.j2")
     written = page.stream(
         report=report,
@@ -73,7 +74,8 @@ def pieces(report: Report) -> Iterator[str]:
         runs=history_chart.describe_runs(report.history) if report.history is not None else "",
         register=[months.cells(month) for month in report.history.register or []] if report.history else [],
         sections=view.sections(report),
-        services=services.rows(report),
+        services=service_rows,
+        service_list=repeated_rows.service_table(report, service_rows, SERVICE_ROWS),
         unread_evidence=services.unread(report),
         linked_controls={page.control.id for page in controls},
         groups=pages.chapters(report, controls),
@@ -85,7 +87,7 @@ def pieces(report: Report) -> Iterator[str]:
         index=[one_line(name) for name in pages.container_index(report)],
         facets=pages.filters(report),
         sources=list(report.sources.items()),
-        gaps=tables.gaps(report),
+        gaps=repeated_rows.gap_table(report, pages.ROWS),
         criteria=tables.criteria(report),
         covers=shared.waived_resources,
         waives=Counter(result.waiver for result in report.results if result.status == "waived"),
@@ -105,6 +107,7 @@ def _environment(report: Report) -> jinja2.Environment:
         address=lambda at: shared.page_url(report, at),
         subject_of=pages.subject,
         first_step=lambda result: pages.first_step(report, result),
+        fix_with_code=lambda result: pages.fix_with_code(report, result),
         risk_of=lambda result: shared.headline(report, result),
         family_title=view.family_title,
         hold=LazyLists(),

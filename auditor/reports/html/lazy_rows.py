@@ -50,12 +50,12 @@ class LazyLists:
         text = Markup().join(map(row, entries))
         return (text, Markup()) if self.fits("sources", text) else (Markup(), self.compress(text))
 
-    def services(self, rows: Sequence[Row], entry: Callable[[Row], Markup]) -> tuple[Markup, Markup]:
+    def services(self, rows: Sequence[tuple[Row, str]], entry: Callable[[Row, str], Markup]) -> tuple[Markup, Markup]:
         """Return the same for services. Without JavaScript, compressed services have only their number."""
-        text = Markup().join(map(entry, rows))
+        text = Markup().join(entry(row, others) for row, others in rows)
         if self.fits("services", text):
             return text, Markup()
-        lines = (Markup("<li>{}: {}</li>").format(one_line(row.name), row.number) for row in rows)
+        lines = (Markup("<li>{}: {}</li>").format(one_line(row.name), row.number) for row, _ in rows)
         return Markup().join(lines), self.compress(text)
 
     def fits(self, list_type: str, text: str) -> bool:

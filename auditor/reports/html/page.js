@@ -53,7 +53,7 @@
   function label(list, left) {
     if (!list.button) return;
     list.button.hidden = left <= 0;
-    list.button.textContent = `Show ${Math.min(left, STEP).toLocaleString("en")} more of ${left.toLocaleString("en")}`;
+    list.button.textContent = left > STEP ? `Show ${STEP} more of ${left.toLocaleString("en")}` : `Show ${left} more`;
   }
 
   const byRoot = new Map(lists.map((list) => [list.root, list]));

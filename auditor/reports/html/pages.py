@@ -287,6 +287,12 @@ def first_step(report: Report, result: Result) -> str:
     return f"{first_sentence[0]}." if first_sentence else prose
 
 
+def fix_with_code(report: Report, result: Result) -> str:
+    """Return the first fix if it contains code, which its first sentence can refer to. Otherwise, return ""."""
+    fix = shared.fixes(report, result)[0]
+    return fix if any(kind != "prose" for kind, _ in split_code(fix)) else ""
+
+
 def filters(report: Report) -> dict[str, Any]:
     """Return the values of the filters: statuses with their numbers, severities, and frameworks with their clauses."""
     counts = view.count_statuses(report.results)

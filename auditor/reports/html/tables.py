@@ -1,4 +1,4 @@
-"""Data for the last tables of the HTML report: clauses of frameworks, gaps, and settings."""
+"""Data for the last tables of the HTML report: clauses of frameworks and settings."""
 
 from __future__ import annotations
 
@@ -6,10 +6,9 @@ import re
 from typing import Any
 
 from auditor.model.control import Status
-from auditor.model.gap import Gap
 from auditor.model.record import Record
 from auditor.model.report import Report
-from auditor.reports import shared, view
+from auditor.reports import view
 
 
 class Criterion(Record, frozen=True, kw_only=True):
@@ -60,17 +59,6 @@ def _numeric_order(clause: str) -> list[tuple[int, str]]:
         (int(part), "") if part.isdecimal() and part.isascii() else (0, part)
         for part in re.findall(r"[0-9]{1,9}|[^0-9]+", clause)
     ]
-
-
-def gaps(report: Report) -> list[tuple[Gap, shared.Cause, int]]:
-    """Return each gap, its explanation and the number of results that are unknown because of it. The highest number
-    comes first."""
-    open_ = [0] * len(report.gaps)
-    for result in report.results:
-        for number in {reason.gap for reason in result.reasons if reason.gap is not None}:
-            open_[number] += 1
-    order = sorted(range(len(report.gaps)), key=lambda number: (-open_[number], number))
-    return [(report.gaps[number], shared.explain_gap(report, number), open_[number]) for number in order]
 
 
 def flatten(value: dict[str, Any], path: str = "") -> list[tuple[str, str]]:
