@@ -237,6 +237,12 @@ def unknown_reasons(report: Report, result: Result) -> list[Cause]:
     return list(dict.fromkeys(causes))
 
 
+def plain_reasons(report: Report, result: Result) -> list[Cause]:
+    """Return the reasons of an unknown result without the names of the missing fields."""
+    causes = unknown_reasons(report, result)
+    return list(dict.fromkeys(Cause(reason=c.reason, hint=c.hint, location=c.location) for c in causes))
+
+
 def explain_gap(report: Report, index: int) -> Cause:
     """Return which evidence is missing, why, and what to do."""
     gap = report.gaps[index]

@@ -52,3 +52,19 @@ def test_earlier_evidence_provides_the_number_before_the_change(pay, capfd):  # 
     assert code == 1
     assert "my-org/pay: from 2 people to 1: " in output
     assert "without an approval gate (.github/workflows/main.yml:9)" in output
+
+
+def test_an_unknown_number_is_explained_without_field_names(tmp_path, monkeypatch, capfd):
+    path = tmp_path / ".github/workflows/main.yml"
+    path.parent.mkdir(parents=True)
+    path.write_text("on: push\njobs:\n  test:\n    runs-on: ubuntu-24.04\n    steps: [{run: make test}]\n")
+    git(tmp_path, "init", "-q", "-b", "main")
+    git(tmp_path, "remote", "add", "origin", "https://github.com/my-org/app.git")
+    commit(tmp_path, "begin")
+    monkeypatch.chdir(tmp_path)
+    path.write_text(WORKFLOW.partition("        env:")[0])
+    run(["check", "--offline", "--base", "HEAD"])
+    output = capfd.readouterr().out
+    assert "  my-org/app\n  The rules and permissions of my-org/app on GitHub were not read." in output
+    assert "service.exact" not in output
+    assert "job.authentication" not in output

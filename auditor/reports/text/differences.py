@@ -189,6 +189,7 @@ def _details(
         shown_excerpts,
         width,
         [one_line(member.subject) for member in alike],
+        fields=False,
     )
     yield from _facts(report, difference)
     if result.status == "fail":

@@ -49,10 +49,10 @@ def section(report: Report, control: str) -> str:
 
 
 def findings(
-    report: Report, result: Result, shown_excerpts: ShownExcerpts, width: int, subjects: list[str]
+    report: Report, result: Result, shown_excerpts: ShownExcerpts, width: int, subjects: list[str], fields: bool = True
 ) -> Iterator[Line]:
     """Yield the findings of a result. `subjects` are all resources that have them. A message is shown once for all
-    locations that follow it."""
+    locations that follow it. `fields`: whether the reasons of an unknown result name the missing fields."""
     for subject in subjects:
         yield unbroken(subject, 2, "bold")
     yield from description(result)
@@ -66,7 +66,7 @@ def findings(
         yield from excerpt(group[0], width, shown_excerpts)
     if (path := proof(report, result)) is not None:
         yield from services.steps(report, path)
-    yield from unknown_reasons(report, result)
+    yield from unknown_reasons(report, result) if fields else causes(shared.plain_reasons(report, result))
 
 
 def description(result: Result) -> Iterator[Line]:
