@@ -26,7 +26,7 @@ from auditor.policy.library import Library
 
 @click.command("check")
 @click.argument("path", required=False, type=click.Path(path_type=Path))
-@common.with_globals("color", "no_progress", "offline", "as_of", "engine")
+@common.with_globals("color", "no_progress", "offline", "replay", "as_of", "engine")
 @common.option(
     "--base",
     metavar="REF",

@@ -198,3 +198,8 @@ def test_large_change_has_limited_duration(origin, capfd):
     code, output = check(capfd, "--head", "many")
     assert code == 0, output
     assert time.process_time() - start < 60
+
+
+def test_the_help_lists_replay(capfd):
+    assert run(["check", "--help"]) == 0
+    assert "--replay DIR" in capfd.readouterr().out
