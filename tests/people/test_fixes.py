@@ -30,6 +30,15 @@ def test_a_fix_that_a_later_one_makes_unnecessary_is_left_out():
     assert fixes(job(MAIN, gate("ana ben", kept_by_server=True))) == [("branches.approvals_required", 3, 3)]
 
 
+def test_only_the_last_number_of_approvals_remains():
+    # The approval gate already needs several people, so the search raises the number step by step.
+    parts = job(branch(approvals=0), gate("ana ben", 2, kept_by_server=True, excludes="starter"))
+    texts = [text for text, *_ in fixes(parts, field="text")]
+    assert [text for text in texts if "for pull requests" in text] == [
+        "Require 3 approvals for pull requests into `main`."
+    ]
+
+
 def test_a_team_that_is_too_small_for_the_fix_must_grow():
     assert fixes(job(branch("ana ben", **STRICT)), field="text") == [
         ("Make sure that at least 3 people have write access.", 2, 2),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from auditor.analysis.people import controls
 from auditor.analysis.people.counter import Counter, Solution
 from auditor.analysis.people.edits import Edit
 from auditor.analysis.people.permissions import Fix, Job, Permissions
@@ -21,12 +22,19 @@ class Stage(NamedTuple):
     permissions: Permissions
 
 
+class _Step(NamedTuple):
+    """An edit, and the permissions after it and all previous ones."""
+
+    edit: Edit
+    permissions: Permissions
+
+
 def find_fixes(permissions: Permissions, most: int, counter: Counter) -> list[Stage]:
     """Return fixes after which `most` people are no longer proven to be enough, or none if there are no such fixes.
 
     Evidence that could not be read gets no fixes, so `least` can stay the same.
     """
-    chosen: list[tuple[Remedy, list[Stage]]] = []
+    chosen: list[tuple[Remedy, list[_Step]]] = []
     current = permissions
     while cheap := _find_cheap_path(current, most, counter):
         attempts = ((remedy, _apply(remedy, current, counter)) for remedy in list_remedies(*cheap, current))
@@ -42,12 +50,25 @@ def find_fixes(permissions: Permissions, most: int, counter: Counter) -> list[St
         shorter = chosen[:index]
         current = shorter[-1][1][-1].permissions if shorter else permissions
         for remedy, _ in chosen[index + 1 :]:
-            if stages := _apply(remedy, current, counter):
-                shorter.append((remedy, stages))
-                current = stages[-1].permissions
+            if steps := _apply(remedy, current, counter):
+                shorter.append((remedy, steps))
+                current = steps[-1].permissions
         if not _find_cheap_path(current, most, counter):
             chosen = shorter
-    return [stage for _, stages in chosen for stage in stages]
+    steps = _without_overwritten([step for _, steps in chosen for step in steps], permissions)
+    return [Stage(step.edit.fix, step.permissions) for step in steps]
+
+
+def _without_overwritten(steps: list[_Step], before: Permissions) -> list[_Step]:
+    """Remove each number of required approvals that a later edit replaces."""
+    for index in reversed(range(len(steps) - 1)):
+        fix, later = steps[index].edit.fix, tuple(step.edit for step in steps[index + 1 :])
+        is_number = fix.control in {controls.APPROVALS, controls.GATE_APPROVALS}
+        if is_number and any(edit.fix.control == fix.control for edit in later):
+            rest = _apply_edits(later, steps[index - 1].permissions if index else before)
+            if rest[-1].permissions == steps[-1].permissions:
+                steps = steps[:index] + rest
+    return steps
 
 
 def _find_cheap_path(permissions: Permissions, most: int, counter: Counter) -> tuple[Path, Solution] | None:
@@ -58,11 +79,11 @@ def _find_cheap_path(permissions: Permissions, most: int, counter: Counter) -> t
     return None
 
 
-def _apply(remedy: Remedy, before: Permissions, counter: Counter) -> list[Stage]:
-    """Apply a remedy, after adding the people that it needs. Return no stages if it changes nothing, or if a job that
+def _apply(remedy: Remedy, before: Permissions, counter: Counter) -> list[_Step]:
+    """Apply a remedy, after adding the people that it needs. Return no steps if it changes nothing, or if a job that
     could deploy has no regular deployment afterward."""
-    stages = _apply_edits(remedy, before)
-    after = stages[-1].permissions
+    steps = _apply_edits(remedy, before)
+    after = steps[-1].permissions
     if after == before:
         return []
     changed = [index for index, job in enumerate(before.jobs) if job != after.jobs[index]]
@@ -73,21 +94,21 @@ def _apply(remedy: Remedy, before: Permissions, counter: Counter) -> list[Stage]
                 staffing.append(edit)
                 after = edit.apply(after)
     if staffing:
-        stages = _apply_edits((*staffing, *remedy), before)
+        steps = _apply_edits((*staffing, *remedy), before)
     for index in changed:
-        regular = paths_through(stages[-1].permissions.jobs[index])[0]
+        regular = paths_through(steps[-1].permissions.jobs[index])[0]
         if not counter.exists(regular.route) and _can_deploy(before.jobs[index], counter):
             return []
-    return stages
+    return steps
 
 
 def _can_deploy(job: Job, counter: Counter) -> bool:
     return any(counter.exists(path.route) for path in paths_through(job))
 
 
-def _apply_edits(edits: tuple[Edit, ...], permissions: Permissions) -> list[Stage]:
-    stages = []
+def _apply_edits(edits: tuple[Edit, ...], permissions: Permissions) -> list[_Step]:
+    steps = []
     for edit in edits:
         permissions = edit.apply(permissions)
-        stages.append(Stage(edit.fix, permissions))
-    return stages
+        steps.append(_Step(edit, permissions))
+    return steps
