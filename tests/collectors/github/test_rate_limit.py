@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import rsa
 
 from auditor.cli import common
-from auditor.collectors.github import installation, scheduling
+from auditor.collectors.github import api, installation, scheduling
 from auditor.readers.http import rate_limits
 from auditor.readers.http.client import Client
 from auditor.readers.text import times
@@ -375,6 +375,18 @@ def test_a_token_hands_over(complete, run, github, tmp_path, trouble):
     assert facts(run(command=("collect", "--replay", str(tmp_path / "cache/auditor/answers"))).evidence) == complete
 
 
+def test_the_handover_does_not_depend_on_the_words_of_a_hint(run, github, monkeypatch, tmp_path):
+    """Whichever token is tried first, the one with all permissions reads the repository."""
+    monkeypatch.setattr(api, "permission_hint", lambda needs, *_: "Get more rights." if needs else "")
+    github.world.tokens[BO] = Token(BO, "ada", permissions={"metadata": "read", "contents": "read"})
+    github.order("/repos/*/rulesets/rule-suites*", status=403, message="Forbidden")
+    alone, *together = (
+        run(*tokens, repositories=["my-org/pay"], command=("collect", "--record", str(tmp_path / str(number)))).evidence
+        for number, tokens in enumerate([(ADA,), (ADA, BO), (BO, ADA)])
+    )
+    assert [facts(evidence) for evidence in together] == [facts(alone)] * 2
+
+
 @pytest.mark.slow
 def test_a_token_that_is_revoked_during_the_run(complete, run, github):
     """The other token reads the interrupted repository from its beginning."""
@@ -391,6 +403,20 @@ def test_repositories_of_a_revoked_token_are_unknown(run, github):
     evidence = run(BO, ADA).evidence
     assert list(evidence["hosted_repository"]) == ["my-org/pay-0002"]
     assert len({gap["path"] for gap in evidence["gaps"] if gap["kind"] == "hosted_repository"}) == 5
+
+
+@pytest.mark.slow
+def test_changes_of_two_tokens_can_be_replayed(run, github, tmp_path):
+    """Each token can list and read one of the repositories."""
+    github.world.tokens[ADA].repositories = {"my-org/pay-0001"}
+    github.world.tokens[BO].repositories = {"my-org/pay-0002"}
+    registers = []
+    for tokens, option in (((ADA, BO), "--record"), ((), "--replay")):
+        options = ("--store", str(tmp_path / option[2:]), option, str(tmp_path / "responses"), "--format", "json")
+        registers.append(json.loads(run(*tokens, command=("changes", "--since", "30d", *options)).out))
+    assert {row["repository"] for row in registers[0]["rows"]} == {"my-org/pay-0001", "my-org/pay-0002"}
+    assert registers[0]["rows"] == registers[1]["rows"]
+    assert not any(register.get("notices") for register in registers)
 
 
 def test_all_tokens_are_rejected(run, github):
