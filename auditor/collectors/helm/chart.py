@@ -10,9 +10,10 @@ import os
 import stat
 import zlib
 from collections.abc import Iterator
-from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 from typing import Any
+
+from msgspec import Struct
 
 from auditor.readers.text import files
 from auditor.readers.text.files import PRUNED, Unreadable
@@ -25,19 +26,18 @@ MAX_FILE_SIZE = 5 * 1024 * 1024
 MAX_LEVELS = 24
 
 
-@dataclass(slots=True)
-class ChartFiles:
+class ChartFiles(Struct):
     """The files of a chart."""
 
     folder: Path
-    files: dict[str, bytes] = field(default_factory=dict)
+    files: dict[str, bytes] = {}
     """Path in the chart, with `/` -> content."""
-    vendored: dict[str, bytes] = field(default_factory=dict)
+    vendored: dict[str, bytes] = {}
     """The files in packed subcharts, as `charts/NAME.tgz!PATH` -> content."""
     name: str = ""
     version: str = ""
     metadata: Node | None = None
-    dependency_folders: dict[str, Path] = field(default_factory=dict)
+    dependency_folders: dict[str, Path] = {}
     """For dependencies from other folders: the beginning of their paths in `files` -> the original folder."""
 
     def locate(self, file: str) -> tuple[Path, Path]:

@@ -4,7 +4,8 @@ whether the release is an upgrade."""
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
+
+from msgspec.structs import replace
 
 from auditor.collectors.helm.dependencies import relevant_output
 from auditor.collectors.helm.render import RenderError, RenderResult, Request, render

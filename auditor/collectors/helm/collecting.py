@@ -5,10 +5,11 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 import msgspec
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis import rollouts
 from auditor.analysis.rollouts.rolled_out import rollout_mode
@@ -198,8 +199,7 @@ def _unread_gaps(
         )
 
 
-@dataclass
-class _RenderedChart:
+class _RenderedChart(Struct):
     """The result of rendering. Fields are None if their value is unknown."""
 
     digest: str = ""
@@ -208,7 +208,7 @@ class _RenderedChart:
     objects: list[RenderedObject] | None = None
     switches: list[str] | None = None
     needs: list[str] | None = None
-    rollout_items: list[rollouts.Item] = field(default_factory=list)
+    rollout_items: list[rollouts.Item] = []
     error: ChartError | None = None
     """Why the result is empty or incomplete."""
     may_have_rollouts: bool = True

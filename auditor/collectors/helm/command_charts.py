@@ -9,10 +9,12 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from os.path import normpath
 from pathlib import Path
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment
 from auditor.analysis.steps.commands import helm_images, helm_settings
@@ -59,8 +61,7 @@ _REPOSITORY_KEY = re.compile(r"(?:repository|registry|repo|name)$", re.IGNORECAS
 _REUSED = ("--reuse-values", "--reset-then-reuse-values", "--post-renderer", "--set-file", "--set-json")
 
 
-@dataclass(frozen=True)
-class ChartCommand:
+class ChartCommand(Struct, frozen=True):
     """A command that deploys a chart, or that changes its values before a deployment."""
 
     chart: str

@@ -8,9 +8,10 @@ import hashlib
 import json
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import replace
 from pathlib import PurePosixPath
 from typing import Any
+
+from msgspec.structs import replace
 
 from auditor.analysis.rollouts import is_supported
 from auditor.collectors.helm import chart as charts

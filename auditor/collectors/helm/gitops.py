@@ -7,9 +7,10 @@ import glob
 import json
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from os.path import normpath
 from pathlib import Path
+
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object, objects
@@ -28,8 +29,7 @@ EXTERNAL_FILE = re.compile(r"\$|\w+://")
 """Matches the beginning of a values file in another repository or on a server."""
 
 
-@dataclass(frozen=True)
-class Delivery:
+class Delivery(Struct, frozen=True):
     """How a folder is deployed. It may contain a chart."""
 
     folder: Path

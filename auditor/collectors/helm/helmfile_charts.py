@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
 from os.path import normpath, relpath
 from pathlib import Path
+
+from msgspec import Struct
 
 from auditor.analysis.kubernetes import helmfile
 from auditor.analysis.kubernetes.installation import is_helmfile
@@ -51,8 +52,7 @@ def find_helmfile_charts(data: bytes, path: Path, root: Path) -> Iterator[Delive
                     yield build_delivery(release, folder, environment, path, root)
 
 
-@dataclass(frozen=True)
-class HelmfileListing:
+class HelmfileListing(Struct, frozen=True):
     """The folders of the charts that a helmfile names."""
 
     charts: frozenset[Path]

@@ -5,8 +5,10 @@ from __future__ import annotations
 import contextlib
 import os
 from collections.abc import Sequence
-from dataclasses import dataclass, field, replace
 from pathlib import Path
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.collectors.helm import ChartSpec, dependencies, local_dependencies, templates
 from auditor.collectors.helm import chart as charts
@@ -30,8 +32,7 @@ ONE_OF = "one of "
 production uses."""
 
 
-@dataclass(frozen=True, slots=True)
-class PreparedChart:
+class PreparedChart(Struct, frozen=True):
     """A chart that is ready to be rendered."""
 
     chart: ChartFiles
@@ -39,13 +40,13 @@ class PreparedChart:
     """The requests to try in this order, each with the digest that it sets."""
     digest_values: list[str]
     """The values that contain the digest."""
-    doubts: list[templates.Doubt] = field(default_factory=list)
+    doubts: list[templates.Doubt] = []
     """Reasons why the result may differ in the cluster."""
     digest_assumed: bool = False
     """Whether neither the configuration nor the chart names a value for the digest. Then the last request sets none."""
-    missing_dependencies: list[str] = field(default_factory=list)
+    missing_dependencies: list[str] = []
     """Dependencies that are replaced by placeholders (`dependencies.add_placeholders`)."""
-    dependency_errors: dict[str, str] = field(default_factory=dict)
+    dependency_errors: dict[str, str] = {}
     """Why local dependencies cannot be used, by name."""
 
     def missing_error(self, names: Sequence[str]) -> ChartError:

@@ -14,9 +14,10 @@ import tempfile
 import threading
 import time
 import zlib
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
+
+from msgspec import Struct
 
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm import sdk_process, worker
@@ -24,6 +25,7 @@ from auditor.collectors.helm.chart import ChartFiles
 from auditor.collectors.helm.sdk_process import HelmExited
 from auditor.readers import inputs
 from auditor.readers.text import memo, redact
+from auditor.readers.text.regex import compile_lazily
 
 KUBERNETES_VERSION = "v1.36.0"
 """The Kubernetes version that the SDK assumes. The executable uses the same one."""
@@ -31,16 +33,15 @@ NOT_INSTALLED = "Helm is not installed"
 HINT_INSTALL = "Run `pip install helm-python-sdk`."
 HINT_EXECUTABLE = "Put the `helm` executable on the PATH."
 
-_TEMPLATE_LINE = re.compile(
+_TEMPLATE_LINE = compile_lazily(
     r"(?P<template>[\w.+-]{1,200}(?:/[\w.+-]{1,200}){0,12}/templates/[\w./+-]{1,300}?):(?P<line>\d{1,7})\b"
 )
-_CLOCK = re.compile(rb"(?:^|[\s(|-])(?:now|ago)(?:$|[\s)|.])")
+_CLOCK = compile_lazily(rb"(?:^|[\s(|-])(?:now|ago)(?:$|[\s)|.])")
 _MAX_SEARCHED = 32 * 1024 * 1024
-_SOURCE_COMMENT = re.compile(r"^---\n# Source: ([^\n]{1,500})\n", re.MULTILINE)
+_SOURCE_COMMENT = compile_lazily(r"^---\n# Source: ([^\n]{1,500})\n", re.MULTILINE)
 
 
-@dataclass(frozen=True, slots=True)
-class Request:
+class Request(Struct, frozen=True):
     """The inputs of a rendering."""
 
     chart: ChartFiles
@@ -53,8 +54,7 @@ class Request:
     api_versions: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class RenderResult:
+class RenderResult(Struct, frozen=True):
     """The result of a rendering."""
 
     manifests: tuple[tuple[str, str], ...]

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from pathlib import Path
+
+from msgspec.structs import replace
 
 from auditor.collectors.helm import ChartSpec
 from auditor.collectors.helm import chart as charts

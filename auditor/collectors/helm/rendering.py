@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import contextlib
-from dataclasses import replace
 
 import msgspec
+from msgspec.structs import replace
 
 from auditor.collectors.helm import ChartSpec, cluster_information, dependencies, recordings
 from auditor.collectors.helm import chart as charts

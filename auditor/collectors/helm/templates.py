@@ -9,7 +9,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+
+from msgspec import Struct
 
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
@@ -27,8 +28,7 @@ _BUILT_IN_GROUPS = _LISTS.words("built_in_groups")
 KINDS_WITHOUT_PODS = _LISTS.words("kinds_without_pods")
 
 
-@dataclass(frozen=True, slots=True)
-class Doubt:
+class Doubt(Struct, frozen=True):
     """Why a template may render differently in the cluster."""
 
     template: str
@@ -38,13 +38,12 @@ class Doubt:
     """A clause without a period."""
 
 
-@dataclass(slots=True)
-class _Body:
+class _Body(Struct):
     """What the code of a file outside of its definitions, or of one definition, does."""
 
-    doubts: list[tuple[int, str]] = field(default_factory=list)
+    doubts: list[tuple[int, str]] = []
     """Line and reason of each use of cluster information."""
-    includes: set[str] = field(default_factory=set)
+    includes: set[str] = set()
     """The definitions that it includes."""
     includes_any: bool = False
     """Whether it includes a definition with a computed name."""

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+
+from msgspec import Struct
 
 from auditor.readers.text.yaml import Node
 
@@ -20,8 +21,7 @@ _POD_SPECS: tuple[tuple[str, ...], ...] = (
 _TEST_HOOKS = frozenset({"test", "test-success", "test-failure"})
 
 
-@dataclass(frozen=True, slots=True)
-class Container:
+class Container(Struct, frozen=True):
     """A container of a rendered object."""
 
     object: str
@@ -35,8 +35,7 @@ class Container:
     """The line in the rendered text."""
 
 
-@dataclass(frozen=True, slots=True)
-class ManifestObject:
+class ManifestObject(Struct, frozen=True):
     """A rendered object."""
 
     group: str
