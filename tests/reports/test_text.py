@@ -12,11 +12,13 @@ import msgspec
 import pytest
 from rich.cells import cell_len
 from rich.console import Console
+from rich.text import Text
 
 import auditor.reports.json as json_format
 from auditor.model.gap import Gap
 from auditor.model.report import Reason, Report
 from auditor.reports import shared, text
+from auditor.reports.text import lines
 from auditor.reports.text.summary import command_for
 from auditor.reports.words import one_line, split_code
 from tests.reports import minimal, sample
@@ -404,3 +406,14 @@ def test_summary_of_a_few_controls_has_whole_messages() -> None:
         for control in ("duties.gate_quorum", "signatures.admission_policy")
     ]
     assert " ".join(shown(minimal.make(results), 100).split()).count(message) == 2
+
+
+def test_plain_lines_equal_those_of_rich() -> None:
+    """Lines without colors are written directly. Tabs, wide characters, markup and long lines are printed the same."""
+    texts = ["", "a\tb", "[bold]:smile: 漢字  ", "first\nsecond", "word " * 30]
+    content = [line for entry in texts for line in (lines.Line(Text(entry), 2), lines.unbroken(entry, 2))]
+    plain, styled = io.StringIO(), io.StringIO()
+    lines.show(content, Console(file=plain, width=40, color_system=None), 40)
+    lines.show(content, Console(file=styled, width=40, color_system="standard"), 40)
+    assert "漢字" in plain.getvalue()
+    assert plain.getvalue() == styled.getvalue()

@@ -89,9 +89,14 @@ def width_of(console: Console) -> int:
 def show(lines: Iterable[Line], console: Console, width: int) -> None:
     """Print the lines to the console. Raises OSError if this is not possible."""
     encoding = encoding_for(console.encoding)
-    for line in lay_out(lines, width):
+    is_unicode, is_plain = encoding.lower().startswith("utf"), console.color_system is None
+    for laid_out in lay_out(lines, width):
+        line = laid_out if is_unicode else _encode(encoding, laid_out)
+        if is_plain and "\t" not in line.plain:  # without styles, rich would only expand tabs
+            console.file.write(line.plain + "\n")
+            continue
         console.print(
-            line if encoding.lower().startswith("utf") else _encode(encoding, line),
+            line,
             no_wrap=True,
             overflow="ignore",
             crop=False,
@@ -100,6 +105,7 @@ def show(lines: Iterable[Line], console: Console, width: int) -> None:
             emoji=False,
             soft_wrap=True,
         )
+    console.file.flush()
 
 
 def _encode(encoding: str, line: Text) -> Text:
