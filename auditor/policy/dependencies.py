@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from auditor.model.evidence import KINDS
 
-_PACKAGE = re.compile(r"^package\s+(\S+)", re.MULTILINE)
+_PACKAGE = re.compile(r"\npackage\s+(\S+)")
 _RULE = re.compile(r"\n(?=[a-z_])")  # searching for a line break is much faster than searching for `^`
 _HEAD = re.compile(r"(?:default\s+)?([a-z_][a-z0-9_]*)")
 _COMMENT = re.compile(r"\n\s*#.*")
@@ -23,14 +23,11 @@ class Rules:
     the left margin."""
 
     def __init__(self, modules: Mapping[str, str]) -> None:
-        self._texts: dict[str, str] = defaultdict(str)
+        self._sources: dict[str, list[str]] = {}
+        self._rules: dict[str, dict[str, str]] = {}
         for source in modules.values():
-            code = _COMMENT.sub("\n", f"\n{source}").removesuffix("\n")
-            package = _PACKAGE.search(code)
-            for text in _RULE.split(code) if package else ():
-                head = _HEAD.match(text)
-                if package and head and head[1] not in {"package", "import"}:
-                    self._texts[f"{package[1]}.{head[1]}"] += f"{text}\n"
+            if package := _PACKAGE.search(f"\n{source}"):
+                self._sources.setdefault(package[1], []).append(source)
 
     def kinds(self, control: str) -> set[str]:
         """Return the fact types that `subjects` and `failures` of a control read, including those that other rules read
@@ -46,7 +43,25 @@ class Rules:
         they refer. "" stands for all rules."""
         below = tuple({f"{path}." if path else "" for path in paths})
         around = {path[:end] for path in below for end, letter in enumerate(path) if letter == "."}
-        return self._texts_from([name for name in self._texts if name in around or name.startswith(below)])
+        names = (f"{package}.{rule}" for package in self._sources for rule in self._rules_of(package))
+        return self._texts_from([name for name in names if name in around or name.startswith(below)])
+
+    def _rules_of(self, package: str) -> dict[str, str]:
+        """Return the source text of the rules in a package, by their name. A package is split on first use."""
+        if package not in self._rules:
+            texts: dict[str, str] = defaultdict(str)
+            for source in self._sources.get(package, ()):
+                for text in _RULE.split(_COMMENT.sub("\n", f"\n{source}").removesuffix("\n")):
+                    head = _HEAD.match(text)
+                    if head and head[1] not in {"package", "import"}:
+                        texts[head[1]] += f"{text}\n"
+            self._rules[package] = texts
+        return self._rules[package]
+
+    def _text(self, rule: str) -> str:
+        """Return the source text of a rule, or "" if there is no such rule."""
+        package, _, name = rule.rpartition(".")
+        return self._rules_of(package).get(name, "")
 
     def _texts_of(self, control: str) -> list[str]:
         """Return the source text of `subjects` and `failures` of a control, and of all rules to which they refer."""
@@ -59,13 +74,14 @@ class Rules:
             if name not in visited:
                 visited.add(name)
                 pending += self._referenced_rules(name)
-        return [self._texts[name] for name in sorted(visited) if name in self._texts]
+        return [text for name in sorted(visited) if (text := self._text(name))]
 
     def _referenced_rules(self, rule: str) -> Iterator[str]:
         """Yield the rules to which a rule refers, by full path or by name in the same package."""
-        text = self._texts.get(rule, "")
+        text = self._text(rule)
         package = rule.rpartition(".")[0]
-        yield from (name for word in _WORD.findall(text) if (name := f"{package}.{word}") in self._texts)
+        neighbors = self._rules_of(package)
+        yield from (f"{package}.{word}" for word in _WORD.findall(text) if word in neighbors)
         for path in _FULL.findall(text):
             parts = path.split(".")
-            yield from (name for end in range(len(parts), 0, -1) if (name := ".".join(parts[:end])) in self._texts)
+            yield from (name for end in range(len(parts), 0, -1) if self._text(name := ".".join(parts[:end])))
