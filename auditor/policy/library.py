@@ -48,7 +48,7 @@ class Library(Struct, frozen=True, dict=True):
         """Return the source text of all rules, to find what a control reads."""
         return Rules(self.modules)
 
-    @property
+    @cached_property
     def sha256(self) -> str:
         """Return the hash of all modules and their paths, without tests."""
         digest = hashlib.sha256()
@@ -123,14 +123,14 @@ def _traps() -> dict[str, list[Trap]]:
 
 def _files(folder: Path, label: str) -> Iterator[tuple[str, Path]]:
     """Yield the modules of a folder, as path in messages and file."""
-    count = 0
+    count, depth = 0, len(folder.parts)
     for entry in walk(folder):
         if isinstance(entry, tuple):
             raise PolicyError(f"{label}/{entry[0].name}", 0, 0, "policies", entry[1])
         if entry.suffix != ".rego":
             continue
         count += 1
-        path = f"{label}/{entry.relative_to(folder).as_posix()}"
+        path = "/".join((label, *entry.parts[depth:]))
         if count > MAX_MODULES:
             raise PolicyError(path, 0, 0, "policies", f"the folder contains more than {MAX_MODULES} policy files")
         yield path, entry

@@ -49,7 +49,7 @@ def walk(root: Path) -> Iterator[Path | tuple[Path, str]]:
                 if level >= MAX_LEVELS:
                     yield Path(entry.path), f"more than {MAX_LEVELS} levels of folders"
                 else:
-                    subfolders.append((Path(entry.path), level + 1, stores))
+                    subfolders.append((folder / entry.name, level + 1, stores))
             else:
-                yield Path(entry.path)
+                yield folder / entry.name
         pending.extend(reversed(subfolders))
