@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import re
-
 from auditor.model.facts.deployments import Deployment, DeploymentApproval
 from auditor.model.facts.hosting import UNKNOWN_ACCOUNT
+from auditor.readers.text.regex import compile_lazily
 
-_DIGEST = re.compile(r"(sha256:[0-9a-f]{12})[0-9a-f]{52}")
+_DIGEST = compile_lazily(r"(sha256:[0-9a-f]{12})[0-9a-f]{52}")
 _OUTCOMES = {"succeeded": "", "failed": " (failed)", "running": " (still running)"}
 
 

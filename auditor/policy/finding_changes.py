@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from typing import Literal
 
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.report import Result
+from auditor.readers.text.regex import compile_lazily
 
-_NUMBER = re.compile(r"\d{1,3}(?= (?:person|people) )")
+_NUMBER = compile_lazily(r"\d{1,3}(?= (?:person|people) )")
 
 
 def changed_findings(previous: Result | None, current: Result | None) -> tuple[list[int], list[str]]:

@@ -23,6 +23,7 @@ from auditor.model.report import MissingProduction
 from auditor.policy.dependencies import Rules
 from auditor.policy.fold import SubjectResult
 from auditor.policy.run_controls import ControlResults, Evaluation
+from auditor.readers.text.regex import compile_lazily
 
 REASON = "no production environment was found: set `scope.production` in auditor.yaml"
 """Why a control was not evaluated."""
@@ -42,7 +43,7 @@ _OF_DEPLOYMENTS = ["chart.production", "image"]
 """Facts that are read only if they belong to production."""
 _DEPLOYING = frozenset({"job", "namespace", "rollout", "workload"})
 """Fact types that show where something is deployed."""
-_WITHOUT_MANIFESTS = re.compile(r"requires (?:.* or )?sources\.kubernetes(?: or .*)?")
+_WITHOUT_MANIFESTS = compile_lazily(r"requires (?:.* or )?sources\.kubernetes(?: or .*)?")
 """Why a control is not evaluated if no manifests were found."""
 _UNREAD_TOOLS = frozenset({"helmfile", "OpenShift templates", "Rancher Fleet", "Tanka", "KubeVela", "cdk8s", "werf"})
 """Products that deploy to namespaces of a cluster, and whose files are not read."""

@@ -7,10 +7,10 @@ change.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Hashable, Iterable, Sequence
 
 from auditor.model.report import Reason, Report, Result
+from auditor.readers.text.regex import compile_lazily
 from auditor.reports.words import one_line, plural, shorten_list
 
 MANY = 10
@@ -21,8 +21,8 @@ EXAMPLES = 3
 """Number of other resources that are named."""
 SEE_ALL = "To list all results, use `--format csv`."
 
-_WORD = re.compile(r"[\w-]+")
-_CODE = re.compile(r"`[^`]*`")
+_WORD = compile_lazily(r"[\w-]+")
+_CODE = compile_lazily(r"`[^`]*`")
 
 
 def is_widespread(report: Report, results: Sequence[Result]) -> bool:

@@ -12,6 +12,7 @@ from auditor.model.control import SEVERITIES, Aspect, Severity, Status
 from auditor.model.place import At, SourceLine
 from auditor.model.record import Record
 from auditor.model.report import DRIFT_PREFIX, NOT_OBSERVED, AskedControl, Finding, Report, Result, WaiverLine
+from auditor.readers.text.regex import compile_lazily
 from auditor.reports import locations
 from auditor.reports.words import ALL_STATUSES, KNOWN, encode_text, one_line, sentences, tally
 
@@ -40,9 +41,9 @@ Rank = tuple[bool, int, int, int, str, bool, str, str, str]
 
 _SAFE_IN_URL = "/:?&=#%@+,;~.-_"
 """Characters that are not escaped in a URL."""
-_PLAIN_YAML = re.compile(r"[A-Za-z0-9./_](?:[^\s:#\x00-\x1f]|:(?=\S)|(?<=\S)#| (?=[^\s#]))*", re.ASCII)
+_PLAIN_YAML = compile_lazily(r"[A-Za-z0-9./_](?:[^\s:#\x00-\x1f]|:(?=\S)|(?<=\S)#| (?=[^\s#]))*", re.ASCII)
 """Text that YAML reads as it is."""
-_SCHEME = re.compile(r"[A-Za-z][A-Za-z0-9+.-]*:")
+_SCHEME = compile_lazily(r"[A-Za-z][A-Za-z0-9+.-]*:")
 
 
 class Cause(Record, frozen=True, kw_only=True):

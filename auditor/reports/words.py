@@ -8,6 +8,7 @@ from collections.abc import Iterable, Sequence
 from typing import cast
 
 from auditor.model.control import STATUSES, Aspect, Status
+from auditor.readers.text.regex import compile_lazily
 
 KNOWN = cast("Status", "known")
 """Status of existing findings in reports (see `baseline`)."""
@@ -57,19 +58,19 @@ ASPECT_NAMES: dict[Aspect, str] = {
 COMMAND = re.compile(r"(##(?:vso|teamcity)?)\[")
 """The start of a command in the logs of CI systems. It can be anywhere in a line."""
 
-_INVISIBLE = re.compile(
+_INVISIBLE = compile_lazily(
     "[\x00-\x08\x0b-\x1f\x7f-\x9f\xad\u061c\u180e\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f"
     "\ufeff\ufff9-\ufffb\ufffe\uffff\ud800-\udfff\U000e0000-\U000e0fff]"
 )
 """C0 and C1 control characters, soft hyphens, characters that reorder or hide text, line separators, lone surrogates,
 tag characters, and characters that XML 1.0 does not allow."""
-_SURROGATES = re.compile("[\ud800-\udc7f\udd00-\udfff]")
-_WORKFLOW_COMMAND = re.compile(r"^([^\S\n]*)::", re.MULTILINE)
-_CODE_SPAN = re.compile(r"(`[^`]+`)")
+_SURROGATES = compile_lazily("[\ud800-\udc7f\udd00-\udfff]")
+_WORKFLOW_COMMAND = compile_lazily(r"^([^\S\n]*)::", re.MULTILINE)
+_CODE_SPAN = compile_lazily(r"(`[^`]+`)")
 MOST_NAMES = 4
 """Maximum number of names in a joined message."""
-_LIST_ENTRY = re.compile(r"^(?=- )", re.MULTILINE)
-_TIME = re.compile(r"(\d{4}-\d\d-\d\d)T(\d\d:\d\d)(?::\d\d(?:\.\d+)?)?(?:Z|\+00:00)")
+_LIST_ENTRY = compile_lazily(r"^(?=- )", re.MULTILINE)
+_TIME = compile_lazily(r"(\d{4}-\d\d-\d\d)T(\d\d:\d\d)(?::\d\d(?:\.\d+)?)?(?:Z|\+00:00)")
 
 
 def worst_status(statuses: Iterable[Status]) -> Status | None:
@@ -81,7 +82,8 @@ def worst_status(statuses: Iterable[Status]) -> Status | None:
 def escape_controls(text: str) -> str:
     """Return `text` with control characters, such as terminal escapes and direction overrides, as escape sequences,
     and with a backslash in log commands (`##[group]`). Tabs and newlines are kept."""
-    text = _INVISIBLE.sub(_escape, text)
+    if not (text.isascii() and text.isprintable()):
+        text = _INVISIBLE.sub(_escape, text)
     return COMMAND.sub(r"\1\\[", text) if "##" in text else text
 
 

@@ -5,7 +5,6 @@ Unknown keys and wrong types are errors with a location. For a misspelled key, t
 
 from __future__ import annotations
 
-import difflib
 import functools
 import types
 import typing
@@ -32,6 +31,8 @@ class Mismatch(Exception):
 
 def did_you_mean(word: str, known_words: Iterable[str]) -> str:
     """Return "Did you mean `x`?" with the known word that is most similar, or "" if none is."""
+    import difflib
+
     close = difflib.get_close_matches(word, list(known_words), n=1, cutoff=0.6)
     return f"Did you mean `{close[0]}`?" if close else ""
 

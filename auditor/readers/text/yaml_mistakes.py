@@ -47,7 +47,7 @@ def find_odd_character(text: str) -> str:
     With such a character, the word looks like another one.
     """
     for edge in (text[:1], text[-1:]):
-        if edge and (edge in QUOTES or _INVISIBLE_CHARACTER.match(edge)):
+        if not edge.isascii() and (edge in QUOTES or _INVISIBLE_CHARACTER.match(edge)):
             return edge
     return ""
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from msgspec import Struct
@@ -12,6 +11,7 @@ from rich.text import Text
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import Report, Result
 from auditor.readers.text.images import shorten_digests
+from auditor.readers.text.regex import compile_lazily
 from auditor.reports import view
 from auditor.reports.text.critical import control_label, count_controls
 from auditor.reports.text.lines import EMPTY, Line
@@ -21,7 +21,7 @@ _LOCATION = 24
 """Width of the column with locations."""
 _ENTRY = 36
 """Width of a column with controls."""
-_GITHUB = re.compile(r"https?://[^/]+/([^/]+/[^/]+)/")
+_GITHUB = compile_lazily(r"https?://[^/]+/([^/]+/[^/]+)/")
 
 
 class Target(Struct, frozen=True, order=True):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from rich.cells import cell_len
@@ -10,6 +9,7 @@ from rich.text import Text
 
 from auditor.model.report import Finding, Report, Result
 from auditor.readers.text.images import shorten_digests
+from auditor.readers.text.regex import compile_lazily
 from auditor.reports import shared, view
 from auditor.reports.text.lines import COLORS, EMPTY, Line, cut
 from auditor.reports.words import SIGNS, one_line, plural, split_code
@@ -20,7 +20,7 @@ _MOST_LINES = 4
 """Number of lines after which even the most important message is shortened."""
 _FEW = 3
 """Maximum number of controls that all have room for long messages."""
-_SENTENCE = re.compile(r"(?<=\.)\s+(?=[A-Z`])")
+_SENTENCE = compile_lazily(r"(?<=\.)\s+(?=[A-Z`])")
 
 
 def lines(report: Report, controls: list[view.EvaluatedControl], width: int, fixes: int) -> Iterator[Line]:
