@@ -140,8 +140,8 @@ def test_a_small_audit_loads_little(tmp_path):
     loaded, made, patterns = got.stdout.strip().split("|")
     assert (folder / "report.json").exists()
     assert loaded == "[]"
-    assert int(made) <= 20, "make them of msgspec.Struct"
-    assert int(patterns) <= 110, "use `compile_lazily` for patterns that few repositories need"
+    assert int(made) <= 10, "make them of msgspec.Struct"
+    assert int(patterns) <= 80, "use `compile_lazily` for patterns that few repositories need"
 
 
 def test_top_level_folders_are_the_agreed_ones():
