@@ -55,7 +55,7 @@ def _parse_float(text: str) -> float | str:
 
 def resolve_tag(text: str) -> str:
     """Return the YAML 1.1 tag of a plain scalar: `str`, `int`, `bool`, ..."""
-    for tag, pattern in _RESOLVERS.get(text[:1], []) + _RESOLVERS.get(None, []):
+    for tag, pattern in _RESOLVERS.get(text[:1], ()):
         if pattern.match(text):
             return str(tag).removeprefix(_PREFIX)
     return "str"

@@ -13,6 +13,7 @@ from typing import Any
 
 import msgspec
 import yaml
+from yaml import AliasEvent, ScalarEvent
 
 from auditor.readers.text import scalars, yaml_mistakes
 from auditor.readers.text.json_escapes import replace_surrogates
@@ -39,6 +40,10 @@ _PREFIX = "tag:yaml.org,2002:"
 _UTF16 = {b"\xff\xfe", b"\xfe\xff"}
 """The byte order marks of UTF-16."""
 _LINE_BREAK = compile_lazily("\r\n|[\n\r\x85\u2028\u2029]")
+_END_EVENTS = frozenset({yaml.MappingEndEvent, yaml.SequenceEndEvent})
+
+_Key = tuple[str, int, int]
+"""The text, line and column of a key."""
 
 
 class TextError(Exception):
@@ -87,16 +92,16 @@ class Node(msgspec.Struct, gc=False):
 
     def get(self, *path: str | int) -> Node | None:
         """Return the node at a path of keys and indexes, or None if there is none. A null value is a node."""
-        node: Node | None = self
+        node = self
         for step in path:
-            if node is None:
-                return None
             if isinstance(step, int):
-                node = (
-                    node.items[step] if node.items is not None and -len(node.items) <= step < len(node.items) else None
-                )
+                if node.items is None or not -len(node.items) <= step < len(node.items):
+                    return None
+                node = node.items[step]
+            elif node.entries is not None and step in node.entries:
+                node = node.entries[step]
             else:
-                node = node.entries.get(step) if node.entries is not None else None
+                return None
         return node
 
     def children(self) -> Iterator[Node]:
@@ -118,9 +123,7 @@ class Node(msgspec.Struct, gc=False):
 def _to_plain_data(node: Node, budget: list[int]) -> Any:
     budget[0] -= 1
     if budget[0] < 0:
-        raise TextError(
-            f"more than {MAX_NODES} values after its aliases are expanded", node.line, node.column, limit=True
-        )
+        raise _too_many_values(node.line, node.column)
     if node.entries is not None:
         return {key: _to_plain_data(value, budget) for key, value in node.entries.items()}
     if node.items is not None:
@@ -150,7 +153,8 @@ def decode_utf8(data: bytes) -> str:
 
 def split_lines(text: str) -> list[str]:
     """Split a text at the line breaks of YAML 1.1 (5.4), so that line `n` of a Node is item `n - 1`."""
-    parts = _LINE_BREAK.split(text)
+    has_other_breaks = "\r" in text or "\x85" in text or "\u2028" in text or "\u2029" in text
+    parts = _LINE_BREAK.split(text) if has_other_breaks else text.split("\n")
     return parts if parts[-1] else parts[:-1]
 
 
@@ -203,134 +207,116 @@ def is_template(data: bytes) -> bool:
 
 def _build_documents(text: str, limit: int | None) -> list[Node]:
     documents: list[Node] = []
-    builder: _Builder | None = None
-    for event in yaml.parse(text, Loader=_Loader):
-        if isinstance(event, yaml.DocumentStartEvent):
-            if limit is not None and len(documents) >= limit:
-                break
-            builder = _Builder()
-        elif isinstance(event, yaml.DocumentEndEvent) and builder is not None:
-            builder.check_growth()
-            if builder.root is not None:
-                documents.append(builder.root)
-            builder = None
-        elif builder is not None:
-            builder.take(event)
+    loader = _Loader(text)
+    try:
+        events = iter(loader.get_event, None)
+        for event in events:
+            if isinstance(event, yaml.DocumentStartEvent):
+                if limit is not None and len(documents) >= limit:
+                    break
+                documents.append(_build_document(events))
+    finally:
+        loader.dispose()
     return documents
 
 
-class _Builder:
-    """Builds the tree of one document from parser events, without recursion."""
-
-    def __init__(self) -> None:
-        self.root: Node | None = None
-        self.stack: list[Node] = []
-        self.pending: list[Node | None] = []  # for each open mapping: the key without a value yet
-        self.anchors: dict[str, Node] = {}
-        self.sizes: dict[int, int] = {}  # number of values in a complete collection, with aliases expanded
-        self.counts: list[int] = []  # the same for each open collection, up to now
-        self.written = 0  # number of values in the text
-        self.repeated = 0  # number of values that aliases repeat
-
-    def take(self, event: yaml.Event) -> None:
-        mark = event.start_mark
-        line, column = (mark.line + 1, mark.column + 1) if mark else (0, 0)
-        if isinstance(event, yaml.AliasEvent):
-            target = self.anchors.get(event.anchor or "")
-            if target is None:
-                raise TextError(f"unknown alias *{event.anchor}", line, column)
-            if any(open_ is target for open_ in self.stack):
-                raise TextError(f"alias *{event.anchor} refers to itself", line, column)
-            size = self.sizes.get(id(target), 1) if target.kind != "scalar" else 1
-            self.repeated += size
-            self._check_size(line, column)
-            self._attach(target, size, line, column)
-        elif isinstance(event, yaml.ScalarEvent):
-            self.written += 1
-            self._check_size(line, column)
-            node = self._scalar(event, line, column)
-            if event.anchor:
-                self.anchors[event.anchor] = node
-            self._attach(node, 1, line, column)
-        elif isinstance(event, yaml.CollectionStartEvent):
-            self.written += 1
-            self._check_size(line, column)
-            self._open(event, line, column)
-        elif isinstance(event, yaml.CollectionEndEvent):
-            self._close()
-
-    def _check_size(self, line: int, column: int) -> None:
-        if self.written + self.repeated > MAX_NODES:
-            raise TextError(f"more than {MAX_NODES} values after its aliases are expanded", line, column, limit=True)
-
-    def check_growth(self) -> None:
-        """Raise TextError if the aliases of the complete document repeat too many values for its size."""
-        if self.root is not None and self.repeated > max(MAX_REPEATED, MAX_GROWTH * self.written):
-            message = f"its aliases repeat more than {MAX_GROWTH} values for each value in the text"
-            raise TextError(message, self.root.line, self.root.column, limit=True)
-
-    def _scalar(self, event: yaml.ScalarEvent, line: int, column: int) -> Node:
-        if event.tag:
-            tag = event.tag.removeprefix(_PREFIX)
-        elif event.implicit[0]:
-            tag = scalars.resolve_tag(event.value)
+def _build_document(events: Iterator[Any]) -> Node:  # noqa: PLR0915
+    """Build the tree of one document from parser events. It is a single loop without recursion, because calls for each
+    value would take most of the time."""
+    parent = root = Node(0, 0, "", "")  # the open collection, which is `root` outside of the document
+    key: _Key | None = None  # in a mapping: the key without a value yet
+    stack: list[tuple[Node, _Key | None, str | None, int]] = []  # of each open collection: parent, key, anchor, `count`
+    anchors: dict[str, tuple[Node, int]] = {}  # a value and the number of values in it, 0 if it is still open
+    count = repeated = 0  # the number of values with aliases expanded, and of those that aliases repeat
+    for event in events:
+        kind = type(event)
+        if kind in _END_EVENTS:
+            node = parent
+            line, column = node.line, node.column
+            parent, key, anchor, before = stack.pop()
+            if node.entries and "<<" in node.entries:
+                _resolve_merge_key(node)
+            if anchor and anchors[anchor][0] is node:
+                anchors[anchor] = node, count - before
         else:
-            tag = "str"
-        return Node(line, column, "", tag, text=event.value, quoted=event.style in {"'", '"', "|", ">"})
-
-    def _open(self, event: yaml.CollectionStartEvent, line: int, column: int) -> None:
-        if len(self.stack) >= MAX_DEPTH:
-            raise TextError(f"nested deeper than {MAX_DEPTH} levels", line, column, limit=True)
-        mapping = isinstance(event, yaml.MappingStartEvent)
-        tag = event.tag.removeprefix(_PREFIX) if event.tag else ("map" if mapping else "seq")
-        node = Node(line, column, self._pointer(), tag, entries={} if mapping else None, items=None if mapping else [])
-        if event.anchor:
-            self.anchors[event.anchor] = node
-        self.stack.append(node)
-        self.pending.append(None)
-        self.counts.append(1)
-
-    def _pointer(self) -> str:
-        if not self.stack:
-            return ""
-        parent, key = self.stack[-1], self.pending[-1]
-        if parent.items is not None:
-            return _extend_pointer(parent.pointer, str(len(parent.items)))
-        return _extend_pointer(parent.pointer, key.text) if key is not None else parent.pointer
-
-    def _close(self) -> None:
-        node, size = self.stack.pop(), self.counts.pop()
-        self.pending.pop()
-        if node.entries and "<<" in node.entries:
-            _resolve_merge_key(node)
-        self.sizes[id(node)] = size
-        self._attach(node, size, node.line, node.column)
-
-    def _attach(self, node: Node, size: int, line: int, column: int) -> None:
-        """Add a complete value to the collection that contains it. `size`: number of values in it."""
-        if not self.stack:
-            self.root = node
-            return
-        self.counts[-1] += size
-        parent, key = self.stack[-1], self.pending[-1]
-        if parent.items is not None:
+            mark = event.start_mark
+            line, column, anchor = mark.line + 1, mark.column + 1, event.anchor
+            if kind is AliasEvent:
+                node, size = _resolve_alias(anchor, anchors, line, column)
+                repeated += size
+                count += size
+            else:
+                count += 1
+            if count > MAX_NODES:
+                raise _too_many_values(line, column)
+            if kind is ScalarEvent:
+                text = event.value
+                if key is None and parent.entries is not None and not anchor:
+                    key = text, line, column
+                    continue
+                if event.tag:
+                    tag = event.tag.removeprefix(_PREFIX)
+                else:
+                    tag = scalars.resolve_tag(text) if event.implicit[0] else "str"
+                node = Node(line, column, "", tag, text, quoted=bool(event.style))
+                if anchor:
+                    anchors[anchor] = node, 1
+            elif kind is not AliasEvent:
+                if len(stack) >= MAX_DEPTH:
+                    raise TextError(f"nested deeper than {MAX_DEPTH} levels", line, column, limit=True)
+                stack.append((parent, key, anchor, count - 1))
+                parent, key = _open_collection(event, parent, key, line, column), None
+                if anchor:
+                    anchors[anchor] = parent, 0
+                continue
+        # `node` is complete.
+        if key is not None and parent.entries is not None:
+            name = key[0]
+            node.pointer = node.pointer or _extend_pointer(parent.pointer, name)
+            if name in parent.entries:
+                parent.duplicates.append(key)
+            parent.entries[name], parent.keys[name], key = node, key[1:], None
+        elif parent.items is not None:
             node.pointer = node.pointer or _extend_pointer(parent.pointer, str(len(parent.items)))
             parent.items.append(node)
-        elif key is None:
-            if node.kind != "scalar":
-                raise TextError("a mapping key must be a scalar", line, column)
-            self.pending[-1] = node
+        elif parent is root:
+            root = node
+            break
+        elif node.kind == "scalar":
+            key = node.text, node.line, node.column
         else:
-            self._add_entry(parent, key, node)
+            raise TextError("a mapping key must be a scalar", line, column)
+    next(events)  # the end of the document, unless invalid text follows
+    if repeated > max(MAX_REPEATED, MAX_GROWTH * (count - repeated)):
+        message = f"its aliases repeat more than {MAX_GROWTH} values for each value in the text"
+        raise TextError(message, root.line, root.column, limit=True)
+    return root
 
-    def _add_entry(self, parent: Node, key: Node, node: Node) -> None:
-        assert parent.entries is not None
-        node.pointer = node.pointer or _extend_pointer(parent.pointer, key.text)
-        if key.text in parent.entries:
-            parent.duplicates.append((key.text, key.line, key.column))
-        parent.entries[key.text] = node
-        parent.keys[key.text] = (key.line, key.column)
-        self.pending[-1] = None
+
+def _resolve_alias(name: str, anchors: dict[str, tuple[Node, int]], line: int, column: int) -> tuple[Node, int]:
+    """Return the value of an alias, and the number of values in it."""
+    if name not in anchors:
+        raise TextError(f"unknown alias *{name}", line, column)
+    if not anchors[name][1]:
+        raise TextError(f"alias *{name} refers to itself", line, column)
+    return anchors[name]
+
+
+def _too_many_values(line: int, column: int) -> TextError:
+    return TextError(f"more than {MAX_NODES} values after its aliases are expanded", line, column, limit=True)
+
+
+def _open_collection(event: yaml.CollectionStartEvent, parent: Node, key: _Key | None, line: int, column: int) -> Node:
+    """Return an empty mapping or list that is the next value of `parent`."""
+    if key is not None:
+        pointer = _extend_pointer(parent.pointer, key[0])
+    elif parent.items is not None:
+        pointer = _extend_pointer(parent.pointer, str(len(parent.items)))
+    else:
+        pointer = parent.pointer
+    if isinstance(event, yaml.MappingStartEvent):
+        return Node(line, column, pointer, event.tag.removeprefix(_PREFIX) if event.tag else "map", entries={})
+    return Node(line, column, pointer, event.tag.removeprefix(_PREFIX) if event.tag else "seq", items=[])
 
 
 def _resolve_merge_key(node: Node) -> None:
@@ -353,4 +339,6 @@ def _extend_pointer(pointer: str, step: str) -> str:
     """Return the JSON pointer of a value, or of the value that contains it if it would be too long."""
     if len(pointer) + len(step) >= MAX_POINTER:
         return pointer
-    return f"{pointer}/{step.replace('~', '~0').replace('/', '~1')}"
+    if "/" in step or "~" in step:
+        step = step.replace("~", "~0").replace("/", "~1")
+    return f"{pointer}/{step}"
