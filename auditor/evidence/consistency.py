@@ -8,6 +8,7 @@ from datetime import date, datetime
 from typing import Any, get_args
 
 import msgspec
+from msgspec.structs import astuple
 
 from auditor.evidence.views import observed_containers, split_by_origin
 from auditor.model.configuration import Production
@@ -193,8 +194,24 @@ def _null_problems(evidence: Evidence) -> Iterator[str]:
 def locations(fact: Fact) -> list[At]:
     """Return all locations in a fact."""
     result: list[At] = []
-    _collect_nulls_and_locations(fact, "", set(), result)
+    _collect_locations(fact, result)
     return result
+
+
+def _collect_locations(record: msgspec.Struct, places: list[At]) -> None:
+    """Collect the locations from a record and everything in it. It runs for each fact, so it skips empty fields
+    early."""
+    for field in filter(None, astuple(record)):
+        if type(field) is str:
+            continue
+        if type(field) is At:
+            places.append(field)
+        elif isinstance(field, list):
+            for item in field:
+                if type(item) is not str and isinstance(item, msgspec.Struct):
+                    _collect_locations(item, places)
+        elif isinstance(field, msgspec.Struct):
+            _collect_locations(field, places)
 
 
 def _collect_nulls_and_locations(value: Any, path: str, nulls: set[str], places: list[At]) -> None:

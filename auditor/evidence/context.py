@@ -289,7 +289,7 @@ class CollectContext(Struct, frozen=True):
         data: bytes | None,
         **fields: Any,
     ) -> Source:
-        if kind == "file":
+        if kind == "file" and self.pages:
             fields["page"] = next(
                 (page + quote(uri.removeprefix(start)) for start, page in self.pages.items() if uri.startswith(start)),
                 "",
