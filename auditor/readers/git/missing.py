@@ -10,7 +10,7 @@ from pathlib import Path
 from auditor.readers import inputs
 from auditor.readers.git.remotes import remote_name
 from auditor.readers.git.repository import find_common_folder, find_git_folder, git_info, parse_config, read_text
-from auditor.readers.text.files import PRUNED, Unreadable, git_root
+from auditor.readers.text.files import PRUNED, Unreadable, find_work_tree
 
 EMPTY_SUBMODULE = "a submodule that is not checked out. Run `git submodule update --init`"
 NOT_IN_SPARSE_CHECKOUT = "not in this sparse checkout. Run `git sparse-checkout disable`"
@@ -59,10 +59,11 @@ def _owner(remote: str) -> str:
 
 def missing_parts(folder: Path) -> Iterator[tuple[Path, str]]:
     """Yield each part of a folder that is not in the work tree, with the reason."""
-    top = git_root(folder)
+    resolved = folder.resolve()
+    top = find_work_tree(resolved)
     if top is None:
         return
-    base = Path(os.path.normpath(folder.absolute() / os.path.relpath(top, folder.resolve())))
+    base = top if resolved == folder else Path(os.path.normpath(folder.absolute() / os.path.relpath(top, resolved)))
     for path in _empty_submodules(base):
         if path.is_relative_to(folder.absolute()):
             yield folder / path.relative_to(folder.absolute()), EMPTY_SUBMODULE
@@ -89,15 +90,19 @@ def _index_time(root: Path) -> int:
         git_folder = find_git_folder(root)
         for folder in {git_folder, find_common_folder(git_folder)}:
             for name in ("config.worktree", "config"):
-                if (folder / name).is_file() and any(
-                    (section, key, value.lower() in {"true", "yes", "on", "1"}) == ("core", "sparsecheckout", True)
-                    for section, key, value in parse_config(read_text(folder / name, _MAX_CONFIG))
-                ):
+                if (file := folder / name).is_file() and _enables_sparse_checkout(read_text(file, _MAX_CONFIG)):
                     inputs.prevent_reuse()  # `_omitted_files` does not read the index each time
                     return (git_folder / "index").stat().st_mtime_ns
     except (Unreadable, OSError):
         pass
     return 0
+
+
+def _enables_sparse_checkout(config: str) -> bool:
+    return "sparsecheckout" in config.lower() and any(
+        (section, key) == ("core", "sparsecheckout") and value.lower() in {"true", "yes", "on", "1"}
+        for section, key, value in parse_config(config)
+    )
 
 
 def omitted_files(root: Path) -> tuple[str, ...]:

@@ -20,6 +20,7 @@ _MAX_SMALL_FILE, _MAX_CONFIG, _MAX_PACKED_REFS = 4096, 1024 * 1024, 8 * 1024 * 1
 _SPACE = compile_lazily(r"[ \t\n]*")
 _SECTION = compile_lazily(r'\[([A-Za-z0-9.-]+)(?:[ \t]+"((?:[^"\\\n]|\\[^\n])*)")?\]')
 _KEY = compile_lazily(r"([A-Za-z][A-Za-z0-9-]*)[ \t]*(?:(=)|(?=\n|\Z))")
+_PLAIN_VALUE = compile_lazily(r'[^\\"#;\n]*+(?=\n|\Z)')
 _ESCAPE = compile_lazily(r"\\(.)")
 _ESCAPES = {"n": "\n", "t": "\t", "b": "\b", '"': '"', "\\": "\\", "\n": ""}
 
@@ -147,6 +148,8 @@ def _find_line_end(text: str, position: int) -> int:
 
 def _parse_value(text: str, position: int) -> tuple[str, int]:
     """Return a value without quotes and comments, and the position after it. Raises Unreadable."""
+    if plain := _PLAIN_VALUE.match(text, position):
+        return plain[0].strip(), plain.end()
     out: list[str] = []
     quoted, start = False, position
     while position < len(text) and text[position] != "\n":

@@ -3,6 +3,7 @@ the user."""
 
 from __future__ import annotations
 
+import itertools
 import os
 import stat
 from collections.abc import Iterator
@@ -62,7 +63,7 @@ def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES) -> byt
     Raises Unreadable if the file is larger than `limit` bytes, or outside `root` after links are followed.
     """
     try:
-        if root is not None and not _is_inside(path.resolve(), root):
+        if root is not None and not _is_below_without_links(path, root) and not _is_inside(path.resolve(), root):
             if Path(os.path.relpath(path, root)).parts[:1] != ("..",):
                 raise Unreadable("a symbolic link to a file outside the audited folder")
             raise Unreadable(
@@ -72,7 +73,7 @@ def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES) -> byt
     except (OSError, RuntimeError, ValueError) as error:
         raise Unreadable(describe_error(error)) from None
     try:
-        with os.fdopen(descriptor, "rb") as file:
+        with os.fdopen(descriptor, "rb", buffering=0) as file:
             state = os.fstat(file.fileno())
             for opened in _open_trackers:
                 opened.add(state.st_ino)
@@ -84,9 +85,10 @@ def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES) -> byt
                 )
             if state.st_size > limit:
                 raise Unreadable(f"larger than {limit // 1024} KiB")
-            data = file.read(state.st_size + 1)  # `read` allocates the requested size
-            if len(data) > state.st_size:  # the file has grown, or the file system reports no size
-                data += file.read(limit + 1 - len(data))
+            data = os.read(descriptor, state.st_size + 1)  # `read` allocates the requested size
+            if len(data) != state.st_size:  # the file has changed, or the file system reports no size
+                with os.fdopen(descriptor, "rb", closefd=False) as rest:
+                    data += rest.read(limit + 1 - len(data))
     except OSError as error:
         raise Unreadable(describe_error(error)) from None
     if len(data) > limit:
@@ -96,6 +98,21 @@ def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES) -> byt
             "a Git LFS pointer, because the file was not downloaded. Run `git lfs pull`", "Run `git lfs pull`."
         )
     return data
+
+
+def _is_below_without_links(path: Path, root: Path) -> bool:
+    """Return whether a path leads from `root` downwards without a link. It needs fewer system calls than `resolve`."""
+    name, folder = str(path), str(root)
+    if not name.startswith(f"{folder}/") or ".." in name:
+        return False
+    try:
+        while len(name) > len(folder):
+            if stat.S_ISLNK(os.lstat(name).st_mode):
+                return False
+            name = name.rpartition("/")[0]
+    except OSError:
+        return False
+    return True
 
 
 def _is_inside(resolved: Path, root: Path) -> bool:
@@ -113,8 +130,12 @@ def describe_error(error: BaseException) -> str:
 
 def git_root(path: Path) -> Path | None:
     """Return the nearest folder, from `path` upwards, that contains a `.git` folder or file. None if there is none."""
-    start = path.resolve()
-    for folder in [start, *start.parents][:MAX_PARENTS]:
+    return find_work_tree(path.resolve())
+
+
+def find_work_tree(resolved: Path) -> Path | None:
+    """Return `git_root` of a path that is already resolved."""
+    for folder in itertools.islice(itertools.chain([resolved], resolved.parents), MAX_PARENTS):
         git = folder / ".git"
         try:  # not Path.exists, which returns False without permission since Python 3.14
             state = git.stat()
