@@ -23,6 +23,8 @@ _TEST_TAG = compile_lazily(
 
 def add_smoke_tests(actions: Actions, earlier_jobs: Collection[Actions], scope: Scope) -> None:
     """Record requests and tests after a deployment as smoke tests."""
+    if not actions.probes:
+        return
     earlier_deployments = [touch for earlier in earlier_jobs for touch in earlier.touches if touch.verb == "deploy"]
     deployed = [*earlier_deployments, *(touch for touch in actions.touches if touch.verb == "deploy")]
     smoke_tests = [
@@ -38,6 +40,8 @@ def add_smoke_tests(actions: Actions, earlier_jobs: Collection[Actions], scope: 
 def resolve_release_tags(actions: Actions, earlier_jobs: Collection[Actions], *, by_tag: bool) -> None:
     """Mark releases whose tag already exists: it started the pipeline (`by_tag`), or an earlier job or command
     created it."""
+    if not actions.tag_creations:
+        return
     has_tag = by_tag or any(
         creation.what == "tag" for job_actions in earlier_jobs for creation in job_actions.tag_creations
     )

@@ -66,7 +66,7 @@ REPORTING = compile_lazily(
 REGISTRY = compile_lazily(r"GHCR|DOCKER|REGISTRY|QUAY|HARBOR|COSIGN", re.IGNORECASE)
 
 
-class Reference(NamedTuple):
+class Reference(Struct, frozen=True):
     """A reference in a text."""
 
     form: Literal["variable", "output", "other"]
@@ -278,7 +278,9 @@ class JobContext(Struct, kw_only=True):
 
     def fill(self, text: str) -> str:
         """Replace references to variables that have a single known value."""
-        for _ in range(3 if "$" in text else 0):
+        if "$" not in text:
+            return text
+        for _ in range(3):
             filled = self._fill_once(text)
             if filled == text or len(filled) > 8192:
                 break
@@ -286,12 +288,12 @@ class JobContext(Struct, kw_only=True):
         return text
 
     def _fill_once(self, text: str) -> str:
-        parts, end = list[str](), 0
+        filled, end = "", 0
         for reference in self.references(text):
             if reference.start >= end and reference.form == "variable" and reference.text.endswith("}"):
-                parts += [text[end : reference.start], self._value(reference)]
+                filled += text[end : reference.start] + self._value(reference)
                 end = reference.start + len(reference.text)
-        return "".join([*parts, text[end:]])
+        return filled + text[end:]
 
     def _value(self, reference: Reference) -> str:
         values = self.variables.get(reference.name, ())

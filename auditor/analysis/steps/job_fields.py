@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator, Mapping
+from operator import attrgetter
 from typing import Any
 
 from auditor.analysis.steps.context import REGISTRY, STARTS_CONTAINERS, Actions
@@ -30,6 +31,7 @@ ACTIONS = (
     "releases",
     "uploads",
 )
+_get_lists = attrgetter(*ACTIONS)
 _PUBLISHES = compile_lazily(r"push|publish|release|promote|bake|jib|docker|image", re.IGNORECASE)
 
 
@@ -53,7 +55,7 @@ def action_fields(
         gaps.append(
             job_gap(identity, "publishes", unpublished.message, "Specify the images in the pipeline.", unpublished.at)
         )
-    fields = {name: None if name in missing else getattr(actions, name) for name in ACTIONS}
+    fields = dict(zip(ACTIONS, _get_lists(actions), strict=True)) | dict.fromkeys(missing.intersection(ACTIONS))
     fields |= {"dispatches": actions.dispatches, "merges": actions.merges}
     return fields, [*gaps, *_find_detail_gaps(actions, identity), *_find_setting_gaps(identity, fields)]
 

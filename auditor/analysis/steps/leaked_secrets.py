@@ -49,8 +49,10 @@ def record_disclosures(state: State, context: JobContext) -> None:
     for command in state.commands:
         if command.words and not ("/" not in command.words[0] and command.words[0] in BUILTINS):
             for index, word in enumerate(command.words):
-                _check_build_argument(command.words, index, command.locate_argument(word), context)
-                _check_word(word, command.words, index, command.locate_argument(word), context)
+                if "--build-arg" in word or "--build-arg" in command.words[index - 1]:
+                    _check_build_argument(command.words, index, command.locate_argument(word), context)
+                if "$" in getattr(word, "dynamic", word):
+                    _check_word(word, command.words, index, command.locate_argument(word), context)
     for words, at in state.started_programs:
         record_arguments(words, at, context)
 

@@ -6,6 +6,8 @@ from collections.abc import Iterable, Mapping
 
 from msgspec import Struct
 
+from auditor.readers.shell.expand import create_field
+
 HTTP_CLIENTS = frozenset({"curl", "wget", "http", "https", "xh"})
 """Programs that send an HTTP request."""
 
@@ -94,7 +96,5 @@ def _parse_option(word: str, valued: frozenset[str], options: Options, *, single
 
 def _part_of_word(word: str, part: str) -> str:
     """Return a part of a word with the line of the word."""
-    from auditor.readers.shell.expand import create_field as on_line
-
     line = getattr(word, "line", None)
-    return part if line is None else on_line(part, line)
+    return part if line is None else create_field(part, line)

@@ -17,6 +17,7 @@ _OPENING = compile_lazily(r"(?<![$\\{])\{(?!\{)")
 _PIPED = compile_lazily(r"^[\s'\"]*\|\s*\.([A-Za-z_][A-Za-z0-9_.]{0,100})\s*['\"]?\s*$")
 _FILTER = compile_lazily(r"^\.(?:[A-Za-z_][A-Za-z0-9_.]{0,100})?$")
 _TEXT = compile_lazily(r'^"([^"$\\]{1,300})"$')
+_TOKEN = compile_lazily(r'"[^"\\]*(?:\\.?[^"\\]*)*"?|[][{}():,]', re.DOTALL)  # a string, a bracket or a separator
 _PLAIN = compile_lazily(r"^[^|+*,{}]*$")
 
 
@@ -150,21 +151,13 @@ def _find_object_end(text: str, start: int) -> int:
 
 def _find_mark(text: str, position: int, marks: str) -> int:
     """Return the position of the next of these characters outside of strings and brackets."""
-    depth, quoted = 0, False
-    while position < len(text):
-        char = text[position]
-        if quoted:
-            if char == "\\":
-                position += 1
-            elif char == '"':
-                quoted = False
-        elif char == '"':
-            quoted = True
-        elif depth == 0 and char in marks:
-            return position
-        elif char in "{[(":
+    depth = 0
+    for token in _TOKEN.finditer(text, position):
+        char = text[token.start()]
+        if depth == 0 and char in marks:
+            return token.start()
+        if char in "{[(":
             depth += 1
         elif char in "}])":
             depth -= 1
-        position += 1
     return len(text)

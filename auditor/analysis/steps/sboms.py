@@ -113,13 +113,14 @@ def update_written_sboms(context: JobContext, files: Mapping[str, str]) -> None:
 
 def record_sboms(command: Command, context: JobContext) -> None:
     """Record the SBOMs that a command creates, copies or changes."""
+    name = command.name
     sboms, plain = context.actions.sboms, [word for word in command.words[1:] if not word.startswith("-")]
-    if command.name == "sed" and any(word.startswith(("-i", "--in-place")) for word in command.words):
+    if name == "sed" and any(word.startswith(("-i", "--in-place")) for word in command.words):
         for file in plain:
             sboms.pop(file, None)
-    if command.name in {"cp", "mv"} and len(plain) == 2 and plain[0] in sboms:
+    if name in {"cp", "mv"} and len(plain) == 2 and plain[0] in sboms:
         sboms[plain[1] + (plain[0].rsplit("/", 1)[-1] if plain[1].endswith("/") else "")] = sboms[plain[0]]
-    elif command.name in {"cp", "mv"} and len(plain) == 2:
+    elif name in {"cp", "mv"} and len(plain) == 2:
         sboms[plain[1]] = Sbom(NOTHING, "")  # the command replaces the SBOM with another file
     elif (created := find_created_sboms(command.words, context, command.files, command.variable)) is not None:
         for file, sbom in created[0]:
@@ -132,7 +133,7 @@ def record_sboms(command: Command, context: JobContext) -> None:
                 _add_platform(sboms.get(file), created[1]),
                 command.output,
             )
-    elif command.name not in _READERS:
+    elif name not in _READERS:
         context.actions.mentioned_files.update(
             word.rsplit("=", 1)[-1].rsplit("/", 1)[-1] for word in command.words[1:] if "." in word or "/" in word
         )

@@ -38,6 +38,7 @@ _GOALS = {
     "sbt": compile_lazily(r"(?:.*/)?publish(?:Signed)?"),
 }
 _CHARTS = {"helm": ("push", "cm-push", "s3 push", "gcs push"), "cr": ("upload",)}
+_PROGRAMS = frozenset({*_COMMANDS, *_GOALS, *_CHARTS})
 _DRY_RUNS = _LISTS.words("dry_run_options")
 _OPTION = compile_lazily(r"([a-z_]+)=([^,]*)")
 _STORES = frozenset({"registry", "s3", "azblob", "gcs"})
@@ -54,6 +55,8 @@ def record_upload(
 
 def record_package_upload(command: Command, context: JobContext) -> None:
     """Record a command that publishes a package or a chart. Other commands are ignored."""
+    if command.name not in _PROGRAMS:
+        return
     words = [str(word) for word in command.words[1:]]
     plain = [word for word in words if not word.startswith("-")]
     if _DRY_RUNS & set(words):

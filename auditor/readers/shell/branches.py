@@ -36,7 +36,10 @@ def note_words(words: Sequence[Word], state: State) -> None:
     """Record the certain words at the beginning of the next command, for the script or function that it may call."""
     state.certain_words, state.has_only_certain_words = set(), False
     for word in words[1:]:
-        values = split_word(word, {}, state, _piece_text) if _is_certain(word, state) else [""]
+        if len(word.pieces) == 1 and word.pieces[0].kind == "text":
+            values = [word.pieces[0].text]
+        else:
+            values = split_word(word, {}, state, _piece_text) if _is_certain(word, state) else [""]
         if not all(map(_PLAIN.fullmatch, values)):
             return
         state.certain_words.update(values)

@@ -30,14 +30,21 @@ def create_field(text: str, line: int, dynamic: str | None = None) -> Field:
 
 def expand_arguments(words: tuple[Word, ...], state: State, substitute: Substitute) -> list[list[str]]:
     """Return the possible argument lists, one for each combination of variable values."""
-    return [
-        [
-            create_field(argument, word.line, _dynamic(word, chosen, state, substitute))
-            for word in words
-            for argument in split_word(word, chosen, state, substitute)
-        ]
-        for chosen in choose_values(words, state)
-    ]
+    return [_expand_words(words, chosen, state, substitute) for chosen in choose_values(words, state)]
+
+
+def _expand_words(
+    words: tuple[Word, ...], chosen: Mapping[str, str], state: State, substitute: Substitute
+) -> list[str]:
+    """Return the arguments for one combination of variable values."""
+    arguments: list[str] = []
+    for word in words:
+        if len(word.pieces) == 1 and word.pieces[0].kind == "text":
+            arguments.append(create_field(word.pieces[0].text, word.line, ""))
+            continue
+        for argument in split_word(word, chosen, state, substitute):
+            arguments.append(create_field(argument, word.line, _dynamic(word, chosen, state, substitute)))
+    return arguments
 
 
 def _dynamic(word: Word, chosen: Mapping[str, str], state: State, substitute: Substitute) -> str:
@@ -54,9 +61,9 @@ def expand_word(word: Word, state: State, substitute: Substitute) -> tuple[str, 
 def choose_values(words: tuple[Word, ...], state: State) -> list[dict[str, str]]:
     """Return all combinations of values for the variables with several values. If there are too many, each variable
     stays a reference."""
-    names = sorted(
-        {name for word in words for name in _find_variables(word, 0) if len(state.variables.get(name, ())) > 1}
-    )
+    names = sorted({name for name in _find_variables(words, 0) if len(state.variables.get(name, ())) > 1})
+    if not names:
+        return [{}]
     count = 1
     for name in names:
         count *= len(state.variables[name])
@@ -68,13 +75,14 @@ def choose_values(words: tuple[Word, ...], state: State) -> list[dict[str, str]]
     ]
 
 
-def _find_variables(word: Word, depth: int) -> set[str]:
+def _find_variables(words: tuple[Word, ...], depth: int) -> set[str]:
     names = set()
-    for piece in word.pieces:
-        if piece.kind == "variable":
-            names.add(piece.text)
-            if piece.argument is not None and depth < 10:
-                names |= _find_variables(piece.argument, depth + 1)
+    for word in words:
+        for piece in word.pieces:
+            if piece.kind == "variable":
+                names.add(piece.text)
+                if piece.argument is not None and depth < 10:
+                    names |= _find_variables((piece.argument,), depth + 1)
     return names
 
 

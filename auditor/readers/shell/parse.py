@@ -4,7 +4,6 @@ process substitution."""
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import lru_cache
 
 from auditor.readers.shell.bash import parse_array, parse_test
 from auditor.readers.shell.spacing import keyword_at, skip_blank, skip_separators, take_redirect
@@ -26,16 +25,11 @@ from auditor.readers.shell.tree import (
 )
 from auditor.readers.shell.words import Cursor, parse_word
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.short_texts import cache_short_texts
 
 _CLOSING = frozenset({"then", "else", "elif", "fi", "do", "done", "esac", "}"})
 _ASSIGN = compile_lazily(r"([A-Za-z_][A-Za-z0-9_]*)(?:\[[^\]\n]{0,200}\])?\+?=")
 _NOTHING: frozenset[str] = frozenset()
-_MAX_CACHED = 2048
-
-
-def parse(text: str) -> tuple[Item, ...]:
-    """Return the syntax tree of a script. Do not modify it. Raises ShellError."""
-    return _parse_short(text) if len(text) <= _MAX_CACHED else _parse(text)
 
 
 def _parse(text: str) -> tuple[Item, ...]:
@@ -47,7 +41,8 @@ def _parse(text: str) -> tuple[Item, ...]:
     return tuple(script_items)
 
 
-_parse_short = lru_cache(256)(_parse)  # the repositories of an organization share many scripts
+parse = cache_short_texts(_parse, entries=256, length=2048)
+"""Return the syntax tree of a script. Do not modify it. Raises ShellError."""
 
 
 def parse_items(cursor: Cursor, until: frozenset[str]) -> list[Item]:
@@ -304,12 +299,14 @@ def _parse_declared_array(cursor: Cursor, words: list[Word]) -> Word | None:
 
 
 def _parse_simple(cursor: Cursor, redirects: list[Redirect]) -> Node:
-    line, assigns, words = cursor.line(), list[tuple[str, Word]](), list[Word]()
+    line = cursor.line()
+    assigns: list[tuple[str, Word]] = []
+    words: list[Word] = []
     while True:
         skip_blank(cursor)
         if take_redirect(cursor, redirects):
             continue
-        if cursor.peek() == "(" and len(words) == 1 and not assigns:
+        if len(words) == 1 and not assigns and cursor.peek() == "(":
             cursor.pos += 1
             _expect(cursor, ")")
             return _parse_function_body(cursor, words[0].raw)

@@ -382,7 +382,7 @@ def _run_simple(
     ]
     printed = ""
     for words in expand_arguments(node.words, state, substitute):
-        state.mentioned_variables = outcome.find_variables(word.raw for word in node.words)
+        state.mentioned_variables = outcome.find_variables([word.raw for word in node.words if "$" in word.raw])
         branches.note_words(node.words, state)
         if words:
             printed = simple.run_command(words, node, prefix, [file for _, file in files], stdin, context, state)

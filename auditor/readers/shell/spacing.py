@@ -7,6 +7,7 @@ from auditor.readers.shell.words import Cursor, HereDocument, parse_quoted, pars
 from auditor.readers.text.regex import compile_lazily
 
 _KEYWORD = compile_lazily(r"(?:[A-Za-z]+|\[\[|[{}!])(?=[\s;&|()<>]|$)")
+_BLANK = compile_lazily(r"(?:[ \t]+|\\\n|#[^\n]*)+")
 _REDIRECT = compile_lazily(r"([0-9]*)(&>>|&>|<<<|<<-|<<|<>|<&|>>|>&|>\||>|<)(?!\()")
 
 
@@ -17,17 +18,8 @@ def keyword_at(cursor: Cursor) -> str:
 
 def skip_blank(cursor: Cursor) -> None:
     """Skip blanks, line continuations and a comment."""
-    text = cursor.text
-    while cursor.pos < len(text):
-        if text[cursor.pos] in " \t":
-            cursor.pos += 1
-        elif text.startswith("\\\n", cursor.pos):
-            cursor.pos += 2
-        elif text[cursor.pos] == "#":
-            end = text.find("\n", cursor.pos)
-            cursor.pos = len(text) if end < 0 else end
-        else:
-            return
+    if blank := _BLANK.match(cursor.text, cursor.pos):
+        cursor.pos = blank.end()
 
 
 def skip_separators(cursor: Cursor) -> None:

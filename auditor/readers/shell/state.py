@@ -7,7 +7,6 @@ if a branch may have set it.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -21,8 +20,7 @@ MAX_COMMANDS = 4000
 MAX_LEVEL = 10
 
 
-@dataclass(slots=True, eq=False)
-class Command:
+class Command(Struct, eq=False):
     """A command with its arguments after expansion."""
 
     words: list[str]
@@ -44,18 +42,18 @@ class Command:
     stdin: str = ""
     output: str = ""
     """The known output, or a reference to the command."""
-    writes: list[str] = field(default_factory=list)
+    writes: list[str] = []
     """The files to which the output is written."""
     nested: bool = False
     """Whether the command runs in a command substitution."""
     locate: Callable[[int], At] | None = None
     is_expanded: bool = False
     """Whether the commands that it runs are also recorded, as for `make`."""
-    on_failure: set[Command] = field(default_factory=set, repr=False)
+    on_failure: set[Command] = set()
     """The commands that run if this command fails."""
-    tested_commands: list[Command] = field(default_factory=list, repr=False)
+    tested_commands: list[Command] = []
     """The commands whose result this command tests."""
-    flags: set[str] = field(default_factory=set)
+    flags: set[str] = set()
     """Variables that are set depending on the result."""
     ends_script: bool = False
     """Whether success ends the script with success."""
@@ -67,7 +65,7 @@ class Command:
 
     @property
     def name(self) -> str:
-        return str(self.words[0].rsplit("/", 1)[-1]) if self.words else ""
+        return str(self.words[0].rpartition("/")[2]) if self.words else ""
 
     @property
     def weakness(self) -> str:

@@ -18,29 +18,9 @@ MAX_STEPS = 20_000
 
 BREAKS = frozenset(" \t\n;&|<>()")
 _NAME = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*|[0-9]+|[@*#?$!-]")
-_OPERATORS = (
-    ":-",
-    ":=",
-    ":?",
-    ":+",
-    "##",
-    "%%",
-    "//",
-    "^^",
-    ",,",
-    "-",
-    "=",
-    "?",
-    "+",
-    "#",
-    "%",
-    "/",
-    ":",
-    "^",
-    ",",
-    "@",
-    "[",
-)
+_PLAIN_WORD = compile_lazily(r"""[^ \t\n;&|<>()\\'"$`]++(?![\\'"$`])""")
+_QUOTED_TEXT = compile_lazily(r"""[^\\'"$`}]+""")
+_OPERATORS = frozenset({":-", ":=", ":?", ":+", "##", "%%", "//", "^^", ",,", *"-=?+#%/:^,@["})
 _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", "\\": "\\", "'": "'", '"': '"'}
 
 
@@ -93,7 +73,12 @@ class Cursor(Struct):
 
 def parse_word(cursor: Cursor, *, breaks: frozenset[str] = BREAKS) -> Word | None:
     """Return the word at the cursor, None if there is none."""
-    start, pieces, plain = cursor.pos, list[Piece](), list[str]()
+    start = cursor.pos
+    if breaks is BREAKS and (word := _PLAIN_WORD.match(cursor.text, start)):
+        cursor.pos = word.end()
+        return Word((Piece("text", word[0]),), word[0], cursor.line(start))
+    pieces: list[Piece] = []
+    plain: list[str] = []
     while cursor.pos < len(cursor.text):
         char = cursor.text[cursor.pos]
         if char in "<>" and cursor.peek(2)[1:] == "(" and cursor.pos == start and breaks is BREAKS:
@@ -154,8 +139,13 @@ def _end_text(plain: list[str], pieces: list[Piece], *, quoted: bool = False) ->
 def parse_quoted(cursor: Cursor, close: str) -> list[Piece]:
     """Parse text up to `close`, and move the cursor behind it. `close` is `"`, the `}` of a parameter, or "" for the
     end of the text."""
-    pieces, plain = list[Piece](), list[str]()
+    pieces: list[Piece] = []
+    plain: list[str] = []
     while cursor.pos < len(cursor.text):
+        if text := _QUOTED_TEXT.match(cursor.text, cursor.pos):
+            plain.append(text[0])
+            cursor.pos = text.end()
+            continue
         char = cursor.text[cursor.pos]
         if char == close:
             cursor.pos += 1
@@ -260,7 +250,7 @@ def _parse_parameter(cursor: Cursor, quoted: bool) -> Piece:
     if name is None:
         raise cursor.fail("missing name in `${`")
     cursor.pos = name.end()
-    modifier = next((candidate for candidate in _OPERATORS if cursor.text.startswith(candidate, cursor.pos)), "")
+    modifier = next((text for text in (cursor.peek(2), cursor.peek()) if text in _OPERATORS), "")
     cursor.pos += len(modifier)
     line = cursor.line()
     cursor.enter()

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
-from dataclasses import replace
+
+from msgspec.structs import replace
 
 from auditor.analysis.steps import file_text, messages, sboms, smoke_targets, uploading
 from auditor.analysis.steps.commands import (
@@ -84,6 +85,28 @@ _TESTS = compile_lazily(r"smoke|e2e|integration|acceptance|health|probe|canary-t
 _VERSION = compile_lazily(r"[-_]?v?\d[\d.]*$")  # in program names such as kubectl-1.29
 _SENDS = compile_lazily(r"-[fgikLsSv]*(?:[dTF].*|X(?:POST|PUT|PATCH|DELETE))|--(?:data|form|json|upload-file).*")
 _POSTS = compile_lazily(r"--(?:post|body)-.*")  # options of wget
+_LAUNCHERS = (
+    ("npx",),
+    ("bunx",),
+    ("pnpm", "dlx"),
+    ("pnpm", "exec"),
+    ("yarn", "dlx"),
+    ("yarn", "exec"),
+    ("npm", "exec"),
+    ("python", "-m"),
+    ("python3", "-m"),
+    ("uv", "run"),
+    ("poetry", "run"),
+    ("pipenv", "run"),
+    ("bundle", "exec"),
+    ("uvx",),
+    ("go", "run"),
+    ("go", "tool"),
+    ("rye", "run"),
+    ("pdm", "run"),
+    ("hatch", "run"),
+)
+_LAUNCHING = frozenset({"php", *(start[0] for start in _LAUNCHERS)})
 
 
 def interpret(command: Command, context: JobContext) -> None:
@@ -140,28 +163,10 @@ def _run_image_tool(command: Command, image_name: str, arguments: list[str], con
 
 def _started_tool(command: Command) -> Command | None:
     """Return the tool that a launcher starts, as in `npx TOOL`, `python -m TOOL` or `yarn exec TOOL`."""
+    if _LAUNCHING.isdisjoint(command.words):
+        return None
     words = [word for word in command.words if word not in {"--yes", "-y", "--no-install", "--"}]
-    for start in (
-        ("npx",),
-        ("bunx",),
-        ("pnpm", "dlx"),
-        ("pnpm", "exec"),
-        ("yarn", "dlx"),
-        ("yarn", "exec"),
-        ("npm", "exec"),
-        ("python", "-m"),
-        ("python3", "-m"),
-        ("uv", "run"),
-        ("poetry", "run"),
-        ("pipenv", "run"),
-        ("bundle", "exec"),
-        ("uvx",),
-        ("go", "run"),
-        ("go", "tool"),
-        ("rye", "run"),
-        ("pdm", "run"),
-        ("hatch", "run"),
-    ):
+    for start in _LAUNCHERS:
         if tuple(words[: len(start)]) == start and len(words) > len(start):
             tool = words[len(start)].rsplit("/", 1)[-1].split("@", 1)[0]
             if start[0] == "go" and tool not in TOOLS and tool not in migrations.CHANGES:

@@ -93,6 +93,8 @@ def rollout_switches(arguments: Options, context: JobContext) -> list[str] | Non
 
 def split_settings(value: str) -> list[str]:
     """Split `a=b,c=d` at commas, except for escaped ones and those in braces or references."""
+    if "," not in value:
+        return [str(value)]
     settings, level, setting, previous = [], 0, "", ""
     for char in value:
         level += {"{": 1, "(": 1, "}": -1, ")": -1}.get(char, 0)

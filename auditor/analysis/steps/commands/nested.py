@@ -5,7 +5,8 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Iterator
-from dataclasses import replace
+
+from msgspec.structs import replace
 
 from auditor.analysis.steps import options
 from auditor.readers.shell.simple import SHELLS, unwrap
