@@ -28,9 +28,9 @@ MERGED_KEYS = frozenset({"deploy", "coverage_report", "environment", "resources"
 
 def read_text(node: Node | None) -> Text | None:
     """Return the raw text of a scalar. Return None if it is absent, null, a list or a mapping."""
-    return (
-        Text(node.text, position_of(node)) if node is not None and node.kind == "scalar" and not node.is_null else None
-    )
+    if node is None or node.tag == "null" or node.entries is not None or node.items is not None:
+        return None
+    return Text(node.text, Position(node.line, node.column, node.pointer))
 
 
 def read_raw_text(node: Node | None) -> Text | None:
@@ -41,66 +41,66 @@ def read_raw_text(node: Node | None) -> Text | None:
 
 def read_texts(node: Node | None) -> list[Text]:
     """Return the texts of a list without empty items. A single value counts as a list with one item."""
-    if node is None or node.is_null:
+    if node is None or node.tag == "null":
         return []
-    items = node.items if node.items is not None else [node] if node.kind == "scalar" else []
-    return [text for text in map(read_text, items) if text is not None]
+    return list(filter(None, map(read_text, node.items if node.items is not None else [node])))
 
 
 def read_text_map(node: Node | None) -> dict[str, Text]:
     """Return the texts of a mapping. A null value is an empty text."""
-    if node is None:
+    if node is None or node.entries is None:
         return {}
     return {
-        key: Text("" if value.is_null else value.text, position_of(value))
-        for key, value in node.pairs()
-        if value.kind == "scalar"
+        key: Text("" if value.tag == "null" else value.text, Position(value.line, value.column, value.pointer))
+        for key, value in node.entries.items()
+        if value.entries is None and value.items is None
     }
 
 
 def non_null(node: Node | None) -> Node | None:
     """Return the node, or None if its value is null."""
-    return None if node is None or node.is_null else node
+    return None if node is None or node.tag == "null" else node
 
 
 def build_job(name: str, at: Position, node: Node, version: Version) -> Job:
     """Build a job as it is written, before `extends` is resolved."""
-    settings, artifacts = non_null(node.get("settings")), non_null(node.get("artifacts"))
-    docker = node.get("docker")
-    retry = node.get("retry")
-    parallel = node.get("parallel")
+    entries = node.entries or {}
+    settings, artifacts = non_null(entries.get("settings")), non_null(entries.get("artifacts"))
+    docker = entries.get("docker")
+    retry = entries.get("retry")
+    parallel = entries.get("parallel")
     result = Job(
         name=name,
         at=at,
-        stage=read_text(node.get("stage")),
-        image=read_text(node.get("image")),
-        uses=read_text(node.get("uses")),
-        script=read_texts(node.get("script")),
-        inputs=read_text_map(node.get("with")),
+        stage=read_text(entries.get("stage")),
+        image=read_text(entries.get("image")),
+        uses=read_text(entries.get("uses")),
+        script=read_texts(entries.get("script")),
+        inputs=read_text_map(entries.get("with")),
         settings=None if settings is None else read_text_map(settings),
-        variables=read_text_map(node.get("variables")),
-        secrets=_read_secret_names(node.get("secrets")),
-        needs=read_texts(node.get("needs")),
-        needs_artifacts=[_build_needs_artifact(item) for item in _non_null_items(node.get("needs_artifacts"))],
+        variables=read_text_map(entries.get("variables")),
+        secrets=_read_secret_names(entries.get("secrets")),
+        needs=read_texts(entries.get("needs")),
+        needs_artifacts=[_build_needs_artifact(item) for item in _non_null_items(entries.get("needs_artifacts"))],
         artifacts=None if artifacts is None else _build_artifacts(artifacts),
-        cache=_non_null_items(node.get("cache")),
-        matrix=_build_matrix(node.get("parallel", "matrix")),
+        cache=_non_null_items(entries.get("cache")),
+        matrix=None if parallel is None else _build_matrix(parallel.get("matrix")),
         parallel=None if parallel is None or parallel.is_null else position_of(parallel),
         docker=bool(docker is not None and (scalars.boolean(docker) or scalars.lenient_boolean(docker))),
         docker_at=position_of(docker) if docker is not None else None,
-        cluster=read_text(node.get("cluster")),
+        cluster=read_text(entries.get("cluster")),
         profile=read_text(node.get("agent", "profile")),
-        outputs=_build_outputs(node.get("outputs")),
+        outputs=_build_outputs(entries.get("outputs")),
         id_tokens=_build_id_tokens(node, version),
-        timeout=read_text(node.get("timeout")),
+        timeout=read_text(entries.get("timeout")),
         retry=(scalars.lenient_integer(retry) or 0) if retry is not None else 0,
-        extends=read_text(node.get("extends")),
-        environment=_read_environment(node.get("environment")),
-        unknown_nodes={key: value for key, value in node.pairs() if key not in JOB and key != "approval"},
-        merged_nodes={key: value for key, value in node.pairs() if key in MERGED_KEYS},
-        own_nodes=dict(node.pairs()),
+        extends=read_text(entries.get("extends")),
+        environment=_read_environment(entries.get("environment")),
+        unknown_nodes={key: value for key, value in entries.items() if key not in JOB and key != "approval"},
+        merged_nodes={key: value for key, value in entries.items() if key in MERGED_KEYS},
+        own_nodes=dict(entries),
     )
-    gate, marker = non_null(node.get("approval")), non_null(node.get("deploy"))
+    gate, marker = non_null(entries.get("approval")), non_null(entries.get("deploy"))
     if gate is not None:
         result.approval = build_approval(gate, key_position(node, "approval"))
     if marker is not None:
@@ -179,14 +179,13 @@ def _build_matrix(node: Node | None) -> dict[str, list[Text]] | None:
 
 
 def _build_outputs(node: Node | None) -> dict[str, Output]:
+    if node is None:
+        return {}
     outputs: dict[str, Output] = {}
-    for alias, value in node.pairs() if node is not None else ():
+    for alias, value in node.pairs():
         env = read_text(value if value.kind == "scalar" else value.get("env"))
-        assert node is not None
         outputs[alias] = Output(alias, env or Text("", position_of(value)), key_position(node, alias))
-    for name in (
-        read_texts(node) if node is not None and node.items is not None else ()
-    ):  # a list of names, which gocdnext rejects
+    for name in read_texts(node) if node.items is not None else ():  # a list of names, which gocdnext rejects
         outputs[name.text] = Output(name.text, Text("", name.at), name.at)
     return outputs
 

@@ -14,7 +14,7 @@ from auditor.collectors.gocdnext.gates import gate_facts
 from auditor.collectors.gocdnext.jobs import job_facts
 from auditor.collectors.gocdnext.pipeline import Diagnostic, Pipeline, PipelineFile, Position, Start
 from auditor.collectors.gocdnext.pipeline_files import MAX_FILES
-from auditor.collectors.gocdnext.plugins import parse_identity, plugin_of
+from auditor.collectors.gocdnext.plugins import parse_identity
 from auditor.evidence.context import CollectContext
 from auditor.model import At, Fact, Gap
 from auditor.model.facts import pipelines as facts
@@ -77,7 +77,7 @@ def _collect_folder(
     by_name = {
         file.pipeline.name: identities[file.path] for _, file in pipeline_files.parsed if file.pipeline is not None
     }
-    trusted = _trusted_projects(pipeline_files, version, context)
+    trusted = _trusted_projects(pipeline_files, context)
     find_script = files.script_finder(pipeline_files, context)
     workspace = Workspace(
         tuple(
@@ -88,10 +88,10 @@ def _collect_folder(
         context,
     )
     for document, file in pipeline_files.parsed:
-        locate = _locator(document)
+        locate, file_id = _locator(document), context.fact_id(pipeline_files.root / file.path)
         yield from _file_facts(
             file,
-            context.fact_id(pipeline_files.root / file.path),
+            file_id,
             identities.get(file.path, ""),
             document,
             locate,
@@ -99,7 +99,6 @@ def _collect_folder(
         )
         if file.pipeline is None:
             continue
-        file_id = context.fact_id(pipeline_files.root / file.path)
         pipeline_context = PipelineContext(
             file.pipeline,
             identities[file.path],
@@ -302,7 +301,7 @@ def _build_notifications(pipeline: Pipeline, locate: Callable[[Position], At]) -
     ]
 
 
-def _trusted_projects(pipeline_files: PipelineFiles, version: Version, context: CollectContext) -> frozenset[str]:
+def _trusted_projects(pipeline_files: PipelineFiles, context: CollectContext) -> frozenset[str]:
     """Return the project names that `check-pipeline-run` uses in these files and that match the repository's name,
     owner or folder."""
     likely_names = {
@@ -312,7 +311,7 @@ def _trusted_projects(pipeline_files: PipelineFiles, version: Version, context: 
     used_names = set()
     for _, file in pipeline_files.parsed:
         for job in file.pipeline.jobs.values() if file.pipeline is not None else ():
-            plugin = plugin_of(job, version, file.pipeline)
+            plugin = job.plugin
             if plugin is not None and plugin.name == "check-pipeline-run":
                 used_names.add(plugin.value("project").strip().lower())
     return frozenset(used_names & likely_names)

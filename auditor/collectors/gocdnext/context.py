@@ -97,9 +97,7 @@ def job_context(job: Job, pipeline_context: PipelineContext, done: Mapping[str, 
         find_script=pipeline_context.find_script,
         read_values=pipeline_context.read_values,
     )
-    context.variables = {
-        name: tuple(context.fill(value) for value in values) for name, values in context.variables.items()
-    }
+    context.variables = {name: tuple(map(context.fill, values)) for name, values in context.variables.items()}
     return context
 
 
@@ -153,6 +151,4 @@ def _references(job: Job, pipeline_context: PipelineContext) -> Callable[[str], 
             "output", reference.raw, reference.start, reference.alias, pipeline_context.job_id(reference.job), resolved
         )
 
-    return lambda text: [
-        resolve_reference(reference) for reference in expressions.find_references(Text(text, Position()))
-    ]
+    return lambda text: list(map(resolve_reference, expressions.find_references(text)))

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-import re
+import itertools
+import string
 from collections.abc import Callable, Iterable
 from typing import Literal
 
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.leaked_secrets import is_public_name, record_disclosure
 from auditor.collectors.gocdnext.expressions import job_texts
-from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Position
-from auditor.collectors.gocdnext.plugins import Plugin
+from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin, Position
 from auditor.model.facts.actions import Touch
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
@@ -18,6 +18,7 @@ from auditor.readers.text.regex import compile_lazily
 # Inputs that become command-line arguments.
 _ARGUMENT_INPUTS = frozenset({"command", "args", "extra-args", "extra_args", "extra-vars", "build-args"})
 _URL = compile_lazily(r"[a-zA-Z][a-zA-Z0-9+.-]*://\S*")
+_NAME_CHARACTERS = frozenset(string.ascii_letters + string.digits + "_")
 Authentication = Literal["none", "secret", "identity", "kubeconfig", "token", "in_cluster"]
 
 
@@ -70,18 +71,29 @@ def is_secret_used(job: Job, pipeline: Pipeline, secret: str) -> bool:
 
 
 def _is_name_used(job: Job, secret: str, other_texts: Iterable[str] = ()) -> bool:
-    pattern = re.compile(rf"(?<![A-Za-z0-9_]){re.escape(secret)}(?![A-Za-z0-9_])") if secret else None
-    return pattern is not None and _matches_any(pattern, [*(use.text.text for use in job_texts(job)), *other_texts])
+    if not secret:
+        return False
+    texts = [use.text.text for use in job_texts(job, containing=secret)]
+    return any(_contains_name(text, secret) for text in itertools.chain(texts, other_texts))
 
 
-def _matches_any(pattern: re.Pattern[str], texts: Iterable[str]) -> bool:
-    return any(pattern.search(text) for text in texts)
+def _contains_name(text: str, name: str) -> bool:
+    """Return whether a text contains a name that is not part of a longer name."""
+    start = text.find(name)
+    while start >= 0:
+        end = start + len(name)
+        if text[start - 1 : start] not in _NAME_CHARACTERS and text[end : end + 1] not in _NAME_CHARACTERS:
+            return True
+        start = text.find(name, start + 1)
+    return False
 
 
 def record_leaked_inputs(plugin: Plugin, context: JobContext, locate: Callable[[Position], At]) -> None:
     """Record secrets in plugin inputs that become command-line arguments or parts of a URL."""
-    for name, text in plugin.inputs.items():
+    for name, text in plugin.inputs.items() if context.secrets else ():
         value = context.fill(text.text)
+        if name not in _ARGUMENT_INPUTS and "://" not in value:
+            continue
         secrets = [secret for secret in context.secrets_in(value) if not is_public_name(secret)]
         if not secrets:
             continue

@@ -7,6 +7,7 @@ from collections.abc import Collection
 from auditor.collectors.gocdnext import Version, build, check_job, check_pipeline, no_effect
 from auditor.collectors.gocdnext.extends import resolve_extends
 from auditor.collectors.gocdnext.pipeline import Diagnostic, Job, Pipeline, PipelineFile, Position
+from auditor.collectors.gocdnext.plugins import plugin_of
 from auditor.collectors.gocdnext.schema import FILE, file_schema
 from auditor.collectors.gocdnext.starts import add_starts
 from auditor.collectors.gocdnext.validate import key_position, position_of, validate
@@ -145,6 +146,8 @@ def _build_pipeline(root: Node, path: str, file: PipelineFile, repositories: Col
             key, key_position(jobs, key) if jobs is not None else pipeline.at, node, file.version
         )
     pipeline.jobs, refused, ignored = resolve_extends(jobs_as_written)
+    for job in pipeline.jobs.values():
+        job.plugin = plugin_of(job, file.version, pipeline)
     pipeline.templates = {key: job for key, job in jobs_as_written.items() if key.startswith(".")}
     file.refused += refused
     file.ignored += ignored

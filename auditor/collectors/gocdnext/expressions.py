@@ -11,8 +11,9 @@ from typing import Literal
 
 from msgspec import Struct
 
-from auditor.collectors.gocdnext.pipeline import Job, Position, Text
+from auditor.collectors.gocdnext.pipeline import Job, Text
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.short_texts import cache_short_texts
 
 _NAME = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*")
 _OUTPUT = compile_lazily(r"needs\.([A-Za-z0-9_-]+)\.outputs\.([a-z][a-zA-Z0-9_-]*)")
@@ -31,8 +32,6 @@ class Reference(Struct, frozen=True):
     """The reference as written."""
     start: int
     """Its offset in the text."""
-    at: Position
-    """The position of the text."""
     name: str = ""
     """The name of the variable or secret."""
     job: str = ""
@@ -43,15 +42,18 @@ class Reference(Struct, frozen=True):
     """The matrix cell as written, or ""."""
 
 
-def find_references(text: Text) -> list[Reference]:
-    """Return all references of a text, in order."""
-    if "$" not in text.text:
-        return []
-    return sorted([*_find_expressions(text), *_find_variables(text)], key=lambda reference: reference.start)
+def _find_references(text: str) -> tuple[Reference, ...]:
+    if "$" not in text:
+        return ()
+    return tuple(sorted([*_find_expressions(text), *_find_variables(text)], key=lambda reference: reference.start))
 
 
-def _find_expressions(text: Text) -> Iterator[Reference]:
-    source, position = text.text, 0
+find_references = cache_short_texts(_find_references, entries=512, length=256)
+"""Return all references of a text, in order."""
+
+
+def _find_expressions(source: str) -> Iterator[Reference]:
+    position = 0
     while (start := source.find("${{", position)) >= 0:
         close = source.find("}", start + 3)
         if close < 0:
@@ -60,31 +62,30 @@ def _find_expressions(text: Text) -> Iterator[Reference]:
             position = close  # no expression that starts earlier can be complete
             continue
         end = close + 2
-        yield _parse_expression(source[start + 3 : close].strip(_SPACE), source[start:end], start, text.at)
+        yield _parse_expression(source[start + 3 : close].strip(_SPACE), source[start:end], start)
         position = end
 
 
-def _parse_expression(body: str, raw: str, start: int, at: Position) -> Reference:
+def _parse_expression(body: str, raw: str, start: int) -> Reference:
     if _NAME.fullmatch(body):
-        return Reference("name", raw, start, at, name=body)
+        return Reference("name", raw, start, name=body)
     output = _OUTPUT.fullmatch(body)
     if output is not None:
-        return Reference("output", raw, start, at, job=output[1], alias=output[2])
+        return Reference("output", raw, start, job=output[1], alias=output[2])
     cell = _CELL.fullmatch(body)
     if cell is not None:
-        return Reference("output", raw, start, at, job=cell[1], alias=cell[3], cell=cell[2])
-    return Reference("other", raw, start, at, name=body)
+        return Reference("output", raw, start, job=cell[1], alias=cell[3], cell=cell[2])
+    return Reference("other", raw, start, name=body)
 
 
-def _find_variables(text: Text) -> Iterator[Reference]:
-    source = text.text
+def _find_variables(source: str) -> Iterator[Reference]:
     for match in _SHELL.finditer(source):
         if match[2] is not None:
-            yield Reference("variable", match[0], match.start(), text.at, name=match[2])
+            yield Reference("variable", match[0], match.start(), name=match[2])
         elif source[match.end() : match.end() + 1] == "}":
-            yield Reference("variable", match[0] + "}", match.start(), text.at, name=match[1])
+            yield Reference("variable", match[0] + "}", match.start(), name=match[1])
         else:
-            yield Reference("variable", match[0], match.start(), text.at, name=match[1])
+            yield Reference("variable", match[0], match.start(), name=match[1])
 
 
 class JobText(Struct, frozen=True):
@@ -99,17 +100,18 @@ class JobText(Struct, frozen=True):
         return self.key not in {"script", "image", "uses"}
 
 
-def job_texts(job: Job) -> Iterator[JobText]:
-    """Yield all texts of a job that can contain references."""
-    for name, key in (("image", job.image), ("uses", job.uses)):
-        if key is not None:
-            yield JobText(name, key)
-    for line in job.script:
-        yield JobText("script", line)
-    for prefix, mapping in (("with", job.inputs), ("settings", job.settings or {}), ("variables", job.variables)):
-        for name, value in mapping.items():
-            yield JobText(f"{prefix}.{name}", value)
+def job_texts(job: Job, containing: str = "") -> list[JobText]:
+    """Return all texts of a job that can contain references, or only those `containing` a text."""
+    texts = [
+        JobText(key, text)
+        for key, text in (("image", job.image), ("uses", job.uses))
+        if text and containing in text.text
+    ]
+    texts += [JobText("script", line) for line in job.script if containing in line.text]
+    for prefix, mapping in (("with", job.inputs), ("settings", job.settings), ("variables", job.variables)):
+        if mapping:
+            texts += [JobText(f"{prefix}.{name}", text) for name, text in mapping.items() if containing in text.text]
     if job.deploy is not None:
-        for name, value_ in (("deploy.version", job.deploy.version), ("deploy.revision", job.deploy.revision)):
-            if value_ is not None:
-                yield JobText(name, value_)
+        deployed = (("deploy.version", job.deploy.version), ("deploy.revision", job.deploy.revision))
+        texts += [JobText(key, text) for key, text in deployed if text and containing in text.text]
+    return texts

@@ -5,6 +5,8 @@ A job precedes another one if its stage is earlier, or if the other one needs it
 
 from __future__ import annotations
 
+from functools import cached_property
+
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline
 
 
@@ -21,6 +23,18 @@ class JobOrder:
             self._last[stage.text] = index
         self._bit = {name: 1 << index for index, name in enumerate(self.jobs)}
         self._needed = self._transitive_needs()
+
+    @cached_property
+    def _in_earlier_stages(self) -> dict[str, int]:
+        """Return for each declared stage that has jobs a bit set of the jobs in earlier stages."""
+        in_stage: dict[str, int] = {}
+        for name, job in self.jobs.items():
+            if job.stage is not None and job.stage.text in self._first:
+                in_stage[job.stage.text] = in_stage.get(job.stage.text, 0) | self._bit[name]
+        return {
+            stage: sum(jobs for other, jobs in in_stage.items() if self._last[other] < self._first[stage])
+            for stage in in_stage
+        }
 
     def _transitive_needs(self) -> dict[str, int]:
         """Return for each job a bit set of the jobs that it needs, directly or through other jobs."""
@@ -45,17 +59,18 @@ class JobOrder:
     def precedes(self, before: str, after: str) -> bool:
         """Return whether job `before` must have succeeded when job `after` starts. Undeclared stages have no order. For
         a stage that is listed twice, the less favorable position counts."""
-        if before == after or before not in self.jobs or after not in self.jobs:
-            return False
-        first, then = self.jobs[before].stage, self.jobs[after].stage
-        if first is None or then is None:
-            return self.needs(after, before)
-        last = self._last.get(first.text)
-        return (last is not None and last < self._first.get(then.text, -1)) or self.needs(after, before)
+        return after in self.jobs and bool(self._preceding(after) & self._bit.get(before, 0))
 
     def jobs_before(self, name: str) -> list[Job]:
         """Return the jobs that precede a job, in the order of the file."""
-        return [job for job in self.jobs.values() if self.precedes(job.name, name)]
+        preceding = self._preceding(name) if name in self.jobs else 0
+        return [self.jobs[other] for other, bit in self._bit.items() if preceding & bit]
+
+    def _preceding(self, name: str) -> int:
+        """Return a bit set of the jobs that precede a job."""
+        stage = self.jobs[name].stage
+        by_stage = self._in_earlier_stages.get(stage.text, 0) if stage is not None else 0
+        return (by_stage | self._needed[name]) & ~self._bit[name]
 
     def jobs_in_cycles(self) -> list[str]:
         """Return the names of the jobs that need themselves, directly or through other jobs, in the order of the

@@ -11,13 +11,14 @@ from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.job_fields import ACTIONS, action_fields, job_gap
 from auditor.analysis.steps.scripts import note_missing_outputs, run_script
 from auditor.analysis.steps.uncertain_targets import UNRESOLVED_NAMESPACE, clear_uncertain_namespaces
+from auditor.collectors.gocdnext import Version
 from auditor.collectors.gocdnext.context import PipelineContext, job_context
 from auditor.collectors.gocdnext.credentials import find_authentication, is_secret_used, record_leaked_inputs
 from auditor.collectors.gocdnext.graph import JobOrder, sort_by_needs
 from auditor.collectors.gocdnext.markers import record_markers
-from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Position, Text
+from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin, Position, Text
 from auditor.collectors.gocdnext.plugin_steps import run_plugin
-from auditor.collectors.gocdnext.plugins import Plugin, plugin_of
+from auditor.collectors.gocdnext.plugins import plugin_of
 from auditor.model.facts import pipelines as facts
 from auditor.model.facts.actions import IdentityToken, JobImage, Secret
 from auditor.model.gap import Gap
@@ -38,16 +39,15 @@ def job_facts(pipeline_context: PipelineContext) -> Iterator[tuple[str, Fact] | 
         done[pipeline_context.job_id(name)] = _analyze_job(pipeline.jobs[name], pipeline_context, done)
     across_jobs.mark_released(done.values(), [start.cause for start in pipeline.starts], pipeline_context.scope)
     first_executable = next((name for name, job in pipeline.jobs.items() if job.is_executable), "")
+    by_name = {name: done[pipeline_context.job_id(name)] for name in pipeline.jobs}
+    by_tag = any(pipeline.find_starts("tag"))
     for name, job in pipeline.jobs.items():
         jobs_before = order.jobs_before(name)
-        actions, earlier_actions = (
-            done[pipeline_context.job_id(name)],
-            [done[pipeline_context.job_id(other.name)] for other in jobs_before],
-        )
+        actions, earlier_actions = by_name[name], [by_name[other.name] for other in jobs_before]
         across_jobs.add_smoke_tests(actions, earlier_actions, pipeline_context.scope)
-        across_jobs.resolve_release_tags(actions, earlier_actions, by_tag=any(pipeline.find_starts("tag")))
+        across_jobs.resolve_release_tags(actions, earlier_actions, by_tag=by_tag)
         yield from _build_job(job, actions, pipeline_context, preceding=jobs_before, services=name == first_executable)
-    for job in notification_jobs(pipeline):
+    for job in notification_jobs(pipeline, pipeline_context.version):
         yield from _build_job(
             job, _analyze_job(job, pipeline_context, {}), pipeline_context, preceding=[], services=False
         )
@@ -60,12 +60,12 @@ def _referenced_jobs(job: Job, pipeline: Pipeline) -> list[str]:
     ]
     texts = [*job.script, *job.inputs.values(), *(job.settings or {}).values(), *job.variables.values()]
     for text in texts:
-        for part in text.text.split("needs.")[1:]:
-            names.append(part.split(".", 1)[0].split(" ", 1)[0])
+        if "needs." in text.text:
+            names += [part.split(".", 1)[0].split(" ", 1)[0] for part in text.text.split("needs.")[1:]]
     return [name for name in dict.fromkeys(names) if name in pipeline.jobs and name != job.name]
 
 
-def notification_jobs(pipeline: Pipeline) -> list[Job]:
+def notification_jobs(pipeline: Pipeline, version: Version) -> list[Job]:
     """Convert notifications to jobs, because each of them runs a plugin after the pipeline has ended."""
     jobs = []
     for number, notification in enumerate(pipeline.notifications or ()):
@@ -80,6 +80,7 @@ def notification_jobs(pipeline: Pipeline) -> list[Job]:
                     secrets=list(notification.secrets),
                 )
             )
+            jobs[-1].plugin = plugin_of(jobs[-1], version, pipeline)
     return jobs
 
 
@@ -97,7 +98,7 @@ def _analyze_job(job: Job, pipeline_context: PipelineContext, done: Mapping[str,
 
 def _analyze_steps(job: Job, context: JobContext, pipeline_context: PipelineContext) -> None:
     """Record the actions of the job's plugin or script."""
-    plugin = plugin_of(job, pipeline_context.version, pipeline_context.pipeline)
+    plugin = job.plugin
     if plugin is not None:
         _analyze_plugin(plugin, context, pipeline_context)
         record_leaked_inputs(plugin, context, pipeline_context.locate)
@@ -116,6 +117,8 @@ def _analyze_plugin(plugin: Plugin, context: JobContext, pipeline_context: Pipel
         context.variables = variables | {name: (value,) for name, value in zip(matrix_values, cell, strict=False)}
         run_plugin(plugin, context, pipeline_context)
     for name in ACTIONS:
+        if len(getattr(context.actions, name)) < 2:
+            continue
         unique: list[Any] = []
         for action in getattr(context.actions, name):
             if action not in unique:
@@ -129,7 +132,8 @@ def _build_job(
     """Yield the fact of a job, with the gaps of unknown values."""
     identity = f"{pipeline_context.identity}/{job.name}"
     locate = pipeline_context.locate
-    actions.checks = across_jobs.limit_to_paths(actions.checks, _trigger_paths(pipeline_context.pipeline))
+    if actions.checks:
+        actions.checks = across_jobs.limit_to_paths(actions.checks, _trigger_paths(pipeline_context.pipeline))
     doubts = clear_uncertain_namespaces(
         actions.touches,
         pipeline_context.scope,
@@ -147,7 +151,7 @@ def _build_job(
         yield job_gap(identity, "touches.namespace", reason, hint, at)
     authentication, gaps = _find_authentication(job, actions, lists["touches"], identity, locate)
     yield from gaps
-    plugin = plugin_of(job, pipeline_context.version, pipeline_context.pipeline)
+    plugin = job.plugin
     environment = (
         job.deploy.environment if job.deploy is not None and job.deploy.environment is not None else None
     ) or job.environment

@@ -5,8 +5,8 @@ from __future__ import annotations
 from auditor.collectors.gocdnext import Version
 from auditor.collectors.gocdnext.build import non_null
 from auditor.collectors.gocdnext.expressions import find_references
-from auditor.collectors.gocdnext.pipeline import Diagnostic, Job, Pipeline
-from auditor.collectors.gocdnext.plugins import Plugin, plugin_of, plugin_of_notification, variable_name
+from auditor.collectors.gocdnext.pipeline import Diagnostic, Job, Pipeline, Plugin
+from auditor.collectors.gocdnext.plugins import plugin_of_notification, variable_name
 from auditor.collectors.gocdnext.unresolved_references import find_unresolved_references
 from auditor.collectors.gocdnext.validate import key_position, position_of
 from auditor.readers.text.regex import compile_lazily
@@ -61,7 +61,7 @@ def find_in_pipeline(pipeline: Pipeline, version: Version) -> list[Diagnostic]:
         diagnostics += _find_in_job(job)
         if job.approval is not None:
             diagnostics += _find_in_gate(job, pipeline, version)
-        plugin = plugin_of(job, version, pipeline)
+        plugin = job.plugin
         if plugin is not None:
             diagnostics += _find_in_plugin(job, plugin, version)
         diagnostics += find_unresolved_references(job, pipeline, version)
@@ -184,7 +184,7 @@ def _find_unset_variables(pipeline: Pipeline) -> list[Diagnostic]:
         for job in pipeline.jobs.values()
         if empty
         for text in (*job.script, *job.inputs.values(), *(job.settings or {}).values(), *job.variables.values())
-        for reference in find_references(text)
+        for reference in find_references(text.text)
     }
     return [
         Diagnostic(
@@ -207,7 +207,7 @@ def find_apply_errors(pipeline: Pipeline, version: Version) -> list[Diagnostic]:
         for stage in pipeline.stages
         if stage.text.startswith(_RESERVED_PREFIX)
     ]
-    plugins = [(job.name, job.at, plugin_of(job, version, pipeline)) for job in pipeline.jobs.values()]
+    plugins = [(job.name, job.at, job.plugin) for job in pipeline.jobs.values()]
     plugins += [
         ("", notification.at, plugin_of_notification(notification, version))
         for notification in pipeline.notifications or ()

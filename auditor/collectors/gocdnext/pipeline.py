@@ -13,6 +13,7 @@ import msgspec
 from msgspec import Struct
 
 from auditor.collectors.gocdnext import Version
+from auditor.collectors.gocdnext.catalogue import PluginManifest
 from auditor.readers.text.yaml import Node
 
 Cause = Literal["push", "pull_request", "tag", "manual", "schedule", "upstream", "poll"]
@@ -121,6 +122,41 @@ class NeedsArtifact(Struct, frozen=True):
     dest: Text | None = None
 
 
+class PluginIdentity(Struct, frozen=True):
+    """The parts of a plugin or image reference."""
+
+    name: str
+    tag: str
+    digest: str
+    catalogue_name: str
+    """The name by which the server looks up the plugin to check its inputs. Only the short form of a reference
+    matches."""
+
+
+class Plugin(Struct, frozen=True):
+    """A plugin with the inputs that a job or notification passes to it."""
+
+    identity: PluginIdentity
+    reference: Text
+    written_inputs: dict[str, Text]
+    """The inputs as written in the file."""
+    inputs: dict[str, Text]
+    """The inputs that the plugin receives, by their names in the manifest, without empty ones."""
+    manifest: PluginManifest | None
+    """None for an unknown plugin or image."""
+
+    @property
+    def name(self) -> str:
+        return self.identity.name
+
+    def value(self, name: str) -> str:
+        """Return the value of an input, or its default, or ""."""
+        if name in self.inputs:
+            return self.inputs[name].text
+        spec = self.manifest.inputs.get(name) if self.manifest is not None else None
+        return spec.default if spec is not None else ""
+
+
 class Job(Struct, kw_only=True):
     """A job after `extends` is resolved."""
 
@@ -161,6 +197,8 @@ class Job(Struct, kw_only=True):
     """Keys whose values are not completely in other fields, after `extends` is resolved."""
     own_nodes: dict[str, Node] = {}
     """The keys of the job itself, before `extends` is resolved."""
+    plugin: Plugin | None = None
+    """The plugin that the job runs. It is set after `extends` is resolved."""
 
     @property
     def is_gate(self) -> bool:

@@ -8,6 +8,7 @@ MAX_FILE_SIZE bytes each and MAX_TOTAL_SIZE bytes in total, and does not follow 
 from __future__ import annotations
 
 import os
+import stat
 from collections.abc import Iterable
 from pathlib import Path, PurePosixPath
 from typing import Literal
@@ -156,5 +157,5 @@ def _add_entry(
     except OSError as error:
         unreadable.append((name, (error.strerror or str(error)).lower()))
         return
-    is_link = path.is_symlink()
+    is_link = stat.S_ISLNK(status.st_mode)
     entries[name] = Entry(name, "link" if is_link else "file", 0 if is_link else status.st_size)

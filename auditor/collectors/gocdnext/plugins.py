@@ -11,50 +11,13 @@ import functools
 import re
 from collections.abc import Mapping
 
-from msgspec import Struct
-
 from auditor.collectors.gocdnext import Version
-from auditor.collectors.gocdnext.catalogue import PluginManifest, load_manifests
-from auditor.collectors.gocdnext.pipeline import Job, Notification, Pipeline, Text
+from auditor.collectors.gocdnext.catalogue import load_manifests
+from auditor.collectors.gocdnext.pipeline import Job, Notification, Pipeline, Plugin, PluginIdentity, Text
 from auditor.readers.text.images import split
 
 _IMAGE_PREFIX = "gocdnext-plugin-"
 _VARIABLE_PREFIX = "PLUGIN_"
-
-
-class PluginIdentity(Struct, frozen=True):
-    """The parts of a plugin or image reference."""
-
-    name: str
-    tag: str
-    digest: str
-    catalogue_name: str
-    """The name by which the server looks up the plugin to check its inputs. Only the short form of a reference
-    matches."""
-
-
-class Plugin(Struct, frozen=True):
-    """A plugin with the inputs that a job or notification passes to it."""
-
-    identity: PluginIdentity
-    reference: Text
-    written_inputs: dict[str, Text]
-    """The inputs as written in the file."""
-    inputs: dict[str, Text]
-    """The inputs that the plugin receives, by their names in the manifest, without empty ones."""
-    manifest: PluginManifest | None
-    """None for an unknown plugin or image."""
-
-    @property
-    def name(self) -> str:
-        return self.identity.name
-
-    def value(self, name: str) -> str:
-        """Return the value of an input, or its default, or ""."""
-        if name in self.inputs:
-            return self.inputs[name].text
-        spec = self.manifest.inputs.get(name) if self.manifest is not None else None
-        return spec.default if spec is not None else ""
 
 
 @functools.lru_cache(1024)
@@ -91,10 +54,14 @@ def plugin_of_notification(notification: Notification, version: Version) -> Plug
 def _plugin_variables(job: Job, variables: Mapping[str, Text]) -> dict[str, Text]:
     """Return the `PLUGIN_...` variables of the job. For secrets and matrix dimensions, the value is a reference."""
     # upstream: klinux/gocdnext server/internal/scheduler/assignment.go, up to 0.93
-    texts = {**variables, **job.variables}
-    texts |= {name: Text(f"${{{name}}}", values[0].at) for name, values in (job.matrix or {}).items() if values}
-    texts |= {secret.text: Text(f"${{{{ {secret.text} }}}}", secret.at) for secret in job.secrets}
-    return {name: text for name, text in texts.items() if name.startswith(_VARIABLE_PREFIX)}
+    texts = {name: text for name, text in {**variables, **job.variables}.items() if name.startswith(_VARIABLE_PREFIX)}
+    for name, values in (job.matrix or {}).items():
+        if values and name.startswith(_VARIABLE_PREFIX):
+            texts[name] = Text(f"${{{name}}}", values[0].at)
+    for secret in job.secrets:
+        if secret.text.startswith(_VARIABLE_PREFIX):
+            texts[secret.text] = Text(f"${{{{ {secret.text} }}}}", secret.at)
+    return texts
 
 
 def _build_plugin(
@@ -102,13 +69,14 @@ def _build_plugin(
 ) -> Plugin:
     identity = parse_identity(reference.text)
     manifest = load_manifests(version).get(identity.name)
-    names = {
-        variable_name(name): name for name in (*written_inputs, *(manifest.inputs if manifest is not None else ()))
-    }
+    variables = list(map(variable_name, written_inputs))
+    names = dict(zip(variables, written_inputs, strict=True))
+    if manifest is not None:
+        names.update(zip(map(variable_name, manifest.inputs), manifest.inputs, strict=True))
     # upstream: klinux/gocdnext agent/internal/runner/plugin.go, up to 0.93
-    values_by_variable = {variable_name(name): text for name, text in written_inputs.items()} | dict(environment)
+    values_by_variable = dict(zip(variables, written_inputs.values(), strict=True)) | dict(environment)
     inputs = {
-        names.get(name, name.removeprefix(_VARIABLE_PREFIX).lower().replace("_", "-")): text
+        names[name] if name in names else name.removeprefix(_VARIABLE_PREFIX).lower().replace("_", "-"): text
         for name, text in values_by_variable.items()
         if text.text
     }

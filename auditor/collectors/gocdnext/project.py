@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from auditor.collectors.gocdnext.pipeline import Diagnostic, Pipeline, PipelineFile
-from auditor.collectors.gocdnext.plugins import plugin_of
 
 
 def check_across_files(files: list[PipelineFile], *, complete: bool = True) -> None:
@@ -45,7 +44,7 @@ def _referenced_pipelines(file: PipelineFile) -> set[str]:
     """Return the names of the pipelines whose runs the file checks, or whose success starts it."""
     if file.pipeline is None:
         return set()
-    plugins = [plugin_of(job, file.version, file.pipeline) for job in file.pipeline.jobs.values()]
+    plugins = [job.plugin for job in file.pipeline.jobs.values()]
     checked = {
         plugin.value("pipeline")
         for plugin in plugins
@@ -65,7 +64,7 @@ def _find_unmatched_checks(file: PipelineFile, pipelines: dict[str, Pipeline]) -
         return []
     diagnostics = []
     for job in file.pipeline.jobs.values():
-        plugin = plugin_of(job, file.version, file.pipeline)
+        plugin = job.plugin
         if plugin is None or plugin.name != "check-pipeline-run" or "tag" not in plugin.inputs:
             continue
         checked = pipelines.get(plugin.value("pipeline"))

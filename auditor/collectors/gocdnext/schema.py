@@ -7,6 +7,7 @@ A shape is the name of a scalar type (`text`, `integer`, `number`, `boolean`, `a
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import cache
 
 from msgspec import Struct
 
@@ -173,6 +174,7 @@ FILE: dict[str, Shape] = {
 }
 
 
+@cache
 def file_schema(version: Version) -> KeyedMap:
     """Return the schema of a pipeline file for a version of gocdnext."""
     job, approval, top = dict(JOB), dict(APPROVAL), dict(FILE)

@@ -13,8 +13,8 @@ def find_unresolved_references(job: Job, pipeline: Pipeline, version: Version) -
     and outputs of all jobs can be used."""
     diagnostics: list[Diagnostic] = []
     seen: set[tuple[str, str]] = set()
-    for job_text in job_texts(job):
-        for reference in find_references(job_text.text):
+    for job_text in job_texts(job, containing="${{"):
+        for reference in find_references(job_text.text.text):
             if reference.form == "variable" or (job_text.key, reference.raw) in seen:
                 continue
             seen.add((job_text.key, reference.raw))
@@ -24,7 +24,7 @@ def find_unresolved_references(job: Job, pipeline: Pipeline, version: Version) -
                     Diagnostic(
                         code,
                         f'job "{job.name}": `{_format_reference(reference)}` in `{job_text.key}` {problem}',
-                        reference.at,
+                        job_text.text.at,
                     )
                 )
     return diagnostics

@@ -51,10 +51,12 @@ class _Validator:
     def value(self, node: Node, shape: Shape, path: str, job: str) -> None:
         """Check a value. `path` is its path, "" for a job or the file; `job` is the name of the job that contains it,
         or ""."""
-        if (id(node), id(shape)) in self.seen:
-            return  # a YAML alias: its value was already checked
-        if node.kind != "scalar":
+        if node.entries is not None or node.items is not None:
+            if (id(node), id(shape)) in self.seen:
+                return  # a YAML alias: its value was already checked
             self.seen.add((id(node), id(shape)))
+        elif shape == "text" and node.tag == "str":
+            return
         if isinstance(shape, Either):
             chosen = {"scalar": shape.scalar, "list": shape.list, "map": shape.map}[node.kind]
             if chosen is None and not node.is_null:
@@ -90,7 +92,7 @@ class _Validator:
             self.refuse("wrong-shape", path, f"must be a list, not {_WORDS[node.kind]}", node, job)
             return
         for index, item in enumerate(node.items):
-            if item.is_null:
+            if item.tag == "null":
                 self.ignored.append(
                     Diagnostic(
                         "empty-item", _prefix_job(job, f"an empty item in `{path}` is ignored"), position_of(item)

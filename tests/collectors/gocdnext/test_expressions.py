@@ -3,11 +3,10 @@
 import pytest
 
 from auditor.collectors.gocdnext.expressions import find_references, job_texts
-from auditor.collectors.gocdnext.pipeline import Position, Text
 
 
 def parse(text):
-    return find_references(Text(text, Position(1, 1)))
+    return list(find_references(text))
 
 
 @pytest.mark.parametrize(

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from auditor.analysis.steps.context import JobContext
 from auditor.collectors.gocdnext.context import PipelineContext
+from auditor.collectors.gocdnext.pipeline import Plugin
 from auditor.collectors.gocdnext.plugin_steps import checking, deploying, images, releasing, security
 from auditor.collectors.gocdnext.plugin_steps.step import Step
-from auditor.collectors.gocdnext.plugins import Plugin
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "plugin_steps.yaml")

@@ -8,8 +8,7 @@ from msgspec import Struct
 
 from auditor.analysis.steps.context import JobContext
 from auditor.collectors.gocdnext.context import PipelineContext
-from auditor.collectors.gocdnext.pipeline import Text
-from auditor.collectors.gocdnext.plugins import Plugin
+from auditor.collectors.gocdnext.pipeline import Plugin, Text
 from auditor.model.place import At
 from auditor.readers.shell.expand import create_field
 from auditor.readers.shell.state import Command
