@@ -241,7 +241,12 @@ def chart_renderer() -> Callable[[ChartInstallation, CollectContext], list[tuple
 
 def pipeline_folders() -> list[str]:
     """Return the folders in a repository that contain pipelines of a supported source."""
-    return [collector.PIPELINES for collector in load_all().values() if collector.PIPELINES]
+    return list(_pipeline_folders(_names(tuple(__path__))))
+
+
+@cache
+def _pipeline_folders(collectors: tuple[str, ...]) -> tuple[str, ...]:
+    return tuple(filter(None, (load(name).PIPELINES for name in collectors)))
 
 
 def readers() -> dict[str, list[str]]:

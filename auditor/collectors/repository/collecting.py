@@ -60,6 +60,8 @@ class _RepositoryFiles(Struct):
     @property
     def prefix(self) -> str:
         """Return the prefix that makes a path relative to the root of the git repository."""
+        if self.repository.root == self.repository.codeowners_root:
+            return ""
         inner = Path(os.path.relpath(self.repository.root, self.repository.codeowners_root)).as_posix()
         return "" if inner == "." else inner + "/"
 
@@ -140,13 +142,18 @@ def _missing_migration_gaps(declaration: Declaration, repository: RepositoryRoot
 def _list_files(repository: RepositoryRoot, nested_roots: Collection[Path]) -> _RepositoryFiles:
     tree = _RepositoryFiles(repository)
     skipped = {Path(os.path.relpath(root, repository.root)).as_posix() for root in nested_roots}
+    start = f"{repository.root}/"
     for entry in walk(repository.root):
         if isinstance(entry, tuple):
             folder = _decode_name(Path(os.path.relpath(entry[0], repository.root)).as_posix())
             errors = tree.empty_submodules if entry[1] == EMPTY_SUBMODULE else tree.unreadable
             errors["" if folder == "." else folder] = entry[1]
             continue
-        path = _decode_name(Path(os.path.relpath(entry, repository.root)).as_posix())
+        path = _decode_name(
+            str(entry).removeprefix(start)
+            if str(entry).startswith(start)
+            else entry.relative_to(repository.root).as_posix()
+        )
         if path.endswith("/.git"):
             skipped.add(path.removesuffix("/.git"))
         tree.files.append(path)
@@ -196,7 +203,7 @@ def _files_in(paths: Iterable[str], folders: Collection[str]) -> set[str]:
 
 def _decode_name(path: str) -> str:
     """Return a file name as text. Names that are not UTF-8 stay recognizable and can be written to a report."""
-    return os.fsencode(path).decode("utf-8", "replace")
+    return path if path.isascii() else os.fsencode(path).decode("utf-8", "replace")
 
 
 def _repository_facts(repository: RepositoryRoot, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:

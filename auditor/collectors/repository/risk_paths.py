@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from functools import lru_cache
 
 from msgspec import Struct
 
@@ -11,6 +12,11 @@ from auditor.readers.text import memo
 
 PARENT_SUFFIX = "/.."
 """Suffix of a glob that selects the folder of the matching files."""
+_MAX_CACHED = 2048
+"""The number of names whose matches are kept. Folders and repositories have many names in common."""
+
+_State = tuple[int, ...]
+"""The state of each pattern in a folder."""
 
 
 def is_content(glob: str) -> bool:
@@ -34,6 +40,18 @@ class Hit(Struct):
         return self.path + "/" if self.folder else self.path
 
 
+class _Globs(Struct, eq=False):
+    """Parsed globs. They are compared by identity, so that they are a fast key for caches."""
+
+    patterns: list[tuple[str, Pattern, bool]]
+    """Each glob without `/..`, its pattern, and whether it matches only folders."""
+    start: _State
+    holding: list[tuple[str, tuple[str, ...]]]
+    """Each glob `FILE/..`, with the globs that find these files."""
+    excluded_beside: list[Pattern]
+    excluded_files: tuple[str, ...]
+
+
 def find_hits(globs: Iterable[str], files: Iterable[str]) -> list[Hit]:
     """Return the existing files and folders that match a glob, sorted by path.
 
@@ -46,43 +64,26 @@ def find_hits(globs: Iterable[str], files: Iterable[str]) -> list[Hit]:
 
     `files` are relative to the root. Raises PatternError for an invalid glob.
     """
-    globs = [glob for glob in dict.fromkeys(globs) if not is_content(glob)]
-    excluded_beside = [
-        glob[1:].removesuffix(PARENT_SUFFIX) for glob in globs if glob.startswith("!") and glob.endswith(PARENT_SUFFIX)
-    ]
-    globs = [glob for glob in globs if not (glob.startswith("!") and glob.endswith(PARENT_SUFFIX))]
-    exclusions = [glob for glob in globs if glob.startswith("!")]
-    files = _exclude_files(
-        _exclude_folders_with(files, excluded_beside), [glob[1:] for glob in exclusions if not glob.endswith("/")]
-    )
+    return _find_hits(_parse_globs(tuple(globs)), files)
+
+
+def _find_hits(globs: _Globs, files: Iterable[str]) -> list[Hit]:
+    files = _exclude_files(_exclude_folders_with(files, globs.excluded_beside), globs.excluded_files)
     globs_by_folder: dict[str, list[str]] = {}
-    for glob in globs:
-        for folder in (
-            _find_holding_folders([glob.removesuffix(PARENT_SUFFIX), *exclusions], files)
-            if glob.endswith(PARENT_SUFFIX)
-            else ()
-        ):
+    for glob, holding in globs.holding:
+        for folder in _find_holding_folders(holding, files):
             globs_by_folder.setdefault(folder, []).append(glob)
-    patterns = [
-        (glob, tree_pattern(glob.removeprefix("!")), glob.endswith("/"))
-        for glob in globs
-        if not glob.endswith(PARENT_SUFFIX)
-    ]
-    states: dict[str, tuple[tuple[int, ...], tuple[str, ...]]] = {
-        "": (tuple(pattern.start() for _, pattern, _ in patterns), ())
-    }
+    states: dict[str, tuple[_State, tuple[str, ...]]] = {"": (globs.start, ())}
     hits_by_path: dict[str, Hit] = {}
-    cache: dict[tuple[str, tuple[int, ...]], list[str]] = memo.get_cache("\0".join(["globs that name", *globs]))
+    cache: dict[tuple[_Globs, _State, str], tuple[str, ...]] = memo.get_cache("globs that name")
     for path in files:
         parent, _, name = path.rpartition("/")
-        state, enclosing_hits = _enter_folder(parent, patterns, states, hits_by_path, globs_by_folder)
-        matching_globs = cache.get((path, state))
+        state, enclosing_hits = states.get(parent) or _enter_folder(
+            parent, globs, states, hits_by_path, globs_by_folder
+        )
+        matching_globs = cache.get((globs, state, name))
         if matching_globs is None:
-            matching_globs = cache[path, state] = [
-                glob
-                for (glob, pattern, folders), before in zip(patterns, state, strict=True)
-                if before and not folders and pattern.step(before, name) & pattern.final
-            ]
+            matching_globs = cache[globs, state, name] = _match_file(globs, state, name)
         if matching_globs and not _has_exclusion(matching_globs):
             hits_by_path[path] = Hit(path, folder=False, patterns=[*matching_globs], files=[path])
         for folder in enclosing_hits:
@@ -90,15 +91,59 @@ def find_hits(globs: Iterable[str], files: Iterable[str]) -> list[Hit]:
     return [hits_by_path[path] for path in sorted(hits_by_path)]
 
 
-def _exclude_folders_with(files: Iterable[str], globs: list[str]) -> list[str]:
-    """Return the files that are neither beside nor below a file that matches one of the globs."""
-    files, patterns = list(files), [tree_pattern(glob) for glob in globs]
-    excluded_folders = set[str]()
-    for path in files:
-        folder, _, name = path.rpartition("/")
-        if any(pattern.segments[-1].matches(name) and pattern.matches(path) for pattern in patterns):
-            excluded_folders.add(folder)
-    excluded_folders.discard("")
+@lru_cache(64)
+def _parse_globs(texts: tuple[str, ...]) -> _Globs:
+    globs = [glob for glob in dict.fromkeys(texts) if not is_content(glob)]
+    beside = [glob for glob in globs if glob.startswith("!") and glob.endswith(PARENT_SUFFIX)]
+    globs = [glob for glob in globs if glob not in beside]
+    exclusions = [glob for glob in globs if glob.startswith("!")]
+    patterns = [
+        (glob, tree_pattern(glob.removeprefix("!")), glob.endswith("/"))
+        for glob in globs
+        if not glob.endswith(PARENT_SUFFIX)
+    ]
+    return _Globs(
+        patterns=patterns,
+        start=tuple(pattern.start() for _, pattern, _ in patterns),
+        holding=[
+            (glob, (glob.removesuffix(PARENT_SUFFIX), *exclusions)) for glob in globs if glob.endswith(PARENT_SUFFIX)
+        ],
+        excluded_beside=[tree_pattern(glob[1:].removesuffix(PARENT_SUFFIX)) for glob in beside],
+        excluded_files=tuple(glob[1:] for glob in exclusions if not glob.endswith("/")),
+    )
+
+
+@lru_cache(_MAX_CACHED)
+def _match_file(globs: _Globs, state: _State, name: str) -> tuple[str, ...]:
+    """Return the globs that match a file in a folder with this state."""
+    return tuple(
+        glob
+        for (glob, pattern, folders), before in zip(globs.patterns, state, strict=True)
+        if before and not folders and pattern.step(before, name) & pattern.final
+    )
+
+
+@lru_cache(_MAX_CACHED)
+def _match_folder(globs: _Globs, state: _State, name: str) -> tuple[_State, tuple[str, ...]]:
+    """Return the state in a subfolder of a folder with this state, and the globs that match the subfolder."""
+    after, matching = [], []
+    for (glob, pattern, _), before in zip(globs.patterns, state, strict=True):
+        inside = pattern.step(before, name) if before else 0
+        if inside & pattern.final:
+            matching.append(glob)
+        after.append(0 if inside & pattern.final else inside)
+    return tuple(after), tuple(matching)
+
+
+def _exclude_folders_with(files: Iterable[str], patterns: list[Pattern]) -> list[str]:
+    """Return the files that are neither beside nor below a file that matches one of the patterns."""
+    files = list(files)
+    excluded_folders = {
+        path.rpartition("/")[0]
+        for pattern in patterns
+        for path in files
+        if pattern.segments[-1].matches(path.rpartition("/")[2]) and pattern.matches(path)
+    } - {""}
     return (
         [path for path in files if excluded_folders.isdisjoint(_list_parents(path.rpartition("/")[0]))]
         if excluded_folders
@@ -106,26 +151,35 @@ def _exclude_folders_with(files: Iterable[str], globs: list[str]) -> list[str]:
     )
 
 
-def _exclude_files(files: Iterable[str], globs: list[str]) -> list[str]:
+def _exclude_files(files: list[str], globs: tuple[str, ...]) -> list[str]:
     """Return the files that no glob matches. Most globs only test the name, which is fast."""
-    name_patterns = [tree_pattern(glob[3:]) for glob in globs if glob.startswith("**/") and "/" not in glob[3:]]
-    path_patterns = [tree_pattern(glob) for glob in globs if not glob.startswith("**/") or "/" in glob[3:]]
-    cache: dict[str, bool] = memo.get_cache("\0".join(["globs that leave out", *globs]))
+    name_globs, path_patterns = _divide_exclusions(globs)
+    cache: dict[tuple[tuple[str, ...], str], bool] = memo.get_cache("globs that leave out")
     remaining = []
     for path in files:
-        is_excluded = cache.get(path)
+        is_excluded = cache.get((globs, path))
         if is_excluded is None:
-            name = path.rpartition("/")[2]
-            is_excluded = any(pattern.matches(name) for pattern in name_patterns) or any(
+            is_excluded = cache[globs, path] = _matches_name(name_globs, path.rpartition("/")[2]) or any(
                 pattern.matches(path) for pattern in path_patterns
             )
-            cache[path] = is_excluded
         if not is_excluded:
             remaining.append(path)
     return remaining
 
 
-def _find_holding_folders(globs: list[str], files: list[str]) -> set[str]:
+@lru_cache(64)
+def _divide_exclusions(globs: tuple[str, ...]) -> tuple[tuple[str, ...], list[Pattern]]:
+    """Return the globs for the name of a file, and the patterns for its path."""
+    names = tuple(glob[3:] for glob in globs if glob.startswith("**/") and "/" not in glob[3:])
+    return names, [tree_pattern(glob) for glob in globs if not glob.startswith("**/") or "/" in glob[3:]]
+
+
+@lru_cache(_MAX_CACHED)
+def _matches_name(globs: tuple[str, ...], name: str) -> bool:
+    return any(tree_pattern(glob).matches(name) for glob in globs)
+
+
+def _find_holding_folders(globs: tuple[str, ...], files: list[str]) -> set[str]:
     """Return the folders that contain matches of the first glob: for each match, the topmost folder without other
     content."""
     direct_folders = {hit.path.rpartition("/")[0] for hit in find_hits(globs, files)} - {""}
@@ -148,17 +202,17 @@ def _list_parents(folder: str) -> Iterator[str]:
         folder = folder.rpartition("/")[0]
 
 
-def _has_exclusion(globs: list[str]) -> bool:
+def _has_exclusion(globs: Iterable[str]) -> bool:
     return any(glob.startswith("!") for glob in globs)
 
 
 def _enter_folder(
     path: str,
-    compiled_globs: list[tuple[str, Pattern, bool]],
-    states: dict[str, tuple[tuple[int, ...], tuple[str, ...]]],
+    globs: _Globs,
+    states: dict[str, tuple[_State, tuple[str, ...]]],
     hits_by_path: dict[str, Hit],
     globs_by_folder: dict[str, list[str]],
-) -> tuple[tuple[int, ...], tuple[str, ...]]:
+) -> tuple[_State, tuple[str, ...]]:
     """Return the state of each pattern in a folder (0: nothing below can be a separate hit), and the hits that contain
     the folder."""
     missing = []
@@ -167,21 +221,12 @@ def _enter_folder(
         path = path.rpartition("/")[0]
     for folder in reversed(missing):
         before, enclosing_hits = states[folder.rpartition("/")[0]]
-        name = folder.rpartition("/")[2]
-        after = [
-            pattern.step(state, name) if state else 0
-            for (_, pattern, _), state in zip(compiled_globs, before, strict=True)
-        ]
-        matching = [index for index, (_, pattern, _) in enumerate(compiled_globs) if after[index] & pattern.final]
-        patterns = [compiled_globs[index][0] for index in matching] + (
-            globs_by_folder.get(folder, []) if not enclosing_hits else []
-        )
+        after, matching = _match_folder(globs, before, folder.rpartition("/")[2])
+        patterns = [*matching, *(globs_by_folder.get(folder, ()) if not enclosing_hits else ())]
         if _has_exclusion(patterns):
-            after = [0] * len(compiled_globs)
+            after = (0,) * len(after)
         elif patterns:
             hits_by_path[folder] = Hit(folder, folder=True, patterns=patterns)
             enclosing_hits = (*enclosing_hits, folder)
-            for index in matching:
-                after[index] = 0
-        states[folder] = (tuple(after), enclosing_hits)
+        states[folder] = (after, enclosing_hits)
     return states[missing[0]] if missing else states[path]
