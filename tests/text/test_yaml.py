@@ -206,3 +206,9 @@ def test_a_template_is_told_by_where_its_actions_stand():
         is_template(text)
         for text in (b'key: "{{ runDetails.builder.id }}"\nx: {y: |- ... }', b"# {{ .x }}", b"a: b {{ c }}")
     )
+
+
+def test_an_alias_repeats_the_latest_value_with_its_anchor():
+    [document] = parse("outer: &a {inner: &a [1]}\n&key name: *a\n*key : 2\n")
+    assert document.duplicates == [("name", 2, 1)]
+    assert parse("outer: &a {inner: &a [1]}\ncopy: *a\n")[0].get("copy").plain() == [1]

@@ -159,7 +159,7 @@ def _find_unknown_inputs(plugin: Plugin) -> list[Diagnostic]:
     manifest = plugin.manifest
     if manifest is None or plugin.identity.catalogue_name == manifest.name:
         return []
-    known_variables = {variable_name(name) for name in manifest.inputs}
+    known_variables = set(map(variable_name, manifest.inputs))
     return [
         Diagnostic(
             "unknown-input", f"plugin {manifest.name} has no input `{name[:80]}`, so this key is ignored", value.at

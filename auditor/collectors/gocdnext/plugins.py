@@ -72,7 +72,7 @@ def _build_plugin(
     variables = list(map(variable_name, written_inputs))
     names = dict(zip(variables, written_inputs, strict=True))
     if manifest is not None:
-        names.update(zip(map(variable_name, manifest.inputs), manifest.inputs, strict=True))
+        names |= _inputs_by_variable(manifest.name, version)
     # upstream: klinux/gocdnext agent/internal/runner/plugin.go, up to 0.93
     values_by_variable = dict(zip(variables, written_inputs.values(), strict=True)) | dict(environment)
     inputs = {
@@ -81,6 +81,12 @@ def _build_plugin(
         if text.text
     }
     return Plugin(identity, reference, written_inputs, inputs, manifest)
+
+
+@functools.cache
+def _inputs_by_variable(plugin: str, version: Version) -> Mapping[str, str]:
+    """Return the inputs of a plugin in the catalog by their variables."""
+    return {variable_name(name): name for name in load_manifests(version)[plugin].inputs}
 
 
 @functools.lru_cache(4096)

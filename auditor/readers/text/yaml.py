@@ -94,12 +94,10 @@ class Node(msgspec.Struct, gc=False):
         """Return the node at a path of keys and indexes, or None if there is none. A null value is a node."""
         node = self
         for step in path:
-            if isinstance(step, int):
-                if node.items is None or not -len(node.items) <= step < len(node.items):
-                    return None
-                node = node.items[step]
-            elif node.entries is not None and step in node.entries:
+            if node.entries is not None and step in node.entries:
                 node = node.entries[step]
+            elif node.items is not None and isinstance(step, int) and -len(node.items) <= step < len(node.items):
+                node = node.items[step]
             else:
                 return None
         return node
