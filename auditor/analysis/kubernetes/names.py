@@ -134,7 +134,10 @@ def nodes(document: Node, but: frozenset[str] = frozenset()) -> Iterator[Node]:
         if id(node) not in visited:  # YAML aliases repeat nodes
             visited.add(id(node))
             yield node
-            pending += [*(value for key, value in node.pairs() if key not in but), *node.children()]
+            if node.entries:
+                pending += [value for key, value in node.entries.items() if key not in but]
+            if node.items:
+                pending += node.items
 
 
 def folder_contents(folder: Path) -> list[Path]:

@@ -54,6 +54,8 @@ def may_be(path: str) -> bool:
 def documented_policies(text: str) -> tuple[list[str], int]:
     """Return the policies in a document about migrations, and the line of the first, from 1 (0 without policies).
     Headings, code blocks, comments and placeholders such as TODO are ignored."""
+    if not _ABOUT.search(text) and "<!--" not in text:
+        return [], 0
     lines: dict[str, int] = {}
     about = False
     for number, line, title in _sentences(_ASIDE.sub(lambda comment: "\n" * comment[0].count("\n"), text).split("\n")):

@@ -120,6 +120,8 @@ def strip_brackets(text: str) -> str:
 
 def split_expression(text: str, operators: tuple[str, ...]) -> list[str]:
     """Split at operators outside of brackets and quotes."""
+    if not any(operator in text for operator in operators):
+        return [text]
     parts, level, quote, start, index = [], 0, "", 0, 0
     while index < len(text):
         char = text[index]
@@ -131,9 +133,8 @@ def split_expression(text: str, operators: tuple[str, ...]) -> list[str]:
             level += 1
         elif char in ")]}":
             level -= 1
-        elif level == 0 and (
-            operator := next((candidate for candidate in operators if text.startswith(candidate, index)), "")
-        ):
+        elif level == 0 and text.startswith(operators, index):
+            operator = next(candidate for candidate in operators if text.startswith(candidate, index))
             parts.append(text[start:index])
             index += len(operator)
             start = index
