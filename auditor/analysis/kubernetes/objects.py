@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field, replace
 
-import msgspec
+from msgspec import Struct, field
+from msgspec.structs import replace
 
 from auditor.analysis.rollouts import PastRuns
 from auditor.model.gap import Gap
@@ -25,8 +25,7 @@ RESUME = "Resume the reconciliation, or add the running cluster with `sources.ku
 LIST_IT = "Add the file to a kustomization or folder that is applied, or remove it."
 
 
-@dataclass(frozen=True)
-class Object:
+class Object(Struct, frozen=True):
     """A Kubernetes object."""
 
     group: str
@@ -63,10 +62,8 @@ class Object:
         name_node = metadata.get("name") if metadata is not None else None
         node = self.node
         if metadata is not None and name_node is not None:
-            entries = dict(metadata.pairs()) | {"name": msgspec.structs.replace(name_node, text=name)}
-            node = msgspec.structs.replace(
-                node, entries=dict(node.pairs()) | {"metadata": msgspec.structs.replace(metadata, entries=entries)}
-            )
+            entries = dict(metadata.pairs()) | {"name": replace(name_node, text=name)}
+            node = replace(node, entries=dict(node.pairs()) | {"metadata": replace(metadata, entries=entries)})
         return replace(self, name=name, former_names=self.former_names | {self.name}, node=node)
 
     def at(self, node: Node | None = None) -> At:
@@ -88,8 +85,7 @@ class Object:
         return replace(self, suspension=reason, unlisted=self.unlisted or doubt) if reason else self
 
 
-@dataclass(frozen=True)
-class Trouble:
+class Trouble(Struct, frozen=True):
     """A file or list that could not be read, or an unknown change to objects."""
 
     reason: str
@@ -126,34 +122,33 @@ class Trouble:
         )
 
 
-@dataclass
-class Manifests:
+class Manifests(Struct):
     """The objects of a cluster, from its manifests or from the cluster itself."""
 
-    objects: list[Object] = field(default_factory=list)
-    with_unknown_images: list[Object] = field(default_factory=list)
+    objects: list[Object] = []
+    with_unknown_images: list[Object] = []
     """Workloads and Rollouts of which only the images are unknown."""
-    unlisted: list[Object] = field(default_factory=list)
+    unlisted: list[Object] = []
     """Policies and exceptions that a kustomization may omit."""
-    unread: list[Trouble] = field(default_factory=list)
+    unread: list[Trouble] = []
     """What could not be read and may therefore hide objects."""
-    other_environments: list[Object] = field(default_factory=list)
+    other_environments: list[Object] = []
     """Objects of other environments than production."""
-    kustomizations: list[tuple[Document, Node]] = field(default_factory=list)
+    kustomizations: list[tuple[Document, Node]] = []
     """Each kustomization with its content."""
     live: At | None = None
     """Location of the list of webhooks if the objects come from a running cluster, None if they come from manifests."""
-    running_images: dict[str, dict[str, dict[str, set[str]]]] = field(default_factory=dict)
+    running_images: dict[str, dict[str, dict[str, set[str]]]] = {}
     """NAMESPACE/KIND/NAME of a workload -> container -> image as in the Pod -> digests that run."""
-    ephemeral_containers: dict[str, dict[tuple[str, str], At]] = field(default_factory=dict)
+    ephemeral_containers: dict[str, dict[tuple[str, str], At]] = {}
     """NAMESPACE/KIND/NAME of a workload -> (name, image) of each ephemeral container in its Pods -> location."""
     past: PastRuns = field(default_factory=PastRuns)
     """Results of earlier analyses of Rollouts."""
-    response_times: dict[str, str] = field(default_factory=dict)
+    response_times: dict[str, str] = {}
     """Source of a response -> time of the response (RFC 3339)."""
-    rights: list[ResponseDocument] = field(default_factory=list)
+    rights: list[ResponseDocument] = []
     """Lists of roles, bindings and ServiceAccounts."""
-    uncertain_rights: list[tuple[Object, Trouble]] = field(default_factory=list)
+    uncertain_rights: list[tuple[Object, Trouble]] = []
     """Roles and bindings in manifests that a kustomization may omit or change, each with the reason."""
     kubernetes_release: tuple[int, int] | None = None
     """Version of the running cluster, None if unknown. It is read only if the effect of a role depends on it."""

@@ -5,7 +5,8 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.installation import CHARTS, FLAGGER, HELM_RELEASE, HELMFILE, controller_of_chart
 from auditor.analysis.kubernetes.objects import Object
@@ -22,8 +23,7 @@ FILE = "file"
 _INDEXED = re.compile(r"[\[{]")
 
 
-@dataclass(frozen=True)
-class Release:
+class Release(Struct, frozen=True):
     """An installation of a chart."""
 
     object: Object
@@ -35,7 +35,7 @@ class Release:
     namespace: str = ""
     version: str = ""
     """Version as written."""
-    layers: list[Layer] = field(default_factory=list)
+    layers: list[Layer] = []
 
     @property
     def possible_path(self) -> str:

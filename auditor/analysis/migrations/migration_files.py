@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
+
+from msgspec import Struct, field
 
 from auditor.analysis.migrations.settings import Settings
 
@@ -20,21 +21,20 @@ class Home(NamedTuple):
     dialect: str = ""
 
 
-@dataclass(slots=True)
-class MigrationFiles:
+class MigrationFiles(Struct):
     """The migrations of a repository."""
 
     folders: dict[Home, list[str]] = field(default_factory=lambda: defaultdict(list))
     """The files of each folder."""
-    changelogs: list[str] = field(default_factory=list)
+    changelogs: list[str] = []
     """Changelogs of Liquibase."""
-    code: dict[str, tuple[str, str]] = field(default_factory=dict)
+    code: dict[str, tuple[str, str]] = {}
     """The language and the first file of each folder with migrations in other languages than SQL, Python and Ruby."""
-    unread: dict[str, str] = field(default_factory=dict)
+    unread: dict[str, str] = {}
     """The reason for each file that could not be read."""
     settings: Settings = field(default_factory=Settings)
     """The settings of migration tools."""
-    guessed: set[str] = field(default_factory=set)
+    guessed: set[str] = set()
     """Folders that are recognized only by their names and the names of their files."""
 
     def join(self, other: MigrationFiles) -> None:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Iterable
-from dataclasses import dataclass, field
+
+from msgspec import Struct
 
 from auditor.analysis.migrations.django_apps import app_label
 from auditor.readers.text.files import Unreadable
@@ -43,23 +44,22 @@ _RAILS = {"postgresql": "postgres", "postgis": "postgres", "pg": "postgres", "my
 _RAILS |= {"sqlite3": "sqlite"}
 
 
-@dataclass
-class Settings:
+class Settings(Struct):
     """The settings of migration tools."""
 
-    homes: set[str] = field(default_factory=set)
+    homes: set[str] = set()
     """Folders with SQL files."""
-    versions: set[str] = field(default_factory=set)
+    versions: set[str] = set()
     """Folders with Alembic scripts."""
-    order: dict[str, int] = field(default_factory=dict)
+    order: dict[str, int] = {}
     """The position of each file in a Sqitch plan."""
-    dialects: dict[str, str] = field(default_factory=dict)
+    dialects: dict[str, str] = {}
     """The configured dialect of each folder."""
-    unread: dict[str, str] = field(default_factory=dict)
+    unread: dict[str, str] = {}
     """The reason for each file that could not be read."""
-    rails: dict[str, str] = field(default_factory=dict)
+    rails: dict[str, str] = {}
     """The dialect of each Rails application, by its folder."""
-    labels: dict[str, str] = field(default_factory=dict)
+    labels: dict[str, str] = {}
     """The label of each Django app that sets one, by its folder."""
 
     def read(self, files: Iterable[str], read: Callable[[str], bytes], aside: Collection[str]) -> None:

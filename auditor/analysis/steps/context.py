@@ -87,7 +87,7 @@ def find_variables(text: str) -> list[Reference]:
     return [Reference("variable", match[0], match.start(), match[1] or match[2]) for match in _VARIABLE.finditer(text)]
 
 
-class Artifacts(NamedTuple):
+class Artifacts(Struct, frozen=True):
     """Files that a job downloads from another job."""
 
     job: str
@@ -100,7 +100,7 @@ class Artifacts(NamedTuple):
     """Whether they are from the same run of the pipeline."""
 
 
-class Login(NamedTuple):
+class Login(Struct, frozen=True):
     """A login of the job at a registry, cloud or cluster, whose credentials later commands use."""
 
     target: Literal["registry", "cloud", "cluster"]

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 
-from msgspec import structs
+from msgspec.structs import replace
 
 from auditor.analysis import rollouts
 from auditor.analysis.kubernetes.objects import Manifests
@@ -76,7 +75,7 @@ def policy_facts(
         for gap in cluster_gaps(config.cluster, manifests, engines)
         if admission or gap.kind.partition(".")[0] in WORKLOAD_KINDS
     )
-    yield config.cluster, structs.replace(engines.cluster(manifests), admission=admission)
+    yield config.cluster, replace(engines.cluster(manifests), admission=admission)
     yield from namespaces(config.cluster, manifests)
     yield from workload_facts
     yield from ownership_gap(facts, config.cluster, repository.nameless)

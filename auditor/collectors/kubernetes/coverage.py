@@ -7,7 +7,8 @@ and the worst case are both computed. The result is known where they agree.
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass, field
+
+from msgspec import Struct
 
 from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption
 from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, SOMETIMES, Applicability
@@ -28,20 +29,18 @@ MAX_NEAR_MISSES = 5
 ANYWHERE = NamespaceView("*", glob=True)
 
 
-@dataclass
-class PatternCoverage:
+class PatternCoverage(Struct):
     """The result for one pattern in one namespace."""
 
-    covered_by: list[str] = field(default_factory=list)
-    escapes: dict[Form, str | None] = field(default_factory=dict)
+    covered_by: list[str] = []
+    escapes: dict[Form, str | None] = {}
     """Form of reference -> an image that is not verified, "" if there is none, None if unknown."""
-    near_misses: list[NearMiss] = field(default_factory=list)
-    doubts: list[str] = field(default_factory=list)
+    near_misses: list[NearMiss] = []
+    doubts: list[str] = []
     """Why the result is uncertain."""
 
 
-@dataclass(frozen=True)
-class _Assumptions:
+class _Assumptions(Struct, frozen=True):
     """One combination of assumptions about unknown settings."""
 
     modern: bool

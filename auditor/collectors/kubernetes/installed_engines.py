@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Manifests
 from auditor.collectors.kubernetes.admission.default_places import default_location

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
 from typing import Any, Literal
+
+from msgspec import Struct
 
 from auditor.readers.text.yaml import Node
 
@@ -23,8 +24,7 @@ def _mutates_nothing(_spec: Node | None) -> bool:
     return False
 
 
-@dataclass(frozen=True, eq=False)
-class PolicyKind:
+class PolicyKind(Struct, frozen=True, eq=False):
     """A kind of admission policy, or of an object that policies depend on.
 
     An entry in `kinds.py` of the admission controller's package is the only place that describes a kind. `readers.py`
@@ -51,7 +51,7 @@ class PolicyKind:
     `apiVersion`. Requires a name that other products do not use."""
     compared_fields: tuple[str, ...] = ()
     """Fields below `spec` that are compared between a manifest and the cluster. Without any, objects are not compared."""
-    status_fields: Mapping[str, Any] = field(default_factory=dict)
+    status_fields: Mapping[str, Any] = {}
     """Fields of `status` that are kept from the responses of a cluster, as a tree. None keeps a whole value."""
     affects: Callable[[Node | None], AffectedFacts] = _affects_anything
     """Return the kinds of fact that an object with this `spec` can affect."""

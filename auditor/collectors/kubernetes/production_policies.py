@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
+
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.collectors import Yielded

@@ -4,7 +4,9 @@ delivery."""
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Manifests
 from auditor.collectors.kubernetes import gatekeeper
@@ -38,8 +40,7 @@ SORT = DEPLOYMENT
 """The kind of object that must be rejected."""
 
 
-@dataclass(frozen=True)
-class _Result:
+class _Result(Struct, frozen=True):
     """Whether one operation is rejected in a namespace."""
 
     sure: bool

@@ -5,7 +5,9 @@ from __future__ import annotations
 
 import base64
 import binascii
-from dataclasses import dataclass, replace
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.collectors.kubernetes.admission.keys import Key, read_keys
@@ -13,8 +15,7 @@ from auditor.model.facts.kubernetes import Identity
 from auditor.readers.text.yaml import Node
 
 
-@dataclass(frozen=True)
-class TrustedAttestor:
+class TrustedAttestor(Struct, frozen=True):
     """An attestor before it becomes a fact."""
 
     path: str

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import items
@@ -12,8 +12,7 @@ from auditor.readers.text.images import tag_and_digest
 from auditor.readers.text.yaml import Node
 
 
-@dataclass(frozen=True)
-class ControllerDeployment:
+class ControllerDeployment(Struct, frozen=True):
     """The Deployment of an admission controller. All fields are None if no manifest contains it."""
 
     object: Object | None = None

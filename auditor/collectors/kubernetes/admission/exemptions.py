@@ -4,7 +4,9 @@ images they admit."""
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass, replace
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.collectors.kubernetes.admission.extent import NO, Applicability
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule, Claim
@@ -16,8 +18,7 @@ Takes = Callable[[AdmissionRule, NamespaceView, str], Applicability]
 """Takes a rule, a namespace and an operation, and returns to which requests the exemption applies."""
 
 
-@dataclass(frozen=True)
-class PossibleExemption:
+class PossibleExemption(Struct, frozen=True):
     """Something that can exempt requests from a rule."""
 
     id: str

@@ -7,15 +7,15 @@ exemption admits what it sometimes matches.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+
+from msgspec import Struct
 
 from auditor.model.place import At
 
 NEVER, SOMETIMES, ALWAYS = 0, 1, 2
 
 
-@dataclass(frozen=True, slots=True)
-class Reason:
+class Reason(Struct, frozen=True):
     """A clause that says why a condition is not met by all requests, with its location."""
 
     text: str
@@ -26,8 +26,7 @@ class Reason:
     """Whether the rule is not meant to reject every object."""
 
 
-@dataclass(frozen=True, slots=True)
-class Applicability:
+class Applicability(Struct, frozen=True):
     """A range of NEVER, SOMETIMES and ALWAYS."""
 
     low: int

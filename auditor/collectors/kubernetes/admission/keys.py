@@ -6,8 +6,9 @@ import base64
 import binascii
 import hashlib
 import re
-from dataclasses import dataclass
 from typing import Literal
+
+from msgspec import Struct
 
 MAX_TEXT = 64_000
 State = Literal["parsed", "placeholder", "broken"]
@@ -34,8 +35,7 @@ _SAMPLES = {
 }
 
 
-@dataclass(frozen=True)
-class Key:
+class Key(Struct, frozen=True):
     """A PEM block."""
 
     state: State

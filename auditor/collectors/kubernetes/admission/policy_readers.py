@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.collectors import Yielded
@@ -19,8 +20,7 @@ WorkloadPolicyReaders = Mapping[PolicyKind, Callable[[Object, str], Iterable[Adm
 """Kind -> a function that takes an object and its ID, and returns the rules that reject workloads."""
 
 
-@dataclass(frozen=True)
-class PolicyContext:
+class PolicyContext(Struct, frozen=True):
     """What the readers of image policies share."""
 
     objects: Sequence[Object]

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
+
+from msgspec import Struct
 
 from auditor.model.place import At
 from auditor.readers.text.yaml import Node
@@ -16,8 +17,7 @@ DEBUGGING = "ephemeralcontainers"
 """Subresource that adds a container to a running Pod. This is a separate UPDATE request."""
 
 
-@dataclass(frozen=True)
-class GroupVersionKind:
+class GroupVersionKind(Struct, frozen=True):
     """The kind of object in a request."""
 
     group: str

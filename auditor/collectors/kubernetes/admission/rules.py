@@ -4,8 +4,10 @@ requirement."""
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass, field, replace
 from typing import Literal
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.collectors.kubernetes.admission.extent import (
     ALWAYS,
@@ -31,8 +33,7 @@ PREDICATES: tuple[Literal["sbom", "provenance"], ...] = ("sbom", "provenance")
 NAMES: dict[Demand, str] = {"signature": "signature", "sbom": "CycloneDX SBOM", "provenance": "SLSA provenance"}
 
 
-@dataclass(frozen=True)
-class Claim:
+class Claim(Struct, frozen=True):
     """Image patterns that are verified together."""
 
     references: list[list[Token]]
@@ -45,8 +46,7 @@ class Claim:
     is enough."""
 
 
-@dataclass(frozen=True)
-class AdmissionRule:
+class AdmissionRule(Struct, frozen=True):
     """A rule that rejects images or workloads."""
 
     id: str
@@ -62,11 +62,11 @@ class AdmissionRule:
     """Takes a namespace and an operation, and returns to which Pods the rule applies."""
     rejects: Callable[[NamespaceView, bool], Applicability]
     """Takes a namespace and whether Kyverno is 1.19 or later, and returns whether violations are rejected."""
-    policy_defects: list[Remark] = field(default_factory=list)
+    policy_defects: list[Remark] = []
     """Why the admission controller rejects the policy itself."""
-    shortfalls: list[Reason] = field(default_factory=list)
+    shortfalls: list[Reason] = []
     """Why the rule does not verify all containers."""
-    doubts: list[str] = field(default_factory=list)
+    doubts: list[str] = []
     """Why the effect is uncertain."""
     demand: Demand = "signature"
     """What the rule verifies."""

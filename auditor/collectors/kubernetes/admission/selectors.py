@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+
+from msgspec import Struct
 
 from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, SOMETIMES, YES, Applicability
 from auditor.collectors.kubernetes.patterns.automata import (
@@ -22,14 +23,13 @@ NAME_LABEL = "kubernetes.io/metadata.name"
 _LABEL_CHARS = "abcdefghijklmnopqrstuvwxyz0123456789-"
 
 
-@dataclass(frozen=True)
-class NamespaceView:
+class NamespaceView(Struct, frozen=True):
     """A production namespace."""
 
     name: str
     glob: bool = False
     """Whether `name` is a glob that matches no known namespace. It then stands for every name that it matches."""
-    labels: Mapping[str, str] = field(default_factory=dict)
+    labels: Mapping[str, str] = {}
     complete: bool = False
     """Whether a manifest shows all labels. Otherwise only the label with the name of the namespace is known."""
     driven: frozenset[str] = frozenset()

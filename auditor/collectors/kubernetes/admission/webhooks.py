@@ -7,10 +7,10 @@ are reported as exemptions.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
 from typing import Literal
 
-import msgspec
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
@@ -25,8 +25,7 @@ MOST_SECONDS = 30
 _LEAVES_OUT = {"NotIn", "DoesNotExist"}
 
 
-@dataclass(frozen=True)
-class Webhook:
+class Webhook(Struct, frozen=True):
     """A webhook of a configuration."""
 
     object: Object
@@ -128,5 +127,5 @@ def _selector_part(selector: Node | None, *, leaves_out: bool) -> Node | None:
         if ((o := e.get("operator")) is not None and o.text in _LEAVES_OUT) is leaves_out
     ]
     if expressions is not None and selected_expressions:
-        entries["matchExpressions"] = msgspec.structs.replace(expressions, items=selected_expressions)
-    return msgspec.structs.replace(selector, entries=entries) if entries else None
+        entries["matchExpressions"] = replace(expressions, items=selected_expressions)
+    return replace(selector, entries=entries) if entries else None

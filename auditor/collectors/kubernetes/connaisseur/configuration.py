@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import Reader, items, repeated_keys
@@ -17,8 +18,7 @@ TYPES = ("static", "cosign", "notaryv1", "notation")
 _PARTS = {"validators", "policy", "alerting"}
 
 
-@dataclass(frozen=True)
-class Rule:
+class Rule(Struct, frozen=True):
     """An entry of `policy`."""
 
     id: str
@@ -38,8 +38,7 @@ class Rule:
         return value if value is not None and not value.is_null else None
 
 
-@dataclass(frozen=True)
-class Configuration:
+class Configuration(Struct, frozen=True):
     """A configuration of Connaisseur."""
 
     object: Object
@@ -47,8 +46,8 @@ class Configuration:
     id: str
     root: Node
     """Mapping that contains the validators and rules."""
-    rules: list[Rule] = field(default_factory=list)
-    defects: list[Remark] = field(default_factory=list)
+    rules: list[Rule] = []
+    defects: list[Remark] = []
 
     def at(self, node: Node | None = None) -> At:
         return self.object.at(node)

@@ -5,8 +5,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
 from typing import Literal
+
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import VALUES, Manifests, Object
 from auditor.analysis.kubernetes.values import items
@@ -29,8 +30,7 @@ FLAGS = {
 }
 
 
-@dataclass(frozen=True)
-class FoundConfiguration:
+class FoundConfiguration(Struct, frozen=True):
     """A configuration in a manifest."""
 
     object: Object
@@ -92,8 +92,7 @@ def _parse_configuration(value: Node | None, document: Document) -> Node | None:
     return documents[0] if len(documents) == 1 and documents[0].kind == "map" else None
 
 
-@dataclass(frozen=True)
-class ConnaisseurSettings:
+class ConnaisseurSettings(Struct, frozen=True):
     """Settings of Connaisseur in a cluster."""
 
     at: At

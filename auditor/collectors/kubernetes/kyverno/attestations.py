@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.predicate_types import categorize
@@ -12,8 +13,7 @@ from auditor.model.facts.attestations import Predicate
 from auditor.readers.text.yaml import Node
 
 
-@dataclass(frozen=True)
-class EntryAttestation:
+class EntryAttestation(Struct, frozen=True):
     """A required attestation in a `verifyImages` entry."""
 
     number: int
@@ -34,8 +34,7 @@ class EntryAttestation:
         return "" if self.attested_by else f"its attestation {self.type} has no attestors, so anyone can sign it"
 
 
-@dataclass(frozen=True)
-class PolicyAttestation:
+class PolicyAttestation(Struct, frozen=True):
     """An attestation that an ImageValidatingPolicy defines. Its validations refer to the name."""
 
     number: int

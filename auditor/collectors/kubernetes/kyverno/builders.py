@@ -9,7 +9,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
-from dataclasses import dataclass, field, replace
+
+from msgspec import Struct, field
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.builders import PATHS, is_one_workflow, only_match
@@ -34,8 +36,7 @@ _ANY_OF = {"AnyIn", "In", "AllIn"}
 _WILD = set("*?")
 
 
-@dataclass(frozen=True)
-class AcceptedBuilders:
+class AcceptedBuilders(Struct, frozen=True):
     """The builders that a condition accepts. Reasons are clauses with their nodes."""
 
     ids: frozenset[str] | None = None
@@ -51,8 +52,7 @@ class AcceptedBuilders:
 ANY_BUILDER = AcceptedBuilders()
 
 
-@dataclass(frozen=True)
-class Context:
+class Context(Struct, frozen=True):
     """The variables of a condition."""
 
     path: str

@@ -6,7 +6,8 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import OPEN, is_open, items
@@ -34,8 +35,7 @@ Flags = dict[str, tuple[str, At]]
 """Name -> (value, location)."""
 
 
-@dataclass(frozen=True)
-class Kyverno:
+class Kyverno(Struct, frozen=True):
     """Settings of Kyverno in a cluster."""
 
     version: tuple[int, int] | None
@@ -46,7 +46,7 @@ class Kyverno:
     certain: bool
     """Whether all settings are known, because no file that could not be read may contain them."""
     at: At
-    flags: Flags = field(default_factory=dict)
+    flags: Flags = {}
     settings: Object | None = None
     installer: Object | None = None
     """Object that installs the chart with values that are partly unknown."""

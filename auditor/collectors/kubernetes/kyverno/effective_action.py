@@ -5,7 +5,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, replace
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.values import filters, is_set
 from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, YES, Applicability, Reason, all_of, any_of
@@ -20,8 +22,7 @@ ACTIONS_OF_RULES = (1, 13)
 """First version in which a rule can set an action. Earlier versions of the API server remove it."""
 
 
-@dataclass(frozen=True)
-class Release:
+class Release(Struct, frozen=True):
     """The version of Kyverno for which an action is determined."""
 
     number: tuple[int, ...] | None = None
@@ -39,8 +40,7 @@ def release(text: str | None, *, modern: bool) -> Release:
     return Release(tuple(int(part) for part in re.findall(r"[0-9]{1,4}", text)[:3]) if text else None, modern)
 
 
-@dataclass(frozen=True)
-class Action:
+class Action(Struct, frozen=True):
     """What happens to an object that violates a rule."""
 
     overrides: list[Override]

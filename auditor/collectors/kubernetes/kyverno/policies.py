@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import Reader, items, repeated_keys
@@ -16,8 +17,7 @@ SPELLINGS = ("audit", "enforce", "Audit", "Enforce")
 ACTIONS = ("Audit", "Enforce")
 
 
-@dataclass(frozen=True)
-class Override:
+class Override(Struct, frozen=True):
     """An action for certain namespaces. Without names and selector, it applies to all of them."""
 
     action: str
@@ -26,8 +26,7 @@ class Override:
     node: Node
 
 
-@dataclass(frozen=True)
-class Entry:
+class Entry(Struct, frozen=True):
     """An entry of `verifyImages`."""
 
     references: list[str]
@@ -48,8 +47,7 @@ class Entry:
         return bool(self.attestors) or not self.attestations
 
 
-@dataclass(frozen=True)
-class Rule:
+class Rule(Struct, frozen=True):
     """A rule of a policy."""
 
     name: str
@@ -59,11 +57,10 @@ class Rule:
     """Node of `validate`, None if it is missing."""
     action: str = ""
     """`failureAction` of `validate`, "" if it is not set."""
-    overrides: list[Override] = field(default_factory=list)
+    overrides: list[Override] = []
 
 
-@dataclass(frozen=True)
-class Policy:
+class Policy(Struct, frozen=True):
     """A ClusterPolicy or Policy."""
 
     object: Object

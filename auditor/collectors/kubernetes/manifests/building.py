@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field, replace
 from os.path import normpath
 from pathlib import Path
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.installation import CHARTS
 from auditor.analysis.kubernetes.names import nodes, possible_paths
@@ -37,8 +39,7 @@ Cluster = tuple[str, str]
 """What distinguishes several clusters, such as their common folder, and the name of one of them."""
 
 
-@dataclass(frozen=True)
-class Way:
+class Way(Struct, frozen=True):
     """One way in which a file reaches the cluster."""
 
     steps: Steps
@@ -85,33 +86,32 @@ def parse_file(path: Path, context: CollectContext, manifests: Manifests) -> tup
         return None
 
 
-@dataclass
-class Build:
+class Build(Struct, dict=True):
     """Kustomizations and the files that they list."""
 
     context: CollectContext
     found: Manifests
     pending: dict[Path, None]
     """Files to read, in order."""
-    patches: set[Path] = field(default_factory=set)
+    patches: set[Path] = set()
     """Files that are patches, not objects."""
-    done: set[Path] = field(default_factory=set)
+    done: set[Path] = set()
     """Kustomizations that were built."""
-    ways: dict[Path, list[Way]] = field(default_factory=dict)
+    ways: dict[Path, list[Way]] = {}
     """File -> one way for each time that a kustomization lists it."""
-    lost: dict[Path, Trouble] = field(default_factory=dict)
+    lost: dict[Path, Trouble] = {}
     """File or folder -> an invalid kustomization that lists it and may change it in any way."""
-    _loaded: dict[Path, tuple[Document, Kustomization] | None] = field(default_factory=dict)
-    _open: list[Path] = field(default_factory=list)
-    _taken: set[tuple[Path, Path, tuple[int, ...]]] = field(default_factory=set)
+    _loaded: dict[Path, tuple[Document, Kustomization] | None] = {}
+    _open: list[Path] = []
+    _taken: set[tuple[Path, Path, tuple[int, ...]]] = set()
     _visits: int = 0
-    _adding: list[tuple[Path, Trouble, bool]] = field(default_factory=list)
-    _built_in: dict[Path, set[Path]] = field(default_factory=dict)
+    _adding: list[tuple[Path, Trouble, bool]] = []
+    _built_in: dict[Path, set[Path]] = {}
     """Kustomization -> the outermost folders that it is a part of."""
-    _builds: dict[Path, bool] = field(default_factory=dict)
+    _builds: dict[Path, bool] = {}
     """Kustomization -> whether only other environments than production use it."""
     cluster: str = ""
-    _roots: set[Path] = field(default_factory=set)
+    _roots: set[Path] = set()
 
     def __post_init__(self) -> None:
         self.environments = Environments(self.context, self.cluster)
@@ -335,16 +335,15 @@ def _count_without_digest(obj: Object) -> int:
     return sum(image is not None and image.kind == "scalar" and "@" not in image.text for image in images)
 
 
-@dataclass
-class _WayResult:
+class _WayResult(Struct):
     """The result of one way."""
 
     object: Object | None
     namespace: str
     name: str
     aside: bool = False
-    followed: list[Step] = field(default_factory=list)
-    unfollowed: list[Step] = field(default_factory=list)
+    followed: list[Step] = []
+    unfollowed: list[Step] = []
 
 
 def _follow_way(obj: Object, way: Way) -> _WayResult:

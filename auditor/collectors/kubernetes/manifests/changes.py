@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object
@@ -16,8 +17,7 @@ _REFERRED = frozenset({"ConfigMap", "Secret"})
 """Kinds whose new names kustomize also writes into references. This is not supported here."""
 
 
-@dataclass(frozen=True)
-class Change:
+class Change(Struct, frozen=True):
     """A change to the objects that a kustomization lists."""
 
     reason: str

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import base64
 import posixpath
-from dataclasses import dataclass
 from pathlib import Path
+
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.releases import Layer, nested_mapping, text
@@ -17,8 +18,7 @@ from auditor.readers.text.node_builder import build_node, merge_values, parse_em
 from auditor.readers.text.yaml import Node, TextError, parse
 
 
-@dataclass(frozen=True)
-class Values:
+class Values(Struct, frozen=True):
     """Merged values of a chart."""
 
     node: Node

@@ -5,10 +5,11 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from dataclasses import dataclass
 from functools import partial
 from os.path import normpath
 from pathlib import Path
+
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.releases import deployed_sources, text
@@ -39,8 +40,7 @@ UNREAD = "lost"
 """Key for a file of overrides that could not be read. It may set any image."""
 
 
-@dataclass(frozen=True, eq=False)
-class Delivery:
+class Delivery(Struct, frozen=True, eq=False):
     """A folder that Argo CD or Flux applies."""
 
     by: Object

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
 
 import msgspec
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import text_of
 from auditor.readers.text.images import split
@@ -16,8 +16,7 @@ _REST = r"(?::[a-zA-Z0-9_.{}-]*)?(?:@[a-zA-Z0-9]+(?:[.+_-][a-zA-Z0-9]+)*:[a-zA-Z
 _CONTAINERS = frozenset({"containers", "initContainers"})
 
 
-@dataclass(frozen=True)
-class ImageReplacement:
+class ImageReplacement(Struct, frozen=True):
     """An entry of `images` with `name` and at least one of `newName`, `newTag`, `digest` and `tagSuffix`."""
 
     entry: Node

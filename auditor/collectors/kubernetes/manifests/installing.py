@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from pathlib import Path
+
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.installation import CHART, controller_dependencies, controller_of_chart, is_disabled
 from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble

@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass, field
 from pathlib import Path
+
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.installation import controller_of_chart
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
@@ -41,21 +42,20 @@ _ENGINE_SETTINGS = re.compile(
 )  # ConfigMaps of admission controllers
 
 
-@dataclass
-class Kustomization:
+class Kustomization(Struct):
     """The content of a kustomization."""
 
     component: bool = False
     """Whether it is a Component."""
-    listed: list[Path] = field(default_factory=list)
+    listed: list[Path] = []
     """Files and folders with objects."""
-    components: list[Path] = field(default_factory=list)
+    components: list[Path] = []
     """Folders of components."""
-    patches: set[Path] = field(default_factory=set)
+    patches: set[Path] = set()
     """Files that are patches, not objects."""
-    changes: list[Change] = field(default_factory=list)
+    changes: list[Change] = []
     """Changes in the order in which they apply."""
-    charts: list[Node] = field(default_factory=list)
+    charts: list[Node] = []
     """Charts of admission controllers."""
 
 

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Any
 
-import msgspec
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import WORKLOADS, Object, text_of
 from auditor.collectors.kubernetes.patterns.automata import matches
@@ -47,8 +47,7 @@ class UnknownResult(Exception):
     """Raised if the result of a change is unknown."""
 
 
-@dataclass(frozen=True)
-class Patch:
+class Patch(Struct, frozen=True):
     """A patch and the objects that it selects."""
 
     target: dict[str, str]
@@ -128,10 +127,10 @@ def _without_identity(body: Node) -> Node:
     entries = {key: value for key, value in body.pairs() if key not in {"apiVersion", "kind"}}
     metadata = entries.get("metadata")
     if metadata is not None:
-        entries["metadata"] = msgspec.structs.replace(
+        entries["metadata"] = replace(
             metadata, entries={key: value for key, value in metadata.pairs() if key not in {"name", "namespace"}}
         )
-    return msgspec.structs.replace(body, entries=entries)
+    return replace(body, entries=entries)
 
 
 def _merge_values(lower: Node | None, upper: Node, field: str | None) -> Node | None:
@@ -146,7 +145,7 @@ def _merge_values(lower: Node | None, upper: Node, field: str | None) -> Node | 
         raise UnknownResult
     if upper.entries is None:
         return None if upper.is_null else upper
-    onto = lower if lower is not None and lower.entries is not None else msgspec.structs.replace(upper, entries={})
+    onto = lower if lower is not None and lower.entries is not None else replace(upper, entries={})
     entries = dict(onto.pairs())
     for key, value in upper.pairs():
         merged_value = _merge_values(entries.get(key), value, None if field is None else key)
@@ -154,7 +153,7 @@ def _merge_values(lower: Node | None, upper: Node, field: str | None) -> Node | 
             entries.pop(key, None)
         else:
             entries[key] = merged_value
-    return msgspec.structs.replace(onto, entries=entries)
+    return replace(onto, entries=entries)
 
 
 # upstream: kubernetes-sigs/kustomize kyaml/yaml/walk/associative_sequence.go, since 5.5
@@ -173,7 +172,7 @@ def _merge_lists(lower: Node | None, upper: Node, key: str) -> Node:
             added.append(_merge_values(None, item_patch, ""))
         else:
             items[index] = _merge_values(items[index], item_patch, "") or item_patch
-    return msgspec.structs.replace(upper, items=[*filter(None, added), *items])
+    return replace(upper, items=[*filter(None, added), *items])
 
 
 def _with_empty_metadata(node: Node) -> Node:
@@ -183,9 +182,7 @@ def _with_empty_metadata(node: Node) -> Node:
         return node
     empty = Node(metadata.line, metadata.column, metadata.pointer, "map", entries={}, source=metadata.source)
     entries = {"labels": empty, "annotations": empty} | metadata.entries
-    return msgspec.structs.replace(
-        node, entries=dict(node.pairs()) | {"metadata": msgspec.structs.replace(metadata, entries=entries)}
-    )
+    return replace(node, entries=dict(node.pairs()) | {"metadata": replace(metadata, entries=entries)})
 
 
 def _apply_operations(node: Node, operations: Iterable[Node]) -> Node:
@@ -219,8 +216,4 @@ def _change_value(node: Node, steps: list[str], kind: str, value: Node | None) -
         del values[step]
     else:
         values[step] = value
-    return (
-        msgspec.structs.replace(node, entries=values)
-        if node.entries is not None
-        else msgspec.structs.replace(node, items=values)
-    )
+    return replace(node, entries=values) if node.entries is not None else replace(node, items=values)

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 from pathlib import Path
+
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes import helm_release, helmfile
 from auditor.analysis.kubernetes.installation import (

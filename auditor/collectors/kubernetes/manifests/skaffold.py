@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from os.path import relpath
 from pathlib import Path
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import WORKLOADS, Object, text_of
@@ -24,8 +26,7 @@ _BUILT = "${SKAFFOLD_DIGEST}"
 """Stands for the digest of an image, which is known only after the build."""
 
 
-@dataclass(frozen=True)
-class _Configuration:
+class _Configuration(Struct, frozen=True):
     folder: Path
     images: dict[str, Node]
     """Name of an image that is built -> its location."""

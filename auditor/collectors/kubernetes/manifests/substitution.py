@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, replace
 
-import msgspec
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object, text_of
@@ -34,8 +34,7 @@ _PROGRAM_INPUT = frozenset({"template", "job", "args", "command", "env", "query"
 """Keys of a rollout or analysis whose values are passed to programs, which can have variables of their own."""
 
 
-@dataclass(frozen=True)
-class Variables:
+class Variables(Struct, frozen=True):
     """The variables that Flux replaces in the objects of a folder."""
 
     values: Mapping[str, str | None]
@@ -55,13 +54,13 @@ class Variables:
     # upstream: fluxcd/pkg kustomize/kustomize_varsub.go, since 1.0
     def _node(self, node: Node) -> Node:
         if node.entries is not None:
-            return msgspec.structs.replace(node, entries={key: self._node(value) for key, value in node.pairs()})
+            return replace(node, entries={key: self._node(value) for key, value in node.pairs()})
         if node.items is not None:
-            return msgspec.structs.replace(node, items=[self._node(item) for item in node.items])
+            return replace(node, items=[self._node(item) for item in node.items])
         text = self._text(node.text) if "${" in node.text else node.text
         if text == node.text or text.startswith(("[", "{")):  # a list or mapping is not supported here
             return node
-        return msgspec.structs.replace(node, text=text, tag=scalars.resolve_tag(text), quoted=False)
+        return replace(node, text=text, tag=scalars.resolve_tag(text), quoted=False)
 
     def _text(self, text: str) -> str:
         text = text.replace(_ESCAPED, _MARK)

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, field
 from typing import TypeVar
+
+from msgspec import Struct
 
 MAX_POSITIONS = 20_000
 MAX_VISITED = 40_000
@@ -21,8 +22,7 @@ RUN = "[^/]*"
 SLASH = "/"
 
 
-@dataclass(frozen=True, slots=True)
-class Chars:
+class Chars(Struct, frozen=True):
     """Token for one character in `members` or, if `negated`, for one that is not in it."""
 
     members: frozenset[str]
@@ -47,17 +47,16 @@ def wildcard(pattern: str) -> list[Token]:
     return [STAR if char == "*" else ANY if char == "?" else Chars(frozenset(char)) for char in pattern]
 
 
-@dataclass
-class Patterns:
+class Patterns(Struct):
     """A set of patterns. `add` returns the bit that is set in a state if the pattern matches the text read so far."""
 
     size: int = 0
     stars: int = 0
     runs: int = 0
     begin: int = 0
-    tokens: list[tuple[int, Chars]] = field(default_factory=list)
-    letters: set[str] = field(default_factory=set)
-    _masks: dict[str, int] = field(default_factory=dict)
+    tokens: list[tuple[int, Chars]] = []
+    letters: set[str] = set()
+    _masks: dict[str, int] = {}
 
     def add(self, tokens: list[Token]) -> int:
         if self.size + len(tokens) + 1 > MAX_POSITIONS:
@@ -109,6 +108,9 @@ class Patterns:
 
 def matches(pattern: str, text: str) -> bool:
     """Return whether a pattern with wildcards matches a text. Takes linear time."""
+    prefix = pattern.removesuffix(STAR)
+    if STAR not in prefix and "?" not in prefix and len(pattern) < MAX_POSITIONS:
+        return text == pattern if prefix == pattern else text.startswith(prefix)
     patterns = Patterns()
     final = patterns.add(wildcard(pattern))
     return bool(patterns.read(patterns.start(), text) & final)
@@ -117,8 +119,7 @@ def matches(pattern: str, text: str) -> bool:
 State = TypeVar("State", bound=Hashable)
 
 
-@dataclass(frozen=True, slots=True)
-class Move:
+class Move(Struct, frozen=True):
     """A transition for one of these characters. It writes the character to the tapes whose bits are set in `on`."""
 
     chars: str

@@ -19,8 +19,9 @@ from __future__ import annotations
 
 import string
 from collections.abc import Iterator
-from dataclasses import dataclass
 from typing import Literal
+
+from msgspec import Struct
 
 from auditor.collectors.kubernetes.patterns.automata import Move, matches
 from auditor.readers.text.images import split
@@ -66,8 +67,7 @@ _GRAMMAR: dict[str, list[tuple[str, str]]] = {
 }
 
 
-@dataclass(frozen=True)
-class Language:
+class Language(Struct, frozen=True):
     """The references that a pattern matches with a tag, or with a digest."""
 
     form: Form

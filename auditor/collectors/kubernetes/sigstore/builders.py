@@ -9,7 +9,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
+
+from msgspec import Struct
 
 from auditor.collectors.kubernetes.admission.builders import PATHS, only_match
 
@@ -26,8 +27,7 @@ _DEFAULT = re.compile(r"^default\s{1,20}isCompliant\s{0,20}(?::=|=)\s{0,20}false
 MAX_TEXT = 100_000
 
 
-@dataclass(frozen=True)
-class AcceptedBuilders:
+class AcceptedBuilders(Struct, frozen=True):
     """The builders that a policy accepts."""
 
     ids: list[str] | None

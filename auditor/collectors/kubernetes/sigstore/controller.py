@@ -9,8 +9,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
 from typing import Literal
+
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import items
@@ -33,8 +34,7 @@ NoMatch = Literal["deny", "warn", "allow"]
 _FLAG = re.compile(r"^--?webhook-name(?:=(.*))?$")
 
 
-@dataclass(frozen=True)
-class PolicyController:
+class PolicyController(Struct, frozen=True):
     """Settings of policy-controller in a cluster."""
 
     at: At

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import Reader, items, repeated_keys
@@ -18,8 +19,7 @@ from auditor.readers.text.yaml import Node
 _ALONE = {"*": "index.docker.io/library/*", "*/*": "index.docker.io/*/*"}
 
 
-@dataclass(frozen=True)
-class Authority:
+class Authority(Struct, frozen=True):
     """An entry of `authorities`. An image must satisfy one of them."""
 
     name: str
@@ -33,8 +33,7 @@ class Authority:
     attestations: list[Node]
 
 
-@dataclass(frozen=True, eq=False)
-class ImagePolicy:
+class ImagePolicy(Struct, frozen=True, eq=False):
     """A ClusterImagePolicy."""
 
     object: Object

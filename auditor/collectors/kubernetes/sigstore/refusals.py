@@ -5,7 +5,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
+
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.values import is_set, items
 from auditor.collectors.kubernetes.admission.keys import read_keys
@@ -148,8 +149,7 @@ OF_TEXT: tuple[ValidationRule[Node], ...] = (
 )
 
 
-@dataclass(frozen=True)
-class Settings:
+class Settings(Struct, frozen=True):
     """Settings of the controller that affect validation."""
 
     home: str

@@ -7,7 +7,7 @@ settings allow this.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from msgspec import Struct
 
 from auditor.analysis.steps.predicate_types import COSIGN_TYPES
 from auditor.collectors.kubernetes.admission import predicate_types
@@ -34,8 +34,7 @@ from auditor.readers.text.yaml import Node
 PART = "authorities"
 
 
-@dataclass(frozen=True)
-class Strength:
+class Strength(Struct, frozen=True):
     """Whether a policy requires something of every image that matches."""
 
     shortfalls: tuple[Reason, ...] = ()

@@ -1,8 +1,7 @@
 from __future__ import annotations
 
-from dataclasses import replace
-
 import pytest
+from msgspec.structs import replace
 
 from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, SOMETIMES
 from auditor.collectors.kubernetes.admission.match_conditions import evaluate_condition

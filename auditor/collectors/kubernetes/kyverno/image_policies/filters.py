@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from dataclasses import replace
+
+from msgspec.structs import replace
 
 from auditor.collectors.kubernetes.admission.rules import Claim
 from auditor.collectors.kubernetes.kyverno.image_policies.validations import Prefixes, Verification

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import Reader, items, repeated_keys
@@ -23,8 +23,7 @@ from auditor.model.record import Remark
 from auditor.readers.text.yaml import Node
 
 
-@dataclass(frozen=True)
-class ImagePolicy:
+class ImagePolicy(Struct, frozen=True):
     """An ImageValidatingPolicy or NamespacedImageValidatingPolicy."""
 
     object: Object

@@ -9,7 +9,9 @@ expressions that verify images are reported as unsupported.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass, replace
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.readers.text.cel import CelError, Term, list_names, parse
 
@@ -26,8 +28,7 @@ Prefixes = tuple[str, ...] | None
 """Prefixes of the images that a filter includes. () for all images, None for an unsupported filter."""
 
 
-@dataclass(frozen=True)
-class Verification:
+class Verification(Struct, frozen=True):
     """A call that verifies signatures."""
 
     categories: frozenset[str]
@@ -42,8 +43,7 @@ class Verification:
     """Images that are verified."""
 
 
-@dataclass(frozen=True)
-class Payload:
+class Payload(Struct, frozen=True):
     """A requirement for the content of an attestation."""
 
     categories: frozenset[str]
@@ -57,8 +57,7 @@ class Payload:
 Demanded = Verification | Payload
 
 
-@dataclass(frozen=True)
-class _Images:
+class _Images(Struct, frozen=True):
     """The images of some kinds of container, limited by a filter."""
 
     categories: frozenset[str]

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
-from dataclasses import replace
 from typing import Literal
+
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.extent import (
