@@ -93,3 +93,12 @@ def test_a_file_that_is_larger_than_its_reported_size(tmp_path, monkeypatch):
     assert files.read(path, limit=5) == b"12345"
     with pytest.raises(files.Unreadable, match="larger than"):
         files.read(path, limit=4)
+
+
+def test_a_link_to_a_folder_cannot_leave_the_root(tmp_path):
+    (tmp_path / "other").mkdir()
+    (tmp_path / "other/file").write_text("text")
+    (tmp_path / "root/inner").mkdir(parents=True)
+    (tmp_path / "root/inner/link").symlink_to(tmp_path / "other")
+    reason = unreadable(tmp_path / "root/inner/link/file", root=tmp_path / "root")
+    assert reason == "a symbolic link to a file outside the audited folder"
