@@ -6,11 +6,12 @@ import future.keywords.not
 # production credentials to do so.
 production[id] := job if {
 	some id, job in input.job
-	data.lib.scope.production_repository(id)
+	job.touches != []
 	is_array(job.touches)
+	data.lib.scope.production_repository(id)
 	some touch in job.touches
-	is_string(touch.verb)
 	touch.verb != "observe"
+	is_string(touch.verb)
 	on_production(touch)
 }
 
@@ -46,8 +47,9 @@ deploys[id] := job if some id, job in deploys_images_to_production
 
 deploys[id] := job if {
 	some id, job in input.job
-	data.lib.scope.production_repository(id)
+	job.touches != []
 	is_array(job.touches)
+	data.lib.scope.production_repository(id)
 	some touch in job.touches
 	deploys_images(touch)
 	on_stage(touch)
@@ -58,11 +60,8 @@ deploys[id] := job if {
 deploys_images(touch) if {
 	touch.verb == "deploy"
 	not touch.tool in _platforms
-}
-
-deploys_images(touch) if {
+} else if {
 	touch.verb == "deploy"
-	touch.tool in _platforms
 	count(touch.images) > 0
 }
 
@@ -72,22 +71,26 @@ _platforms := {
 }
 
 on_production(touch) if {
-	is_string(touch.namespace)
+	touch.namespace != ""
 	data.lib.scope.production_namespace(touch.namespace)
+} else if {
+	touch.environment != ""
+	data.lib.scope.production_environment(touch.environment)
+} else if {
+	touch.cluster != ""
+	data.lib.scope.production_cluster(touch.cluster)
+} else if {
+	touch.credential != ""
+	data.lib.scope.production_secret(touch.credential)
 }
-
-on_production(touch) if data.lib.scope.production_environment(touch.environment)
-
-on_production(touch) if data.lib.scope.production_cluster(touch.cluster)
-
-on_production(touch) if data.lib.scope.production_secret(touch.credential)
 
 on_stage(touch) if {
-	is_string(touch.namespace)
+	touch.namespace != ""
 	data.lib.scope.stage_namespace(touch.namespace)
+} else if {
+	touch.environment != ""
+	data.lib.scope.stage_environment(touch.environment)
 }
-
-on_stage(touch) if data.lib.scope.stage_environment(touch.environment)
 
 # The approval gates before a job.  Undefined if their ids could not be read.
 gates(job) := [gate | some id in job.gates; gate := input.gate[id]] if is_array(job.gates)
@@ -95,29 +98,32 @@ gates(job) := [gate | some id in job.gates; gate := input.gate[id]] if is_array(
 # All gates before a job were read, with their required approvals.
 gates_read(job) if {
 	is_array(job.gates)
-	read := [gate | some gate in gates(job); is_number(gate.required)]
-	count(read) == count(job.gates)
+	every id in job.gates { is_number(input.gate[id].required) }
 }
 
 # The most approvals that a single gate before the job requires: 0 without a gate, undefined if a gate could
 # not be read.
-quorum(job) := max([gate.required | some gate in gates(job)]) if {
+quorum(job) := max([input.gate[id].required | some id in job.gates]) if {
+	job.gates != []
 	gates_read(job)
-	count(job.gates) > 0
-}
-
-quorum(job) := 0 if job.gates == []
+} else := 0 if job.gates == []
 
 # The jobs that must have succeeded before this one starts: id -> job.  Undefined if that was not read.
-before(job) := {id: input.job[id] | some id in job.after; input.job[id]} if is_array(job.after)
+before(job) := {id: input.job[id] | some id in job.after} if is_array(job.after)
 
 # Jobs that sign or attest: id -> job.
 signing[id] := job if {
 	some id, job in input.job
+	job.signs != []
+	is_array(job.signs)
 	data.lib.scope.production_repository(id)
-	some field in ["signs", "attests"]
-	is_array(job[field])
-	count(job[field]) > 0
+}
+
+signing[id] := job if {
+	some id, job in input.job
+	job.attests != []
+	is_array(job.attests)
+	data.lib.scope.production_repository(id)
 }
 
 # The `deploy` or `environment` of a gocdnext job itself, which is not a command.

@@ -3,10 +3,11 @@ package lib.migrations
 # Jobs that migrate a database: id -> job.
 migrating[id] := job if {
 	some id, job in input.job
-	data.lib.scope.production_repository(id)
+	job.touches != []
 	is_array(job.touches)
 	some touch in job.touches
 	touch.verb == "migrate"
+	data.lib.scope.production_repository(id)
 }
 
 # Jobs that migrate production: with a production namespace, environment, cluster or credential, or without

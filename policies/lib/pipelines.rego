@@ -51,12 +51,13 @@ prod[id] := judged[id] if {
 
 _releasing_pipelines contains job.pipeline if {
 	some job in input.job
+	job.tag_creations != []
 	is_array(job.tag_creations)
-	count(job.tag_creations) > 0
 }
 
 _releasing_pipelines contains job.pipeline if {
 	some job in input.job
+	job.publishes != []
 	is_array(job.publishes)
 	some publish in job.publishes
 	released(publish)
@@ -77,6 +78,7 @@ mirrored(publish) if {
 
 _built contains build.image if {
 	some job in input.job
+	job.builds != []
 	is_array(job.builds)
 	some build in job.builds
 }

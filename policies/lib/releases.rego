@@ -7,8 +7,9 @@ import future.keywords.not
 # Images that are published for users, one entry for each tag, with the job and its pipeline.
 publications contains {"id": id, "pipeline": job.pipeline, "job": job, "publish": publish} if {
 	some id, job in input.job
-	data.lib.pipelines.release[job.pipeline]
+	job.publishes != []
 	is_array(job.publishes)
+	data.lib.pipelines.release[job.pipeline]
 	some publish in job.publishes
 	data.lib.pipelines.released(publish)
 	not data.lib.pipelines.mirrored(publish)
@@ -17,8 +18,9 @@ publications contains {"id": id, "pipeline": job.pipeline, "job": job, "publish"
 # Jobs of release pipelines that build an image and push it: id -> job.
 building[id] := job if {
 	some id, job in input.job
-	data.lib.pipelines.release[job.pipeline]
+	job.builds != []
 	is_array(job.builds)
+	data.lib.pipelines.release[job.pipeline]
 	some build in job.builds
 	build.pushes == true
 }
@@ -59,6 +61,20 @@ signs(job, build, name) if {
 	not other_image(sign.image, name)
 }
 
+# One of the jobs scans the image.  The other arguments are those of `scans`.
+is_scanned(jobs, build, name) if {
+	some job in jobs
+	job.scans != []
+	scans(job, build, name)
+}
+
+# One of the jobs signs the image.
+is_signed(jobs, build, name) if {
+	some job in jobs
+	job.signs != []
+	signs(job, build, name)
+}
+
 # A job of the pipeline attests an SBOM or provenance for an image of `images`.
 attested(image, predicate) if {
 	some job in data.lib.pipelines.jobs(image.pipeline)
@@ -77,21 +93,21 @@ attests(job, build, name, predicate) if {
 }
 
 # The predicate of an attestation: `sbom` or `provenance`, by the types that admission policies require.
-predicate_of(attest) := "sbom" if {
-	is_string(attest.predicate_type)
-	regex.match(`^https://cyclonedx\.org/bom(/v1\.[0-9]{1,2})?$`, attest.predicate_type)
-}
-
 predicate_of(attest) := "provenance" if {
-	is_string(attest.predicate_type)
 	attest.predicate_type in {"https://slsa.dev/provenance/v1", "https://slsa.dev/provenance/v0.2"}
+} else := "sbom" if {
+	attest.predicate_type == "https://cyclonedx.org/bom"
+} else := "sbom" if {
+	is_string(attest.predicate_type)
+	regex.match(`^https://cyclonedx\.org/bom/v1\.[0-9]{1,2}$`, attest.predicate_type)
 }
 
 # Predicate -> the attestations of release pipelines, with the ID, name and pipeline of their job.
 attestations[predicate] := {{"id": id, "job": job.name, "pipeline": job.pipeline, "attest": attest} |
 	some id, job in input.job
-	data.lib.pipelines.release[job.pipeline]
+	job.attests != []
 	is_array(job.attests)
+	data.lib.pipelines.release[job.pipeline]
 	some attest in job.attests
 	predicate_of(attest) == predicate
 } if {
@@ -179,10 +195,9 @@ resources(pipeline, target, name) := {image.resource |
 	_concerns(image, target, name)
 }
 
-_concerns(image, _, _) if image.resource == image.pipeline
-
 _concerns(image, target, name) if {
-	image.resource != image.pipeline
+	image.resource == image.pipeline
+} else if {
 	not data.lib.traces.of_other_build(target, image.origin)
 	not other_image(name, image.image)
 }
@@ -199,9 +214,9 @@ copied(publication) := data.lib.traces.image(publication.publish.source)
 
 # Two image names contain no variables, and they differ.
 other_image(image, other) if {
+	image != other
 	is_string(image)
 	is_string(other)
-	image != other
 	count([name | some name in [image, other]; _has_no_variable(name)]) == 2
 }
 

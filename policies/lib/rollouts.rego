@@ -37,6 +37,7 @@ watches(deployment) := {{"job": id, "touch": touch} |
 # The IDs of the jobs with a command that waits for a rollout, an application or a Deployment.
 waiting_jobs contains id if {
 	some id, job in input.job
+	job.touches != []
 	is_array(job.touches)
 	some touch in job.touches
 	touch.waits in {"rollout", "application", "deployment"}
@@ -51,36 +52,42 @@ later(deployment, id) := {touch |
 	same_place(touch, deployment.touch)
 }
 
-_runs_after(deployment, id, job, _) if {
-	is_array(job.after)
-	deployment.job in job.after
-	id != deployment.job
-}
-
-_runs_after(deployment, id, _, number) if {
+_runs_after(deployment, id, job, number) if {
 	id == deployment.job
 	number > deployment.number
+} else if {
+	id != deployment.job
+	deployment.job in job.after
 }
 
 # Two touches affect the same namespace, environment and cluster, as far as these are known.
 same_place(touch, other) if {
-	apart := [field | some field in ["namespace", "environment", "cluster"]; _differ(touch[field], other[field])]
-	count(apart) == 0
+	apart := [field |
+		some field in ["namespace", "environment", "cluster"]
+		touch[field] != other[field]
+		_are_known(touch[field], other[field])
+	]
+	apart == []
 }
 
-_differ(value, other) if {
+_are_known(value, other) if {
+	value != ""
+	other != ""
 	is_string(value)
 	is_string(other)
-	value != other
-	count([name | some name in [value, other]; name == ""]) == 0
 }
 
 # Smoke tests after a deployment by this job.
 smokes(deployment) := {{"job": id, "smoke": smoke} |
-	some id, job in input.job
-	is_array(job.smokes)
+	some id, job in _smoke_testing
 	some smoke in job.smokes
 	_tests_deployment(deployment.job, id, job, smoke)
+}
+
+_smoke_testing[id] := job if {
+	some id, job in input.job
+	job.smokes != []
+	is_array(job.smokes)
 }
 
 # The smoke test calls something other than the deployed service.
@@ -89,16 +96,12 @@ calls_another(smoke) if {
 	smoke.elsewhere != ""
 }
 
-_tests_deployment(deploying, id, job, _) if {
-	is_array(job.after)
-	deploying in job.after
-	id != deploying
-}
-
-_tests_deployment(deploying, id, _, smoke) if {
+_tests_deployment(deploying, id, job, smoke) if {
 	id == deploying
-	is_array(smoke.follows)
 	"deploy" in smoke.follows
+} else if {
+	id != deploying
+	deploying in job.after
 }
 
 # The IDs of the deployed chart: one for each set of values with which it is rendered.

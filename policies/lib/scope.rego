@@ -1,19 +1,21 @@
 package lib.scope
 
+import future.keywords.not
+
 # What the configuration declares as production and stage.  Names are matched as globs in which * also matches
 # separators.  An empty name never matches.
 
 named(patterns, name) if {
-	is_string(name)
 	name != ""
+	is_string(name)
 	some pattern in patterns
-	_matches(pattern, name)
+	not contains(pattern, "$")
+	glob.match(pattern, null, name)
+} else if {
+	# An assumed name can contain a variable, such as `prod-${{ inputs.region }}`.  It is not a glob.
+	name in patterns
+	contains(name, "$")
 }
-
-# An assumed name can contain a variable, such as `prod-${{ inputs.region }}`.  It is not a glob.
-_matches(pattern, name) := pattern == name if {
-	contains(pattern, "$")
-} else := glob.match(pattern, null, name)
 
 production_namespace(name) if named(input.scope.production.namespaces, name)
 
@@ -31,13 +33,13 @@ stage_environment(name) if named(input.scope.stage.environments, name)
 
 # A repository in scope; `id` belongs to it or to something in it.
 production_repository(id) if {
-	count(input.scope.production.repositories) == 0
+	input.scope.production.repositories == []
 	is_string(id)
 	id != ""
 } else if named(input.scope.production.repositories, repository_of(id))
 
 # The repository of a pipeline, job or gate.
-repository_of(id) := split(id, "#")[0]
+repository_of(id) := parts[0] if parts := split(id, "#")
 
 # A file of such a repository, by its id.
 production_file(id) if {

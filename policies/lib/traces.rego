@@ -35,22 +35,18 @@ absent(trace) := [] if {
 # The trace leads to another build than that of the job.
 of_other_build(trace, build) if {
 	trace.kind == "build"
+	trace.job != build
+	build != ""
 	is_string(trace.job)
 	is_string(build)
-	build != ""
-	trace.job != build
 }
 
 # The image name in a reference by digest, "" if there is none.
-image(trace) := trim_prefix(split(trace.text, "@")[0], "docker://") if {
+image(trace) := trim_prefix(parts[0], "docker://") if {
 	is_string(trace.text)
 	contains(trace.text, "@")
-}
-
-image(trace) := "" if {
-	is_string(trace.text)
-	not contains(trace.text, "@")
-}
+	parts := split(trace.text, "@")
+} else := "" if is_string(trace.text)
 
 _unsound_reasons := {
 	"literal": "a hard-coded digest",

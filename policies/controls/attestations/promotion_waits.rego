@@ -51,6 +51,8 @@
 #   added_in: "0.1.0"
 package controls.attestations.promotion_waits
 
+import future.keywords.not
+
 subjects contains publication.id if some publication in data.lib.releases.publications
 
 failures contains {"subject": id, "message": message, "at": publish.at, "absent": [field], "fix": fix} if {
@@ -61,23 +63,20 @@ failures contains {"subject": id, "message": message, "at": publish.at, "absent"
 	name := data.lib.releases.copied(publication)
 	earlier := data.lib.releases.earlier(publication)
 	some what, field in _kinds
-	count([job | some job in earlier; _does(what, job, origin, name)]) == 0
+	not _is_done(what, earlier, origin, name)
 	message := sprintf("Job `%v` publishes `%v` before the image %v.", [
 		publication.job.name,
 		data.lib.releases.reference(publish),
 		what,
 	])
 	jobs := data.lib.pipelines.jobs(publication.pipeline)
-	fix := _first(what, [job | some job in jobs; _does(what, job, origin, name)])
+	fix := _first(what, jobs, origin, name)
 }
 
 # The promotion cannot wait for a job that does not exist.
-_first(what, doing) := fix if {
-	count(doing) == 0
-	fix := sprintf("First, add a job for this step (`auditor explain %v`).", [_controls[what]])
-}
-
-_first(_, doing) := "" if count(doing) > 0
+_first(what, jobs, origin, name) := "" if {
+	_is_done(what, jobs, origin, name)
+} else := sprintf("First, add a job for this step (`auditor explain %v`).", [_controls[what]])
 
 _controls := {
 	"is scanned": "pipelines.scan_before_publish",
@@ -93,14 +92,18 @@ _kinds := {
 	"has signed provenance": "job.attests",
 }
 
-_does("is scanned", job, origin, name) if data.lib.releases.scans(job, origin, name)
+_is_done("is scanned", jobs, origin, name) if data.lib.releases.is_scanned(jobs, origin, name)
 
-_does("is signed", job, origin, name) if data.lib.releases.signs(job, origin, name)
+_is_done("is signed", jobs, origin, name) if data.lib.releases.is_signed(jobs, origin, name)
 
-_does("has a signed SBOM", job, origin, name) if {
+_is_done("has a signed SBOM", jobs, origin, name) if {
+	some job in jobs
+	job.attests != []
 	data.lib.releases.attests(job, origin, name, "sbom")
 }
 
-_does("has signed provenance", job, origin, name) if {
+_is_done("has signed provenance", jobs, origin, name) if {
+	some job in jobs
+	job.attests != []
 	data.lib.releases.attests(job, origin, name, "provenance")
 }

@@ -134,30 +134,30 @@ failures contains {"subject": image.resource, "message": message, "at": attest.a
 failures contains {"subject": resource, "message": message, "at": attest.at, "absent": absent} if {
 	some made in data.lib.releases.attestations.provenance
 	attest := made.attest
-	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	some [message, absent] in data.lib.releases.weak(made)
+	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 }
 
 failures contains {"subject": resource, "message": message, "at": attest.at} if {
 	some made in data.lib.releases.attestations.provenance
 	attest := made.attest
-	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	defect := {
 		"no builder": "contains no builder ID",
 		"cyclonedx": "is an SBOM, not provenance",
 		"spdx": "is an SBOM, not provenance",
 		"other": "does not have the format of SLSA provenance",
 	}[attest.body]
+	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	message := sprintf("The predicate file of job `%v` %v.", [made.job, defect])
 }
 
 failures contains {"subject": resource, "message": message, "at": attest.at} if {
 	some made in data.lib.releases.attestations.provenance
 	attest := made.attest
-	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	body := attest.body
 	body in {"provenance v1", "provenance v0.2"}
 	body != _form[attest.predicate_type]
+	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	message := sprintf("The predicate file of job `%v` contains %v, but its type is %v.", [
 		made.job,
 		body,
@@ -169,8 +169,8 @@ failures contains {"subject": resource, "message": message, "at": attest.at, "ab
 	absent := ["job.attests"]
 	some made in data.lib.releases.attestations.provenance
 	attest := made.attest
-	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	some id, required in input.required_attestation
+	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	_asked(required, attest.image)
 	attested := {other.attest.predicate_type |
 		some other in data.lib.releases.attestations.provenance
@@ -188,10 +188,10 @@ failures contains {"subject": resource, "message": message, "at": attest.at, "ab
 failures contains {"subject": resource, "message": message, "at": attest.at} if {
 	some made in data.lib.releases.attestations.provenance
 	attest := made.attest
-	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	is_string(attest.builder)
 	attest.builder != ""
 	some id, required in input.required_attestation
+	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	_asked(required, attest.image)
 	required.predicate_type == attest.predicate_type
 	is_array(required.builders)

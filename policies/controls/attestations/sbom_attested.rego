@@ -112,47 +112,47 @@ failures contains {"subject": image.resource, "message": message, "at": attest.a
 failures contains {"subject": resource, "message": message, "at": attest.at, "absent": absent} if {
 	some made in data.lib.releases.attestations.sbom
 	attest := made.attest
-	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	some [message, absent] in data.lib.releases.weak(made)
+	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 }
 
 failures contains {"subject": resource, "message": message, "at": attest.at} if {
 	some made in data.lib.releases.attestations.sbom
 	attest := made.attest
-	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	format := {
 		"spdx": "an SPDX document",
 		"other": "a file of another format",
 		"provenance v1": "SLSA provenance",
 		"provenance v0.2": "SLSA provenance",
 	}[attest.body]
+	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	message := sprintf("Job `%v` attests %v as a CycloneDX SBOM.", [made.job, format])
 }
 
 failures contains {"subject": resource, "message": message, "at": attest.at, "absent": absent} if {
 	some made in data.lib.releases.attestations.sbom
 	attest := made.attest
-	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	attest.body == "cyclonedx"
 	why := data.lib.traces.unsound(attest.source)
 	absent := data.lib.traces.absent(attest.source)
+	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	message := sprintf("The SBOM of job `%v` is generated from %v.", [made.job, _origin(attest.source, why)])
 }
 
 failures contains {"subject": resource, "message": message, "at": attest.at} if {
 	some made in data.lib.releases.attestations.sbom
 	attest := made.attest
-	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	is_string(attest.omits)
 	attest.omits != ""
+	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	message := sprintf("The SBOM of job `%v` excludes %v.", [made.job, attest.omits])
 }
 
 failures contains {"subject": resource, "message": message, "at": attest.at} if {
 	some made in data.lib.releases.attestations.sbom
 	attest := made.attest
-	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	_of_another(attest)
+	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	message := sprintf("The SBOM of job `%v` describes another image, `%v`.", [made.job, attest.source.text])
 }
 

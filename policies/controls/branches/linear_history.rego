@@ -60,14 +60,10 @@ failures contains {
 _asked(id) if {
 	some rule in data.lib.hosting.rules(id)
 	rule.linear_history == true
-}
-
-_asked(id) if {
+} else if {
 	count(data.lib.hosting.reviews(id)) > 0
 	data.lib.hosting.forbids(id, "merge")
-}
-
-_asked(id) if {
+} else if {
 	count(data.lib.hosting.reviews(id)) > 0
 	methods := data.lib.hosting.repositories[split(id, "@")[0]].merge_methods
 	is_array(methods)

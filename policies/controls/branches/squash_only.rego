@@ -57,13 +57,13 @@ failures contains {
 
 failures contains {"subject": id, "message": message, "at": method.at, "fix": fix, "example": example} if {
 	some id, _ in data.lib.hosting.branches
-	fix := _fix(id)
-	example := _example(id)
 	some method in _methods(id)
 	method.name == "squash"
 	is_string(method.title)
 	method.title != "PR_TITLE"
 	message := sprintf("The default title of squashed commits is `%v`, not `PR_TITLE`.", [method.title])
+	fix := _fix(id)
+	example := _example(id)
 }
 
 failures contains {"subject": id, "message": message, "at": rule.at, "fix": fix} if {

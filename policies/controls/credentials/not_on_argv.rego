@@ -66,6 +66,7 @@ subjects contains id if some id, _ in _jobs
 
 failures contains {"subject": id, "message": message, "at": disclosure.at} if {
 	some id, job in _jobs
+	job.disclosures != []
 	is_array(job.disclosures)
 	some disclosure in job.disclosures
 	not _allowed(disclosure)
@@ -84,9 +85,9 @@ _where := {
 
 _jobs[id] := job if {
 	some id, job in input.job
-	data.lib.scope.production_repository(id)
+	job.secrets != []
 	is_array(job.secrets)
-	count(job.secrets) > 0
+	data.lib.scope.production_repository(id)
 }
 
 _allowed(disclosure) if {

@@ -83,21 +83,34 @@ failures contains {
 
 _held[id] := {"job": job, "job_id": job_id, "job_name": data.lib.fixes.name(job_id), "secret": secret} if {
 	some job_id, job in input.job
-	data.lib.scope.production_repository(job_id)
+	job.secrets != []
 	is_array(job.secrets)
 	some secret in job.secrets
-	data.lib.scope.production_secret(secret.name)
-	not contains(upper(secret.name), "PUBLIC")
+	secret.name in _production_secrets
+	data.lib.scope.production_repository(job_id)
 	id := concat("#", [job_id, secret.name])
+}
+
+_production_secrets contains name if {
+	some name in _secret_names
+	data.lib.scope.production_secret(name)
+	not contains(upper(name), "PUBLIC")
+}
+
+_secret_names := {secret.name |
+	some job in input.job
+	job.secrets != []
+	is_array(job.secrets)
+	some secret in job.secrets
 }
 
 # All actions of the job are known, and none of them needs a production secret.
 _idle(job) if {
-	is_array(job.touches)
-	count([touch | some touch in job.touches; _concerns(touch)]) == 0
 	job.signs == []
 	job.attests == []
 	job.unread == []
+	is_array(job.touches)
+	count([touch | some touch in job.touches; _concerns(touch)]) == 0
 }
 
 _concerns(touch) if data.lib.jobs.on_production(touch)

@@ -197,9 +197,9 @@ _deployments contains {"job": id, "name": job.name, "touch": touch} if {
 	_judged(touch)
 }
 
-_judged(touch) if data.lib.jobs.on_production(touch)
-
-_judged(touch) if data.lib.jobs.on_stage(touch)
+_judged(touch) if {
+	data.lib.jobs.on_production(touch)
+} else if data.lib.jobs.on_stage(touch)
 
 # `deploy` alone sets no image, but another tool in the same job can.
 _alone(_, touch) if {

@@ -65,9 +65,9 @@ failures contains {"subject": id, "message": message, "at": publish.at} if {
 
 _jobs[id] := job if {
 	some id, job in input.job
-	data.lib.pipelines.release[job.pipeline]
+	job.publishes != []
 	is_array(job.publishes)
-	count(job.publishes) > 0
+	data.lib.pipelines.release[job.pipeline]
 }
 
 _by_default(publish) := ", which is the default of the plugin" if publish.defaulted == true

@@ -62,9 +62,9 @@ subjects contains id if some id, _ in _references
 failures contains {"subject": id, "message": message, "at": image.at} if {
 	some id, job in _jobs
 	some image in job.images
-	_is_image(image)
 	is_string(image.digest)
-	not regex.match(`^(sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128})$`, image.digest)
+	not _form(image.digest) in {["sha256:", 71], ["sha512:", 135]}
+	not image.role in _reference_roles
 	message := sprintf("Job `%v` uses the %v `%v`, which is not pinned by digest.", [
 		job.name,
 		image.role,
@@ -122,27 +122,29 @@ _jobs[id] := job if {
 	some id, job in input.job
 	data.lib.pipelines.to_production[job.pipeline]
 	is_array(job.images)
-	count([image | some image in job.images; _is_image(image)]) > 0
+	some image in job.images
+	not image.role in _reference_roles
 }
 
-_is_image(image) if not object.get(image, "role", "") in {"action", "workflow"}
+_reference_roles := {"action", "workflow"}
 
 # Job -> the actions and workflows that it runs.
 _references[id] := images if {
 	some id, job in input.job
-	data.lib.scope.production_repository(id)
 	is_array(job.images)
-	images := [image | some image in job.images; not _is_image(image); is_string(image.digest)]
-	count(images) > 0
+	images := [image | some image in job.images; image.role in _reference_roles; is_string(image.digest)]
+	images != []
+	data.lib.scope.production_repository(id)
 }
 
-_is_pinned(image) if regex.match(`^([0-9a-f]{40}|[0-9a-f]{64})$`, image.digest)
-
-_is_pinned(image) if regex.match(`^sha256:[0-9a-f]{64}$`, image.digest)
-
-_is_pinned(image) if is_object(image.immutable_release[0])
+# The text before the hexadecimal digits of a digest or commit, and its total length.
+_form(digest) := [trim_right(digest, "0123456789abcdef"), count(digest)]
 
 _is_pinned(image) if {
+	_form(image.digest) in {["", 40], ["", 64], ["sha256:", 71]}
+} else if {
+	is_object(image.immutable_release[0])
+} else if {
 	startswith(image.reference, "slsa-framework/slsa-github-generator/")
 	regex.match(`^v[0-9]+\.[0-9]+\.[0-9]+$`, image.tag)
 }

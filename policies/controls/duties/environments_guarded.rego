@@ -140,10 +140,11 @@ _used[id] := environment if {
 
 # The workflows of the repository were read, and each names its environments.
 _unused(id, environment) if {
+	repository := data.lib.scope.repository_of(id)
 	jobs := [job |
 		some job_id, job in input.job
 		data.lib.ci.is_github(job)
-		data.lib.scope.repository_of(job_id) == split(id, "#")[0]
+		data.lib.scope.repository_of(job_id) == repository
 	]
 	count(jobs) > 0
 	others := [job |

@@ -106,8 +106,8 @@ failures contains {
 failures contains {"subject": id, "message": message, "at": job.at, "absent": ["team members"]} if {
 	some id, job in data.lib.jobs.production
 	data.lib.ci.is_github(job)
-	data.lib.gates.people(job) >= _minimum
 	data.lib.gates.certain_people(job) < _minimum
+	data.lib.gates.people(job) >= _minimum
 	data.lib.gates.shares_members(job)
 	message := sprintf("The environments before job `%v` need different people only if %v.", [
 		data.lib.fixes.name(id), "no one is in two teams",

@@ -108,10 +108,10 @@ failures contains {
 	"fix": fix, "example": example,
 } if {
 	some cut in _cuts
-	not _tests_first(cut)
 	checks := _checks(cut)
 	sound := [candidate | some candidate in checks; count(_shortcomings(cut, candidate)) == 0; _read(candidate)]
 	count(sound) == 0
+	not _tests_first(cut)
 	some check in checks
 	some message in _shortcomings(cut, check)
 	[fix, example] := _fix(cut)
@@ -119,13 +119,14 @@ failures contains {
 
 failures contains {"subject": job.pipeline, "message": message, "at": creation.at, "fix": fix} if {
 	some job in input.job
-	fix := _at_commit(job)
-	data.lib.pipelines.judged[job.pipeline]
+	job.tag_creations != []
 	is_array(job.tag_creations)
+	data.lib.pipelines.judged[job.pipeline]
 	some creation in job.tag_creations
-	_cuts_anew(job.pipeline, creation)
-	is_string(creation.revision)
 	creation.revision != ""
+	is_string(creation.revision)
+	_cuts_anew(job.pipeline, creation)
+	fix := _at_commit(job)
 	message := sprintf(
 		"Pipeline `%v` creates a %v at `%v`, not at the commit of the run.",
 		[data.lib.pipelines.name(job.pipeline), creation.what, creation.revision],
@@ -145,8 +146,9 @@ _tests_first(cut) if {
 # The jobs that create a release: with a tag, or by publishing an image if no tag started the pipeline.
 _cuts contains {"pipeline": job.pipeline, "job": job, "at": creation.at, "what": what} if {
 	some job in input.job
-	data.lib.pipelines.judged[job.pipeline]
+	job.tag_creations != []
 	is_array(job.tag_creations)
+	data.lib.pipelines.judged[job.pipeline]
 	some creation in job.tag_creations
 	_cuts_anew(job.pipeline, creation)
 	what := sprintf("creates a %v", [creation.what])
@@ -189,8 +191,9 @@ _cuts_anew(id, creation) if {
 # Repositories with a pipeline that creates tags.
 _tagging contains data.lib.scope.repository_of(job.pipeline) if {
 	some job in input.job
-	is_string(job.pipeline)
+	job.tag_creations != []
 	is_array(job.tag_creations)
+	is_string(job.pipeline)
 	some creation in job.tag_creations
 	creation.what == "tag"
 }
@@ -200,6 +203,7 @@ _checks(cut) := array.concat(_earlier(cut), _above(cut))
 
 _earlier(cut) := [check |
 	some job in data.lib.jobs.before(cut.job)
+	job.run_checks != []
 	is_array(job.run_checks)
 	some check in job.run_checks
 ]
@@ -246,6 +250,7 @@ _built_by(name) := {build.image |
 	some id, pipeline in data.lib.pipelines.main
 	split(pipeline.name, " (")[0] == name
 	some job in data.lib.pipelines.jobs(id)
+	job.builds != []
 	is_array(job.builds)
 	some build in job.builds
 	is_string(build.image)

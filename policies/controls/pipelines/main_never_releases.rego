@@ -63,9 +63,9 @@ failures contains {
 	"absent": absent, "fix": fix,
 } if {
 	some id, job in _jobs
-	absent := _undecided(job)
 	is_array(job.tag_creations)
 	some creation in job.tag_creations
+	absent := _undecided(job)
 	message := sprintf("Pipeline `%v` runs on pushes and creates a %v.", [_name(job), creation.what])
 	fix := _move(id, job, "release")
 }
@@ -75,10 +75,10 @@ failures contains {
 	"fix": fix, "example": example,
 } if {
 	some id, job in _jobs
-	absent := _undecided(job)
 	is_array(job.publishes)
 	some publish in job.publishes
 	_for_users(publish)
+	absent := _undecided(job)
 	message := sprintf("Pipeline `%v` runs on pushes and publishes `%v`.", [
 		_name(job), data.lib.releases.reference(publish),
 	])
@@ -91,13 +91,13 @@ failures contains {
 	"absent": absent, "fix": fix,
 } if {
 	some id, job in _jobs
-	absent := _undecided(job)
 	is_array(job.touches)
 	some touch in job.touches
 	is_string(touch.verb)
 	touch.verb != "observe"
 	data.lib.jobs.on_production(touch)
 	not _reviewed(job)
+	absent := _undecided(job)
 	message := sprintf("Pipeline `%v` runs on pushes and changes production with %v.", [_name(job), touch.tool])
 	cause := data.lib.fixes.by_credential(id, job)
 	fix := [text | some text in [cause, _move(id, job, "production")]; text != ""][0]

@@ -87,8 +87,8 @@ subjects contains id if {
 
 subjects contains id if {
 	some id, job in input.job
-	data.lib.ci.is_github(job)
 	data.lib.pipelines.requests[job.pipeline]
+	data.lib.ci.is_github(job)
 }
 
 failures contains {
@@ -96,9 +96,10 @@ failures contains {
 	"fix": advice.fix, "example": advice.example,
 } if {
 	some id, job in data.lib.pipelines.unreviewed
-	absent := data.lib.pipelines.unreviewed_unless(job)
+	job.publishes != []
 	is_array(job.publishes)
 	some publish in job.publishes
+	absent := data.lib.pipelines.unreviewed_unless(job)
 	message := sprintf("%v publishes `%v`%v.", [
 		_title(id, job), data.lib.releases.reference(publish), _by_default(publish),
 	])
@@ -110,11 +111,12 @@ failures contains {
 	"fix": advice.fix, "example": advice.example,
 } if {
 	some id, job in data.lib.pipelines.unreviewed
-	absent := data.lib.pipelines.unreviewed_unless(job)
+	job.builds != []
 	job.publishes == []
 	is_array(job.builds)
 	some build in job.builds
 	build.pushes == true
+	absent := data.lib.pipelines.unreviewed_unless(job)
 	message := sprintf("%v pushes image `%v`.", [_title(id, job), build.image])
 	advice := data.lib.ci.build_only(id, job)
 }
@@ -124,9 +126,10 @@ failures contains {
 	"absent": absent, "fix": fix,
 } if {
 	some id, job in data.lib.pipelines.unreviewed
-	absent := data.lib.pipelines.unreviewed_unless(job)
+	job.uploads != []
 	is_array(job.uploads)
 	some upload in job.uploads
+	absent := data.lib.pipelines.unreviewed_unless(job)
 	message := sprintf("%v %v%v with %v.", [
 		_title(id, job), _uploads[upload.what], _where_to(upload), upload.tool,
 	])
@@ -138,9 +141,10 @@ failures contains {
 	"absent": absent, "fix": fix,
 } if {
 	some id, job in data.lib.pipelines.unreviewed
-	absent := data.lib.pipelines.unreviewed_unless(job)
+	job.tag_creations != []
 	is_array(job.tag_creations)
 	some creation in job.tag_creations
+	absent := data.lib.pipelines.unreviewed_unless(job)
 	message := sprintf("%v creates a %v.", [_title(id, job), creation.what])
 	fix := _move(id, "release")
 }
@@ -150,12 +154,13 @@ failures contains {
 	"absent": absent, "fix": fix,
 } if {
 	some id, job in data.lib.pipelines.unreviewed
-	absent := data.lib.pipelines.unreviewed_unless(job)
+	job.touches != []
 	is_array(job.touches)
 	some touch in job.touches
 	is_string(touch.verb)
 	touch.verb != "observe"
 	where := _where(touch)
+	absent := data.lib.pipelines.unreviewed_unless(job)
 	message := sprintf("%v changes %v with %v.", [_title(id, job), where, touch.tool])
 	fix := _move(id, _roles[where])
 }
@@ -165,10 +170,11 @@ failures contains {
 	"absent": absent, "fix": fix,
 } if {
 	some id, job in data.lib.pipelines.unreviewed
-	absent := data.lib.pipelines.unreviewed_unless(job)
+	job.secrets != []
 	is_array(job.secrets)
 	some secret in job.secrets
 	data.lib.scope.production_secret(secret.name)
+	absent := data.lib.pipelines.unreviewed_unless(job)
 	message := sprintf("%v has access to the production secret `%v`.", [_title(id, job), secret.name])
 	fix := sprintf("%v Move steps that need it to a pipeline that no pull request starts.", [
 		_without_secret(id, job, secret.name),
@@ -180,13 +186,14 @@ failures contains {
 	"subject": id, "message": message, "at": secrets[0].at, "absent": absent, "fix": fix,
 } if {
 	some id, job in data.lib.pipelines.unreviewed
-	absent := data.lib.pipelines.unreviewed_unless(job)
+	job.secrets != []
 	data.lib.ci.is_github(job)
 	data.lib.scope.production_environment(job.environment)
 	not _reads_only(job.environment)
 	is_array(job.secrets)
 	secrets := [secret | some secret in job.secrets; not data.lib.scope.production_secret(secret.name)]
 	count(secrets) > 0
+	absent := data.lib.pipelines.unreviewed_unless(job)
 	message := sprintf("%v runs code from pull requests with secrets in the production environment `%v`.", [
 		_title(id, job), job.environment,
 	])
@@ -205,12 +212,13 @@ failures contains {
 	"risk": _fork_risk, "fix": _untrusted, "example": "on: pull_request",
 } if {
 	some id, job in data.lib.pipelines.unreviewed
-	absent := data.lib.pipelines.unreviewed_unless(job)
+	job.secrets != []
 	data.lib.pipelines.by_strangers(job)
 	is_array(job.secrets)
 	some secret in job.secrets
 	not data.lib.scope.production_secret(secret.name)
 	upper(secret.name) != "GITHUB_TOKEN"
+	absent := data.lib.pipelines.unreviewed_unless(job)
 	message := sprintf("%v runs code from pull requests, also from forks, with the secret `%v`.", [
 		_title(id, job), secret.name,
 	])
@@ -221,10 +229,10 @@ failures contains {
 	"risk": _fork_risk, "fix": _untrusted, "example": "on: pull_request",
 } if {
 	some id, job in data.lib.pipelines.unreviewed
-	absent := data.lib.pipelines.unreviewed_unless(job)
 	data.lib.pipelines.by_strangers(job)
 	writes := {permission | some permission in object.get(job, "token_writes", [])}
 	count(writes & _powerful) > 0
+	absent := data.lib.pipelines.unreviewed_unless(job)
 	message := sprintf("%v runs code from pull requests, also from forks, with a token that has %v.", [
 		_title(id, job), _access(writes & _powerful),
 	])

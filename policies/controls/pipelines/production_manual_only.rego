@@ -80,10 +80,10 @@ failures contains {
 	some id, pipeline in _pipelines
 	is_array(pipeline.starts)
 	some start in pipeline.starts
-	how := _how(id, pipeline, start)
-	is_string(start.cause)
 	start.cause != "manual"
+	is_string(start.cause)
 	not _approved(id, pipeline)
+	how := _how(id, pipeline, start)
 	message := sprintf("%v can start pipeline `%v`, which changes production%v.", [
 		_cause(start), data.lib.pipelines.name(id), _unasked(pipeline),
 	])

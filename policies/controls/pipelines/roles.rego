@@ -91,7 +91,7 @@ failures contains {
 	"fix": role.fix, "example": role.example,
 } if {
 	some id, repository in _repositories
-	not _uses_github(id)
+	not id in _using_github
 	some name, role in _roles
 	not _played(name, id)
 }
@@ -102,21 +102,23 @@ failures contains {
 	"example": data.lib.github_actions.request_workflow,
 } if {
 	some id, repository in _repositories
-	_uses_github(id)
+	id in _using_github
 	not _checks_requests(id)
 	message := "No workflow tests pull requests."
 	absent := ["pipeline.starts", "job.checks", "repository.other_pipelines"]
 }
 
-# The repository has workflows of GitHub Actions, and no pipelines of gocdnext.
-_uses_github(id) if {
+# Repositories that have workflows of GitHub Actions, and no pipelines of gocdnext.
+_using_github contains id if {
+	some id, _ in _repositories
 	pipelines := [pipeline | some path, pipeline in input.pipeline; data.lib.scope.repository_of(path) == id]
 	count(pipelines) > 0
 	count([pipeline | some pipeline in pipelines; not data.lib.ci.is_github(pipeline)]) == 0
 }
 
 # A repository with only reusable workflows has no pipelines if other repositories call them.
-_uses_github(id) if {
+_using_github contains id if {
+	some id, _ in _repositories
 	files := [file | some path, file in input.pipeline_file; startswith(path, concat("", [id, "/"]))]
 	count(files) > 0
 	count([file | some file in files; not data.lib.ci.is_github(file)]) == 0

@@ -100,12 +100,12 @@ failures contains {"subject": pipeline, "message": message, "at": publish.at, "a
 	name := data.lib.releases.copied(publication)
 	earlier := data.lib.releases.earlier(publication)
 	some field, what in {"job.scans": "scanned", "job.signs": "signed"}
-	count([job | some job in earlier; _does(field, job, origin, name)]) == 0
+	not _is_done(field, earlier, origin, name)
 	message := sprintf("%v is published before the image has been %v.", [_name(publication), what])
 }
 
-_does("job.scans", job, origin, name) if data.lib.releases.scans(job, origin, name)
+_is_done("job.scans", jobs, origin, name) if data.lib.releases.is_scanned(jobs, origin, name)
 
-_does("job.signs", job, origin, name) if data.lib.releases.signs(job, origin, name)
+_is_done("job.signs", jobs, origin, name) if data.lib.releases.is_signed(jobs, origin, name)
 
 _name(publication) := sprintf("`%v`", [data.lib.releases.reference(publication.publish)])

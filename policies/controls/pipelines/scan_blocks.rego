@@ -162,9 +162,9 @@ _is_complemented(job, scan) if {
 
 _jobs[id] := job if {
 	some id, job in input.job
-	data.lib.scope.production_repository(id)
+	job.scans != []
 	is_array(job.scans)
-	count(job.scans) > 0
+	data.lib.scope.production_repository(id)
 }
 
 _exit_code(id, job, scan) := data.lib.ci.scan_input(id, job, scan, "exit-code", "1") if {

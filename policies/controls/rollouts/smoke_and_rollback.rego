@@ -143,15 +143,17 @@ _wrong(found, deployment) := wrong if {
 }
 
 # It runs after the job or command that waits for the rollout, if there is one.
-_ramped(_, deployment) if count(data.lib.rollouts.watches(deployment)) == 0
+_ramped(found, deployment) if _follows(found, data.lib.rollouts.watches(deployment))
 
-_ramped(found, deployment) if {
-	some watch in data.lib.rollouts.watches(deployment)
+_follows(_, watches) if count(watches) == 0
+
+_follows(found, watches) if {
+	some watch in watches
 	watch.job in input.job[found.job].after
 }
 
-_ramped(found, deployment) if {
-	some watch in data.lib.rollouts.watches(deployment)
+_follows(found, watches) if {
+	some watch in watches
 	watch.job == found.job
 	"wait" in found.smoke.follows
 }
@@ -175,9 +177,8 @@ _in_place(job, deployment) if {
 # The job itself, and in GitHub Actions also the jobs that need it.
 _reacting(job) := array.concat([input.job[job]], [other |
 	some other in input.job
-	data.lib.ci.is_github(other)
-	is_array(other.needs)
 	job in other.needs
+	data.lib.ci.is_github(other)
 ])
 
 _other_release(touch, deployed) if {

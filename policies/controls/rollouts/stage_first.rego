@@ -135,8 +135,9 @@ _publishing[id] := pipeline if {
 # starts.
 _deploying[id] := {name: job |
 	some name, job in input.job
-	_belongs(job.pipeline, id, pipeline)
+	job.touches != []
 	is_array(job.touches)
+	_belongs(job.pipeline, id, pipeline)
 	some touch in job.touches
 	touch.verb == "deploy"
 	data.lib.jobs.on_stage(touch)

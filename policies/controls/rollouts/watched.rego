@@ -77,7 +77,7 @@ failures contains {
 } if {
 	some deployment in _deployments
 	at := deployment.touch.at
-	count(_watches(deployment)) == 0
+	count(_watches[deployment]) == 0
 	message := sprintf(
 		"Job `%v` deploys to production, and no job waits for the rollout.%v",
 		[data.lib.fixes.name(deployment.job), _instead(deployment)],
@@ -87,7 +87,7 @@ failures contains {
 failures contains {"subject": deployment.job, "message": message, "at": at, "absent": _absent} if {
 	some deployment in _deployments
 	count(_sound(deployment)) == 0
-	some watch in _watches(deployment)
+	some watch in _watches[deployment]
 	watch.touch.fails == false
 	at := watch.touch.at
 	message := data.lib.reasons.added(_weakness(watch.touch), watch.touch.why)
@@ -108,6 +108,7 @@ failures contains {"subject": deployment.job, "message": message, "at": at, "abs
 failures contains {"subject": deployment.job, "message": message, "at": touch.at} if {
 	some deployment in data.lib.rollouts.deployments
 	some _, job in input.job
+	job.touches != []
 	is_array(job.touches)
 	some touch in job.touches
 	touch.command == "promote --full"
@@ -116,7 +117,8 @@ failures contains {"subject": deployment.job, "message": message, "at": touch.at
 }
 
 # Commands that wait for the rollout, also of a Deployment if the job cannot deploy an Argo Rollout.
-_watches(deployment) := all if {
+_watches[deployment] := all if {
+	some deployment in _deployments
 	all := (data.lib.rollouts.watches(deployment) | _waits_itself(deployment)) | _statuses(deployment)
 }
 
@@ -137,7 +139,7 @@ _weakness(touch) := "The job can end before the rollout" if {
 } else := "The job succeeds even if the rollout fails"
 
 _sound(deployment) := {watch |
-	some watch in _watches(deployment)
+	some watch in _watches[deployment]
 	watch.touch.fails == true
 }
 

@@ -127,19 +127,25 @@ failures contains {"subject": id, "message": message, "at": job.at, "fix": fix} 
 }
 
 failures contains {"subject": id, "message": message, "at": secret.at, "risk": risk, "fix": fix} if {
-	some id, job in data.lib.jobs.signing
-	some use in _uses(job)
 	some other_id, other in input.job
+	other.secrets != []
 	other.signs == []
 	other.attests == []
 	is_array(other.secrets)
 	some secret in other.secrets
-	secret.name == use.secret
+	some id in _signers_by_key[secret.name]
 	is_string(secret.name)
 	secret.name != ""
 	message := sprintf("Job `%v` receives the signing key `%v`, but signs nothing.", [other.name, secret.name])
 	risk := "A job that signs nothing can copy the signing key"
 	fix := data.lib.ci.withhold_secret(other_id, other, secret.name)
+}
+
+# The name of a secret -> the IDs of the jobs that sign with it.
+_signers_by_key[key] contains id if {
+	some id, job in data.lib.jobs.signing
+	some use in _uses(job)
+	key := use.secret
 }
 
 _uses(job) := [use |

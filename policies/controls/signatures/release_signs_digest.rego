@@ -89,9 +89,9 @@ failures contains {"subject": resource, "message": message, "at": sign.at, "abse
 	some job in data.lib.jobs.signing
 	is_array(job.signs)
 	some sign in job.signs
-	some resource in data.lib.releases.resources(job.pipeline, sign.target, sign.image)
 	why := data.lib.traces.unsound(sign.target)
 	absent := data.lib.traces.absent(sign.target)
+	some resource in data.lib.releases.resources(job.pipeline, sign.target, sign.image)
 	message := sprintf("Job `%v` signs an image that is identified by %v.", [job.name, why])
 }
 
@@ -99,9 +99,9 @@ failures contains {"subject": resource, "message": message, "at": sign.at} if {
 	some job in data.lib.jobs.signing
 	is_array(job.signs)
 	some sign in job.signs
-	some resource in data.lib.releases.resources(job.pipeline, sign.target, sign.image)
 	sign.fails == false
 	unsigned := sprintf("Job `%v` can succeed without signing the image", [job.name])
+	some resource in data.lib.releases.resources(job.pipeline, sign.target, sign.image)
 	message := data.lib.reasons.added(unsigned, sign.why)
 }
 
@@ -109,12 +109,11 @@ failures contains {"subject": resource, "message": message, "at": sign.at, "abse
 	some id, job in data.lib.jobs.signing
 	is_array(job.signs)
 	some sign in job.signs
-	some resource in data.lib.releases.resources(job.pipeline, sign.target, sign.image)
-	build := _build(sign)
-	scanning := {other | some other in _scanners(job.pipeline, build)}
+	scanning := _scanners(job.pipeline, _build(sign))
 	count(scanning) > 0
 	is_array(job.after)
 	count(scanning & ({id} | {other | some other in job.after})) == 0
+	some resource in data.lib.releases.resources(job.pipeline, sign.target, sign.image)
 	absent := ["job.scans", "job.pipeline"]
 	message := sprintf("Job `%v` signs the image before it is scanned.", [job.name])
 }
@@ -125,10 +124,10 @@ failures contains {"subject": resource, "message": message, "at": publish.at, "a
 	pipeline := publication.pipeline
 	name := data.lib.releases.copied(publication)
 	build := data.lib.releases.origin(publication)
-	some resource in data.lib.releases.resources(pipeline, publish.source, name)
-	count(_signers(pipeline, build, name)) > 0
 	earlier := data.lib.releases.earlier(publication)
-	count([job | some job in earlier; data.lib.releases.signs(job, build, name)]) == 0
+	not data.lib.releases.is_signed(earlier, build, name)
+	count(_signers(pipeline, build, name)) > 0
+	some resource in data.lib.releases.resources(pipeline, publish.source, name)
 	message := sprintf("Job `%v` publishes `%v` before the image is signed.", [
 		publication.job.name,
 		data.lib.releases.reference(publish),
