@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any, BinaryIO, Protocol
 
 from auditor.errors import EngineError
+from auditor.policy.engine.watchdog import Watchdog
 
 MAX_ANSWER = 256 * 1024 * 1024
 KEPT_STDERR = 8192
@@ -70,6 +71,7 @@ class Process:
         self._drain = threading.Thread(target=self._keep_stderr, daemon=True)
         self._drain.start()
         self._expired = False
+        self._watchdog = Watchdog(self._expire)
         self._ending = threading.Lock()
         self.alive = True
 
@@ -79,9 +81,7 @@ class Process:
         """Return the response to a request: header and body. Raises ProcessDied after a timeout or a crash."""
         if not self.alive:
             raise ProcessDied("The embedded Rego engine is not running.")
-        timer = threading.Timer(timeout, self._expire)
-        timer.daemon = True
-        timer.start()
+        self._watchdog.start(timeout)
         try:
             self._send(json.dumps(header).encode(), payload)
             reply, body = json.loads(self._receive()), self._receive()
@@ -92,7 +92,7 @@ class Process:
             self.kill()
             raise
         finally:
-            timer.cancel()
+            self._watchdog.cancel()
         if self._expired:
             self.kill()  # it responded just before it was ended
         return reply, body
@@ -101,6 +101,7 @@ class Process:
         """End the process and its child processes. Can be called more than once."""
         self.alive = False
         end_group(self._child, wait=False)
+        self._watchdog.close()
         with self._ending:
             self._child.wait()
             for stream in (self._child.stdin, self._child.stdout):
