@@ -47,6 +47,7 @@ class Linker:
         self._numbers = {package: number for number, package in enumerate(self._sources)}
         self._statements = functools.cache(self._split)
         self._renamed = functools.cache(self._rename)
+        self._resolved = functools.cache(self._resolve)
         self._linked = functools.lru_cache(KEPT_MODULES)(self._link)
 
     def contains(self, control: str) -> bool:
@@ -90,11 +91,12 @@ class Linker:
         for source in self._sources[package]:
             for statement in _STATEMENT.findall(source):
                 head = _HEAD.match(statement)
-                if head is None or head[1] == "package" or statement.splitlines()[0] == _IMPORT:
+                if head is None or head[1] == "package":
                     continue
-                if head[1] == "import":
+                if head[1] != "import":
+                    rules[head[1]] = f"{rules.get(head[1], '')}{statement}\n"
+                elif statement.splitlines()[0] != _IMPORT:
                     raise NotLinkable
-                rules[head[1]] = f"{rules.get(head[1], '')}{statement}\n"
         return rules
 
     def _rename(self, package: str, name: str) -> tuple[str, list[Rule]]:
@@ -112,18 +114,18 @@ class Linker:
                 replacements[token] = self.name(package, token)
             elif token[0] == "#":
                 replacements[token] = ""
-            elif (path := token.split(".", 2))[0] == "data" and path[1:2] != ["parameters"]:
-                rule, fields = self._resolve(token.split(".")[1:])
+            elif token[:5] in {"data", "data."} and not f"{token}.".startswith("data.parameters."):
+                rule, replacements[token] = self._resolved(token)
                 used.append(rule)
-                replacements[token] = ".".join([self.name(*rule), *fields])
         return "".join(map(replacements.get, parts, parts)), used
 
-    def _resolve(self, path: list[str]) -> tuple[Rule, list[str]]:
-        """Return the rule in a path below `data`, and the fields after it."""
+    def _resolve(self, reference: str) -> tuple[Rule, str]:
+        """Return the rule in a reference that starts with `data`, and the same reference in linked modules."""
+        path = reference.split(".")[1:]
         for end in range(1, len(path)):
             package = ".".join(path[:end])
             if package in self._sources and path[end] in self._statements(package):
-                return (package, path[end]), path[end + 1 :]
+                return (package, path[end]), ".".join([self.name(package, path[end]), *path[end + 1 :]])
         raise NotLinkable
 
 
