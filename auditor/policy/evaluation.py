@@ -29,14 +29,26 @@ class LoadedPolicies:
 
     def __init__(self) -> None:
         self._engines: dict[str, Engine] = {}
+        self._identities: dict[str, Callable[[], dict[str, str]]] = {}
         self._policies: dict[tuple[str, str, bytes], Policies] = {}
+
+    def start(self, engine: str) -> Engine:
+        """Return the engine. It starts, and its hash is computed, while the caller continues. Raises EngineError."""
+        from auditor.policy.engine import open_engine
+        from auditor.policy.engine.streaming import in_background
+
+        if engine not in self._engines:
+            self._engines[engine] = open_engine(engine, wait=False)
+            self._identities[engine] = in_background(self._engines[engine].identity)
+        return self._engines[engine]
+
+    def identity(self, engine: str) -> dict[str, str]:
+        """Return `Engine.identity` of an engine that was started."""
+        return dict(self._identities[engine]())
 
     def load(self, engine: str, library: Library, data: bytes) -> tuple[Engine, Policies]:
         """Return the engine and the loaded policies. Raises PolicyError, EngineError."""
-        from auditor.policy.engine import open_engine
-
-        rego = self._engines.get(engine) or open_engine(engine)
-        self._engines[engine] = rego
+        rego = self.start(engine)
         key = (engine, library.sha256, data)
         if key not in self._policies:
             self._policies[key] = rego.load(library.modules, data, built_in=library.ours)
@@ -65,12 +77,6 @@ def evaluate(
 ) -> Report:
     """Return the report of the evidence. With `cache`, the engine evaluates only what changed since the last call.
     Raises PolicyError, EngineError, WorkerError."""
-    from auditor.policy import assemble, missing_production
-    from auditor.policy.baseline import with_baseline
-    from auditor.policy.former_subjects import FormerSubjects
-    from auditor.policy.other_namespaces import controls_of_production
-    from auditor.policy.run_controls import evaluate as ask
-
     if loaded is None:
         with LoadedPolicies() as new:
             return evaluate(
@@ -85,6 +91,13 @@ def evaluate(
                 workers=workers,
             )
     parameters = resolve(library.controls, evidence.configuration.controls.parameters)
+    loaded.start(engine)  # the engine starts during these imports
+    from auditor.policy import assemble, missing_production
+    from auditor.policy.baseline import with_baseline
+    from auditor.policy.former_subjects import FormerSubjects
+    from auditor.policy.other_namespaces import controls_of_production
+    from auditor.policy.run_controls import evaluate as ask
+
     data = msgspec.json.encode({"parameters": parameters}, order="sorted")
     rego, policies = loaded.load(engine, library, data)
     workers = workers or Workers()
@@ -93,7 +106,7 @@ def evaluate(
         from auditor.policy.engine.remote import RemotePolicies
 
         policies = RemotePolicies(policies, rego, library.modules, data, workers, built_in=library.ours)
-    reusing = None if cache is None else _with_earlier_answers(policies, cache, rego, library, data)
+    reusing = None if cache is None else _with_earlier_answers(policies, cache, loaded.identity(engine), library, data)
     evaluation = ask(
         evidence,
         library.controls,
@@ -114,7 +127,7 @@ def evaluate(
         evaluation,
         library.controls,
         parameters,
-        engine=rego.identity(),
+        engine=loaded.identity(engine),
         policies_sha256=library.sha256,
         no_production=missing,
     )
@@ -127,11 +140,11 @@ def evaluate(
 
 
 def _with_earlier_answers(
-    policies: Policies, cache: RunCache, engine: Engine, library: Library, data: bytes
+    policies: Policies, cache: RunCache, engine: dict[str, str], library: Library, data: bytes
 ) -> ReusingPolicies:
-    """Return policies that reuse the answers in the cache. `data` contains the parameters."""
+    """Return policies that reuse the answers in the cache. `engine` identifies the engine. `data`: the parameters."""
     from auditor import package_data
     from auditor.policy.reused_answers import ReusingPolicies
 
-    identity = [package_data.build_hash(), engine.identity(), library.sha256, data]
+    identity = [package_data.build_hash(), engine, library.sha256, data]
     return ReusingPolicies(policies, cache, library, msgspec.json.encode(identity, order="sorted"))

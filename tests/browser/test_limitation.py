@@ -11,7 +11,7 @@ from tests.bundle import making
 def test_crash_of_the_engine_names_the_command(tmp_path, monkeypatch):
     (tmp_path / "bundle").write_bytes(making.make_bundle(signed=False))
     crashing = WebAssemblyEngine(lambda: lambda method, *_: "!unreachable" if method == "set_input_json" else "+")
-    monkeypatch.setattr(engine, "open_engine", lambda _: crashing)
+    monkeypatch.setattr(engine, "open_engine", lambda _, **__: crashing)
     messages = []
     assert (
         list(session.verify(str(tmp_path), '{"bundle": "a.zip"}', lambda text: messages.append(json.loads(text)))) == []

@@ -107,9 +107,12 @@ class Engine(Protocol):
         it needs, when it needs them."""
 
 
-def open_engine(name: str) -> Engine:
+def open_engine(name: str, *, wait: bool = True) -> Engine:
     """Return the engine `embedded` or `opa` after checking that it is a supported version. In a browser,
-    `embedded` is its WebAssembly build. Raises EngineError, or UsageError for another name."""
+    `embedded` is its WebAssembly build. Raises EngineError, or UsageError for another name.
+
+    Without `wait`, the embedded engine starts in the background, and `Engine.load` raises the error of its self-test.
+    """
     if name == "embedded" and _IN_BROWSER:
         from auditor.policy.engine.webassembly import open_webassembly
 
@@ -117,7 +120,7 @@ def open_engine(name: str) -> Engine:
     if name == "embedded":
         from auditor.policy.engine.embedded import open_embedded
 
-        return open_embedded()
+        return open_embedded(wait=wait)
     if name == "opa":
         from auditor.policy.engine.opa import open_opa
 

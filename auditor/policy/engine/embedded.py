@@ -39,6 +39,7 @@ class EmbeddedEngine:
     def __init__(self, library: str, number: str) -> None:
         self.library, self._number = library, number
         self._spare: list[Connection] = []
+        self._untested: Connection | None = None
 
     def version(self) -> str:
         return f"regorus {self._number}"
@@ -59,6 +60,7 @@ class EmbeddedEngine:
         """Load policies, as described in `Engine.load`. `coverage`: record which lines are evaluated, for
         `EmbeddedPolicies.coverage`."""
         policies = EmbeddedPolicies(self, modules, data, built_in if self.links else (), coverage=coverage)
+        self.finish_self_test()
         try:
             if not built_in or not self.links or any(path not in built_in for path in modules):
                 policies.put_back(policies.take())
@@ -86,19 +88,29 @@ class EmbeddedEngine:
         """Return a process without policies. The caller must end it."""
         return self._spare.pop() if self._spare else Process(self.library)
 
-    def passes_self_test(self) -> bool:
-        """Return whether the installed module is the expected engine. The process of this test is reused."""
-        process = self.start()
-        weakref.finalize(self, process.kill)
+    def start_self_test(self) -> None:
+        """Start the process for `finish_self_test`, unless the installed module has already passed the test."""
+        if (self.library, self._number) not in _tested_libraries:
+            self._untested = self.start()
+            weakref.finalize(self, self._untested.kill)
+
+    def finish_self_test(self) -> None:
+        """Raise EngineError unless the installed module is the expected engine. The process of this test is reused."""
+        process = self._untested
+        if process is None:
+            return
         try:
             reply, _ = process.request({"do": "self_test"}, timeout=LOAD_TIMEOUT)
         except ProcessDied:
-            return False
-        if reply.get("passed"):
-            self._spare.append(process)
-            return True
-        process.kill()
-        return False
+            reply = {}
+        if not reply.get("passed"):
+            process.kill()
+            raise EngineError(
+                f"Another package has overwritten the module `regorus` of {DISTRIBUTION} {self._number}.", hint=_HINT
+            )
+        self._untested = None
+        self._spare.append(process)
+        _tested_libraries.add((self.library, self._number))
 
 
 class EmbeddedPolicies(Policies):
@@ -287,8 +299,9 @@ class _DocumentSession:
         self._drop()
 
 
-def open_embedded() -> EmbeddedEngine:
-    """Return the embedded engine after testing it. Raises EngineError if it is missing or has the wrong version."""
+def open_embedded(*, wait: bool = True) -> EmbeddedEngine:
+    """Return the embedded engine. Raises EngineError if it is missing or has the wrong version. `wait`: test it now,
+    and not when policies are loaded."""
     try:
         spec = importlib.util.find_spec("regorus")
     except ValueError:
@@ -303,13 +316,9 @@ def open_embedded() -> EmbeddedEngine:
     if number != VERSION:
         raise EngineError(f"This release of `auditor` requires {DISTRIBUTION} {VERSION}, not {number}.", hint=_HINT)
     engine = EmbeddedEngine(str(library), number)
-    if (engine.library, number) not in _tested_libraries:
-        if not engine.passes_self_test():
-            raise EngineError(
-                f"Another package has overwritten the module `regorus` of {DISTRIBUTION} {number}.",
-                hint=_HINT,
-            )
-        _tested_libraries.add((engine.library, number))
+    engine.start_self_test()
+    if wait:
+        engine.finish_self_test()
     return engine
 
 
@@ -317,12 +326,13 @@ _tested_libraries: set[tuple[str, str]] = set()  # folder and version; one self-
 
 
 def _sha256(files: Iterable[Path]) -> str:
-    """Return the hash of the concatenated files. Reading them in blocks is faster than allocating their size."""
-    digest = hashlib.sha256()
+    """Return the hash of the concatenated files. Blocks are large, because a thread waits for the interpreter lock
+    after each of them."""
+    digest, block = hashlib.sha256(), memoryview(bytearray(1024 * 1024))
     for path in files:
         with path.open("rb") as file:
-            while block := file.read(64 * 1024):
-                digest.update(block)
+            while size := file.readinto(block):
+                digest.update(block[:size])
     return digest.hexdigest()
 
 

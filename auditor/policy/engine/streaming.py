@@ -1,12 +1,18 @@
-"""Process a stream of items in a few threads, in order and without reading more items than necessary."""
+"""Run work in threads: a stream of items, in order and without reading more items than necessary, or a single call."""
 
 from __future__ import annotations
 
+import contextlib
+import functools
+import sys
+import threading
 from collections.abc import Callable, Iterable, Iterator
-from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
-from typing import TypeVar
+from typing import TYPE_CHECKING, TypeVar
 
 from auditor.workers.limits import usable_jobs
+
+if TYPE_CHECKING:
+    from concurrent.futures import Future, ThreadPoolExecutor
 
 A = TypeVar("A")
 B = TypeVar("B")
@@ -15,6 +21,26 @@ B = TypeVar("B")
 def default_jobs(jobs: int) -> int:
     """Return the number of threads. 0 stands for all usable processors."""
     return jobs if jobs > 0 else usable_jobs()
+
+
+def in_background(work: Callable[[], B]) -> Callable[[], B]:
+    """Start `work` in a thread, and return a function that waits for its result. After an error, and in a browser, which
+    has no threads, this function calls `work` itself."""
+    cached = functools.cache(work)
+    if sys.platform == "emscripten":
+        return cached
+
+    def prepare() -> None:
+        with contextlib.suppress(Exception):
+            cached()
+
+    def result() -> B:
+        thread.join()
+        return cached()
+
+    thread = threading.Thread(target=prepare, daemon=True)
+    thread.start()
+    return result
 
 
 def in_order(work: Callable[[A], B], items: Iterable[A], jobs: int, stop: Callable[[], None]) -> Iterator[B]:
@@ -26,6 +52,8 @@ def in_order(work: Callable[[A], B], items: Iterable[A], jobs: int, stop: Callab
     if jobs == 1:
         yield from map(work, source)
         return
+    from concurrent.futures import ThreadPoolExecutor
+
     with ThreadPoolExecutor(jobs, thread_name_prefix="engine") as pool:
         try:
             yield from _results(work, source, jobs, pool)
@@ -35,6 +63,8 @@ def in_order(work: Callable[[A], B], items: Iterable[A], jobs: int, stop: Callab
 
 
 def _results(work: Callable[[A], B], source: Iterator[A], jobs: int, pool: ThreadPoolExecutor) -> Iterator[B]:
+    from concurrent.futures import FIRST_COMPLETED, wait
+
     running: dict[Future[B], int] = {}
     done: dict[int, B] = {}
     submitted = yielded = 0

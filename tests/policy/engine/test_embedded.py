@@ -134,6 +134,10 @@ def test_overwritten_module_is_refused(tmp_path: Path, monkeypatch, code: str) -
     )
     with pytest.raises(EngineError, match="overwritten"):
         open_embedded()
+    engine = open_embedded(wait=False)
+    for _ in range(2):
+        with pytest.raises(EngineError, match="overwritten"):
+            engine.load({"t/n.rego": NAMED}, built_in=["t/n.rego"])
 
 
 def test_worker_imports_next_to_nothing() -> None:

@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from auditor.policy.engine.streaming import default_jobs, in_order
+from auditor.policy.engine.streaming import default_jobs, in_background, in_order
 from auditor.workers.limits import usable_jobs
 
 
@@ -70,3 +70,16 @@ def test_default_jobs() -> None:
     """Zero means all usable processors."""
     assert default_jobs(5) == 5
     assert default_jobs(0) == usable_jobs()
+
+
+def test_background_work_runs_once_in_another_thread():
+    threads = []
+    result = in_background(lambda: threads.append(threading.current_thread()) or 7)
+    assert (result(), result(), len(threads)) == (7, 7, 1)
+    assert threads[0] is not threading.current_thread()
+
+
+def test_an_error_of_background_work_is_raised_in_the_caller():
+    result = in_background(lambda: 1 // 0)
+    with pytest.raises(ZeroDivisionError):
+        result()
