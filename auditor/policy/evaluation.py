@@ -93,6 +93,8 @@ def evaluate(
                 workers=workers,
             )
     parameters = resolve(library.controls, evidence.configuration.controls.parameters)
+    workers = workers or Workers()
+    evidence_hashes = workers.start(partial(hashes, evidence), len(evidence.containers))  # before the engine's threads
     loaded.start(engine)  # the engine starts during these imports
     from auditor.policy import assemble, missing_production
     from auditor.policy.baseline import with_baseline
@@ -101,8 +103,6 @@ def evaluate(
     from auditor.policy.run_controls import evaluate as ask
 
     data = msgspec.json.encode({"parameters": parameters}, order="sorted")
-    workers = workers or Workers()
-    evidence_hashes = workers.start(partial(hashes, evidence), len(evidence.containers))  # before the engine's threads
     rego, policies = loaded.load(engine, library, data)
     jobs = jobs or workers.jobs_for(len(evidence.containers), CONTAINERS_PER_PROCESS)
     if workers.scheduler:
