@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
-import json
 import math
 import platform
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -17,6 +17,8 @@ from pathlib import Path
 
 import psutil
 
+from auditor.evidence.chunks import hash_content
+from auditor.runs.store import Store
 from auditor.workers.limits import usable_jobs
 from tests import auditing, bench, bench_organization, bench_page
 from tests.bench import Cost
@@ -62,14 +64,15 @@ def total_memory(place: Path, jobs: int) -> float:
 def daily_runs(place: Path, folder: Path) -> tuple[Cost, Cost, Cost]:
     """Measure the first audit with a store, the next one after some changes, and the same audit without a store. Check
     that the last two have the same evidence and results."""
-    store, reports = f"--store={folder / 'store'}", [folder / "reused.json", folder / "read.json"]
-    first = audit(place, store, as_of=YESTERDAY)
+    store, file = folder / "store", folder / "read.json"
+    first = audit(place, f"--store={store}", as_of=YESTERDAY)
     bench_organization.change(place, CHANGED)
-    daily = audit(place, store, "--format=text", f"--format=json={reports[0]}")
-    plain = audit(place, "--format=text", f"--format=json={reports[1]}")
-    reused, read = (json.loads(report.read_bytes()) for report in reports)
-    assert reused["comparison"]["differences"], "the changes had no effect"
-    assert {key: reused[key] for key in read} == read, "reuse changed the report"
+    copies = [shutil.copytree(store, folder / f"copy-{number}") for number in range(3)]
+    daily = min((audit(place, f"--store={copy}") for copy in copies), key=lambda cost: cost.wall)
+    plain = audit(place, "--format=text", f"--format=json={file}")
+    run = Store(str(copies[0])).run(2)
+    assert run.changes, "the changes had no effect"
+    assert run.report.sha256 == hash_content(file.read_bytes()), "reuse changed the report"
     return first, daily, plain
 
 
@@ -142,7 +145,8 @@ def measure(organizations: Path, folder: Path) -> list[str]:
         f"`make bench` writes this part, here on {usable_jobs()} cores ({processor()}) with Python {platform.python_version()}.",
         "Each service is a Git repository with four pipelines, and one cluster contains all rollouts",
         "(`tests/bench_organization.py`). Each figure is one run unless stated otherwise. Peak memory is that of the largest",
-        f"process. The memory for each job is measured with {MEDIUM:,} services, and Dask with {SMALL}.",
+        f"process. The memory for each job is measured with {MEDIUM:,} services, and Dask with {SMALL}. Runs without a store",
+        f"of {SMALL} or more services also write a JSON report.",
         "",
         "| audit | wall | processor | peak memory |",
         "|---|---|---|---|",
@@ -150,7 +154,9 @@ def measure(organizations: Path, folder: Path) -> list[str]:
         small.row(f"{SMALL} services, the lowest of 3 runs"),
         medium.row(f"{MEDIUM:,} services"),
         first.row(f"{MEDIUM:,} services, first run with a store"),
-        daily.row(f"{MEDIUM:,} services, daily run with {CHANGED} changed; the report is the same as without reuse"),
+        daily.row(
+            f"{MEDIUM:,} services, daily run with {CHANGED} changed, the lowest of 3 runs; the report is the same as without reuse"
+        ),
         large.row(f"{LARGE:,} services"),
         "",
         f"From {MEDIUM:,} to {LARGE:,} services, the processor time grows with the exponent {growth(one, medium, large):.2f}.",
