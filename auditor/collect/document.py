@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from fnmatch import fnmatchcase
+from itertools import chain
 from pathlib import Path
 from typing import Any
 
@@ -18,7 +19,7 @@ from auditor.evidence.compressed import PackedRecords
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed, Evidence, Facts
 from auditor.model.gap import Gap
-from auditor.model.record import ORGANIZATION, container_of, is_within, prefixes
+from auditor.model.record import ORGANIZATION, container_finder, is_within, prefixes
 from auditor.readers.git.checkout import find_checkout
 from auditor.readers.text.sentence import sentence
 from auditor.workers import Workers
@@ -38,7 +39,7 @@ def build(
         *_gaps_of_named_repositories(gathered.facts, gathered.gaps, tasks, context),
         *_scope_gaps(configuration, assumed),
     ]
-    return _document(configuration, tasks, context, gathered, gaps, [*assumed, *gathered.assumed])
+    return _document(configuration, tasks, context, gathered, gaps, [*assumed, *gathered.assumed], workers)
 
 
 def _document(
@@ -48,6 +49,7 @@ def _document(
     gathered: EvidenceBuilder,
     gaps: list[Gap],
     assumed: Sequence[Assumed],
+    workers: Workers,
 ) -> Evidence:
     facts, sources = gathered.facts, gathered.sources
     containers = (
@@ -55,8 +57,8 @@ def _document(
         | dict.fromkeys(gathered.hosted_repositories, "repository")
         | dict.fromkeys([*facts["cluster"], *gathered.live["cluster"]], "cluster")
     )
-    paths = [*(identity for facts_of_type in facts.values() for identity in facts_of_type), *(gap.path for gap in gaps)]
-    if context.own is not None and any(_is_outside_containers(path, containers, context.own.name) for path in paths):
+    paths = chain(*facts.values(), (gap.path for gap in gaps))
+    if context.own is not None and _has_path_outside_containers(paths, containers, context.own.name):
         containers.setdefault(context.own.name, "repository")
     _check_repositories(configuration, context, gathered.hosted_repositories)
     twice = {name for name, sort in containers.items() if sort == "cluster"} & {place.name for place in context.places}
@@ -69,7 +71,7 @@ def _document(
     if own is not None:
         sources.discard(own[0])
         sources.add(own[0], msgspec.structs.replace(own[1], read_at=context.as_of))
-    unread_files.add_checkouts(gathered.unread, context, repository_folders(context))
+    unread_files.add_checkouts(gathered.unread, context, repository_folders(context), workers)
     return Evidence(
         as_of=context.as_of,
         period=context.period,
@@ -173,9 +175,10 @@ def _check_repositories(configuration: Configuration, context: CollectContext, h
         raise ConfigurationError(reason, "Correct `scope.production.repositories`, or remove it.")
 
 
-def _is_outside_containers(path: str, containers: dict[str, str], own: str) -> bool:
+def _has_path_outside_containers(paths: Iterable[str], containers: dict[str, str], own: str) -> bool:
     """Return whether a path is in the configuration's folder, but in no repository or cluster below it."""
-    return is_within(path, own) and not container_of(path, containers)
+    find_container = container_finder(containers)
+    return any(not find_container(path) and is_within(path, own) for path in paths)
 
 
 def repository_folders(context: CollectContext) -> dict[Path, str]:

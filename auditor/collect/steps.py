@@ -173,6 +173,9 @@ def _mark_unconfigured(gap: Gap) -> Gap:
 def _unsupported_texts(context: CollectContext, gathered: EvidenceBuilder) -> Iterator[tuple[str, str, str | None]]:
     """Yield (source, name, text) of each pipeline that is not supported; the text is None if it is unreadable."""
     yield from (("", name, text) for name, text in gathered.unsupported_texts)
-    for root in repository_folders(context):
+    unread, folders = gathered.unread, repository_folders(context)
+    if unread.checkouts.issuperset(folders.values()) and unread.by_product.keys().isdisjoint(unsupported_ci.PRODUCTS):
+        return
+    for root in folders:
         for name, text in unsupported_ci.texts(root, context.products):
             yield context.mention(root / name).source, name, text

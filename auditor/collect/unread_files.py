@@ -3,7 +3,7 @@ deployment tools."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from pathlib import Path
 
 from msgspec import Struct
@@ -11,6 +11,7 @@ from msgspec import Struct
 from auditor.discovery import unsupported_ci, unsupported_deployments
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Unsupported
+from auditor.workers import Workers
 
 
 class UnreadFiles(Struct):
@@ -61,13 +62,22 @@ class UnreadFiles(Struct):
         ]
 
 
-def add_checkouts(unread_files: UnreadFiles, context: CollectContext, folders: dict[Path, str]) -> None:
+def add_checkouts(
+    unread_files: UnreadFiles, context: CollectContext, folders: dict[Path, str], workers: Workers
+) -> None:
     """Add the files of all checked out repositories. `folders`: their roots, with the prefix of their files."""
-    added = set(unread_files.checkouts)
-    if not added.issuperset(folders.values()):
-        for root, prefix, is_outermost in list_checkouts(context, folders):
-            if prefix not in added:
-                unread_files.add_checkout(root, prefix, is_outermost, context.products)
+    if unread_files.checkouts.issuperset(folders.values()):
+        return
+
+    def find(checkouts: Sequence[tuple[Path, str, bool]]) -> list[UnreadFiles]:
+        found = UnreadFiles()
+        for root, prefix, is_outermost in checkouts:
+            found.add_checkout(root, prefix, is_outermost, context.products)
+        return [found]
+
+    missing = [checkout for checkout in list_checkouts(context, folders) if checkout[1] not in unread_files.checkouts]
+    for part in workers.divide(find, missing, len(missing)):
+        unread_files.merge(part)
 
 
 def list_checkouts(context: CollectContext, folders: dict[Path, str]) -> list[tuple[Path, str, bool]]:

@@ -24,7 +24,7 @@ from auditor.evidence.compressed import PackedRecords, encode
 from auditor.model.evidence import KINDS, Evidence, Facts
 from auditor.model.gap import Gap
 from auditor.model.place import SourceLine
-from auditor.model.record import ORGANIZATION, container_of
+from auditor.model.record import ORGANIZATION, container_finder
 from auditor.model.report import Report, Result
 from auditor.model.run import Tree
 
@@ -129,12 +129,13 @@ def _group(
     """
     by_container: dict[str, dict[str, list[Any]]] = defaultdict(dict)
     by_container[""] = {name: [] for name in maps}  # so that fact types without facts are stored, too
+    find_container = container_finder(containers)
     for name, records in maps.items():
         for identity in records:
-            by_container[container_of(identity, containers)].setdefault(name, []).append(identity)
-    find_container = cache(lambda path: container_of(path, containers))
+            by_container[find_container(identity)].setdefault(name, []).append(identity)
     containers_of_entries = {
-        name: list(map(find_container, map(attrgetter(_LISTS[name]), entries))) for name, entries in lists.items()
+        name: list(map(cache(find_container), map(attrgetter(_LISTS[name]), entries)))
+        for name, entries in lists.items()
     }
     for name, containers_of_list in containers_of_entries.items():
         for index, container in enumerate(containers_of_list):

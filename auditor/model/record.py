@@ -6,7 +6,8 @@ False). Or it is unknown: then it is None, and a `Gap` contains the reason.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
+from functools import cache
 from typing import Literal
 
 import msgspec
@@ -70,3 +71,10 @@ def container_of(path: str, containers: Collection[str]) -> str:
         if prefix in containers:
             return prefix
     return ""
+
+
+def container_finder(containers: Collection[str]) -> Callable[[str], str]:
+    """Return `container_of` for these containers. It is faster for many IDs, because those of all pipelines and jobs in
+    a repository are equal up to `#`."""
+    find = cache(lambda path: container_of(path, containers))
+    return find if any("#" in name for name in containers) else lambda path: find(path.partition("#")[0] or path)

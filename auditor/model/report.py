@@ -74,7 +74,7 @@ class Reason(Record, frozen=True, kw_only=True):
     """Reason as text. Empty if `gap` contains it."""
 
 
-class Result(Record, frozen=True, kw_only=True):
+class Result(Record, frozen=True, kw_only=True, gc=False):
     """The outcome of one control for one resource."""
 
     control: str

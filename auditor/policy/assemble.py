@@ -10,14 +10,13 @@ from typing import Any
 import msgspec
 
 from auditor import evidence as documents
-from auditor.analysis.production.declared import matches_any
-from auditor.evidence.compressed import candidates, encode
+from auditor.evidence.compressed import encode
 from auditor.evidence.ledger import CONTEXT
 from auditor.model.configuration import WaiverSpec
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, STATUSES, Control, Status
 from auditor.model.evidence import Evidence
 from auditor.model.facts.services import Service
-from auditor.model.place import At, Source, SourceLine
+from auditor.model.place import At, Source
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import (
     AskedControl,
@@ -42,6 +41,7 @@ from auditor.policy import (
     verdict,
 )
 from auditor.policy.fold import Failure, SubjectResult
+from auditor.policy.overview import Overview, overview_of
 from auditor.policy.parameters import insert
 from auditor.policy.run_controls import ControlResults, Evaluation
 from auditor.version import full_version
@@ -64,12 +64,12 @@ def report(
     engine: dict[str, str],
     policies_sha256: str,
     no_production: MissingProduction | None = None,
-    evidence_hashes: tuple[str, str] | None = None,
+    overview: Overview | None = None,
 ) -> Report:
-    """Return the report of an evaluation. `evidence_hashes`: the result of `evidence.hashes`, if it is known."""
+    """Return the report of an evaluation. `overview`: that of the evidence, if it is known."""
     configuration = evidence.configuration
-    sources = {identity: _line(evidence.sources[identity]) for identity in sorted(evidence.sources)}
-    ci_systems = ci_examples.used_ci_systems(sources.values())
+    overview = overview or overview_of(evidence)
+    ci_systems = ci_examples.used_ci_systems(overview.sources.values())
     reported_controls = {
         identity: _reported_control(control, evaluation, evidence, parameters.get(identity, {}), ci_systems)
         for identity, control in controls.items()
@@ -83,7 +83,6 @@ def report(
     summary: dict[str, int] = verdict.counts(results)
     summary["assessed"] = sum(bool(control.assessed) for control in reported_controls.values())
     summary["controls"] = len(reported_controls)
-    plain, by_secret = _namespaces(evidence)
     gaps = [*evidence.gaps, *evaluation.gaps]
     return _in_stored_order(
         Report(
@@ -93,13 +92,13 @@ def report(
             period=evidence.period,
             checkout=evidence.checkout,
             world=evidence.world,
-            evidence_sha256=documents.sha256(evidence, evidence_hashes),
+            evidence_sha256=documents.sha256(evidence, overview.hashes),
             policies_sha256=policies_sha256,
             configuration_sha256=hashlib.sha256(encode(_configuration(evidence))).hexdigest(),
             organization=evidence.scope.organization,
             scope=evidence.scope,
-            other_namespaces=plain,
-            namespaces_by_secret=by_secret,
+            other_namespaces=overview.other_namespaces,
+            namespaces_by_secret=overview.namespaces_by_secret,
             no_production=no_production,
             unsupported=evidence.unsupported,
             assumed=evidence.assumed,
@@ -111,7 +110,7 @@ def report(
             ),
             containers={**dict(sorted(evidence.containers.items())), ORGANIZATION: ORGANIZATION},
             controls=reported_controls,
-            sources=sources,
+            sources=overview.sources,
             gaps=gaps,
             results=results,
             services=services,
@@ -143,20 +142,6 @@ def _configuration(evidence: Evidence) -> tuple[Any, ...]:
     """Return the parts of auditor.yaml that affect the evaluation of evidence."""
     settings = (evidence.scope, evidence.configuration)
     return (*settings, evidence.known) if evidence.known else settings
-
-
-def _namespaces(evidence: Evidence) -> tuple[list[str], list[str]]:
-    """Return the namespaces that are not production namespaces but have workloads or deployments. The second list
-    contains those that jobs access with a production secret."""
-    jobs, workloads, production = evidence.job, evidence.workload, evidence.scope.production
-    plain: set[str | None] = {workloads[name].namespace for name in workloads}
-    secret: set[str | None] = set()
-    for _, job in candidates(jobs, "verb", "deploy"):
-        for touch in job.touches or ():
-            if touch.verb == "deploy":
-                (secret if matches_any(production.secrets, touch.credential) else plain).add(touch.namespace)
-    called = {name for name in {*plain, *secret} if name and matches_any(production.namespaces, name)} | {None, ""}
-    return sorted(name for name in plain - secret - called if name), sorted(name for name in secret - called if name)
 
 
 def _waiver(waiver: WaiverSpec, state: str, matched: list[str]) -> WaiverLine:
@@ -354,12 +339,6 @@ def excerpt(at: At, sources: Mapping[str, Source]) -> tuple[list[str], int]:
     while last < at.line + CONTEXT and str(last + 1) in source.lines:
         last += 1
     return [source.lines[str(number)] for number in range(first, last + 1)], first
-
-
-def _line(source: Source) -> SourceLine:
-    fields = msgspec.structs.asdict(source)
-    fields.pop("lines")
-    return SourceLine(**fields)
 
 
 def _sort_results(results: list[Result], controls: Mapping[str, AskedControl]) -> list[Result]:

@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING, Self
 
 import msgspec
 
-from auditor.evidence import hashes
 from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.policy.library import Library, aliases
+from auditor.policy.overview import overview_of
 from auditor.policy.parameters import resolve
 from auditor.workers import Workers
 
@@ -94,7 +94,7 @@ def evaluate(
             )
     parameters = resolve(library.controls, evidence.configuration.controls.parameters)
     workers = workers or Workers()
-    evidence_hashes = workers.start(partial(hashes, evidence), len(evidence.containers))  # before the engine's threads
+    overview = workers.start(partial(overview_of, evidence), len(evidence.containers))  # before the engine's threads
     loaded.start(engine)  # the engine starts during these imports
     from auditor.policy import assemble, missing_production
     from auditor.policy.baseline import with_baseline
@@ -133,7 +133,7 @@ def evaluate(
         engine=loaded.identity(engine),
         policies_sha256=library.sha256,
         no_production=missing,
-        evidence_hashes=evidence_hashes(),
+        overview=overview(),
     )
     names, former = aliases(library.controls), FormerSubjects(evidence)
     baseline = [

@@ -15,7 +15,7 @@ from msgspec import Struct
 from auditor.model.control import ABSENT, Control, Status
 from auditor.model.gap import Gap, contains_kind
 from auditor.model.place import At
-from auditor.model.record import ORGANIZATION, container_of, prefixes
+from auditor.model.record import ORGANIZATION, container_finder, prefixes
 
 EVERYWHERE = "*"
 ALL_REPOSITORIES = "**"
@@ -92,6 +92,7 @@ class EvidenceIndex:
 
     def __init__(self, containers: dict[str, str], gaps: Iterable[tuple[int, Gap]], readable: Iterable[str]) -> None:
         self.containers = containers
+        self._find_container = container_finder(containers)
         self.readable = frozenset(readable)
         self._container_by_path: dict[str, str] = {}  # a cache, because each control needs the container of a resource
         self.gaps: dict[str, list[tuple[int, str]]] = defaultdict(list)
@@ -108,7 +109,7 @@ class EvidenceIndex:
         """Return the innermost container of a path, or the organization if it is in none."""
         container = self._container_by_path.get(path)
         if container is None:
-            container = self._container_by_path[path] = container_of(path, self.containers) or ORGANIZATION
+            container = self._container_by_path[path] = self._find_container(path) or ORGANIZATION
         return container
 
     def unapplied_gaps(self, subject: str) -> list[int]:

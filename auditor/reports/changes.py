@@ -161,9 +161,11 @@ def describe_fact(fact_change: FactChange, before_name: str = "   ") -> str:
     return f"{fact_change.kind}.{fact_change.field} changed {values}{before_name}{one_line(fact_change.id)}"
 
 
-def results_by_key(report: Report) -> dict[Key, Result]:
-    """Return the results of the report by control, aspect and subject."""
-    return {result.key: result for result in report.results}
+def results_by_key(report: Report, differences: Iterable[Difference] | None = None) -> dict[Key, Result]:
+    """Return the results of the report by control, aspect and subject. With `differences`, only those of their
+    resources."""
+    subjects = None if differences is None else {difference.subject for difference in differences}
+    return {result.key: result for result in report.results if subjects is None or result.subject in subjects}
 
 
 def group_differences(report: Report, comparison: Comparison) -> list[Group]:

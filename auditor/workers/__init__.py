@@ -93,23 +93,23 @@ class Workers:
         pool = self._start(jobs)
         return run_in_order(pool, function, shared, items, TASKS_PER_JOB * pool.jobs)
 
-    def start(self, function: Callable[[], B], repositories: int) -> Callable[[], B]:
+    def start(self, function: Callable[[], B], repositories: int, niceness: int = 5) -> Callable[[], B]:
         """Start `function` in a copy of this process, and return a function that waits for its value. Call that once.
 
         `function` must have no effects and use no connections, because it can also run later in this process.
-        `repositories`: the size of the audit.
+        `repositories`: the size of the audit. By default, the copy has a lower priority than the work of this process.
         """
         if self._count_forks(repositories) == 1:
             return function
         from auditor.workers.forks import Fork
 
-        return Fork(function).result
+        return Fork(function, niceness).result
 
     def divide(self, function: Callable[[Sequence[A]], list[B]], items: Sequence[A], repositories: int) -> list[B]:
         """Call `function` for consecutive parts of the items, as in `start`. Return its values in one list."""
         size = max(1, -(-len(items) // self._count_forks(repositories)))
         parts = [partial(function, items[start : start + size]) for start in range(0, len(items), size)]
-        others = [self.start(part, repositories) for part in parts[1:]]
+        others = [self.start(part, repositories, niceness=0) for part in parts[1:]]
         results: list[Callable[[], list[B]]] = [*parts[:1], *others]
         return [value for result in results for value in result()]
 

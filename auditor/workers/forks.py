@@ -15,20 +15,23 @@ R = TypeVar("R")
 
 class Fork(Generic[R]):
     """Calls a function in a copy of this process. If that fails for any reason, `result` calls it in this process, so
-    errors are raised as usual. The copy ends when this object is no longer used."""
+    errors are raised as usual. The copy ends when this object is no longer used.
 
-    def __init__(self, function: Callable[[], R]) -> None:
+    `niceness`: lowers the priority of the copy, if this process has other work to do first.
+    """
+
+    def __init__(self, function: Callable[[], R], niceness: int = 0) -> None:
         self._function, self._child, self._pipe = function, 0, -1
         with suppress(OSError):
             if _has_one_thread():
-                self._start()
+                self._start(niceness)
 
-    def _start(self) -> None:
+    def _start(self, niceness: int) -> None:
         self._pipe, writing = os.pipe()
         try:
             self._child = os.fork()
             if not self._child:
-                _run(self._function, self._pipe, writing)
+                _run(self._function, niceness, self._pipe, writing)
         finally:
             os.close(writing)
 
@@ -63,10 +66,11 @@ def _has_one_thread() -> bool:
     return len(os.listdir("/proc/self/task")) == 1  # noqa: PTH208
 
 
-def _run(function: Callable[[], object], reading: int, writing: int) -> NoReturn:
+def _run(function: Callable[[], object], niceness: int, reading: int, writing: int) -> NoReturn:
     """Write the value to the pipe. End without cleaning up, because all files and buffers belong to the parent."""
     try:
         os.close(reading)
+        os.nice(niceness)
         gc.freeze()  # a collection would copy all shared objects
         data = pickle.dumps(function(), pickle.HIGHEST_PROTOCOL)
         with open(writing, "wb") as pipe:

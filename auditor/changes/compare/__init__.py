@@ -81,17 +81,14 @@ def compare(sides: Sides) -> Comparison:
     """Return how the newer report differs from the older one."""
     old, new = sides.old, sides.new
     renamed = {**sides.renamed, **(sides.changes.renamed if sides.changes is not None else {})}
-    before: dict[Key, Result] = {
-        (r.control, r.aspect, rename_id(r.subject, renamed) if renamed else r.subject): r for r in old.results
-    }
-    after: dict[Key, Result] = {(r.control, r.aspect, r.subject): r for r in new.results}
+    before, after = _results_to_compare(old, new, renamed)
     _match_renamed(before, after, old, new, sides.changes)
     if sides.changes is not None:
         before |= _find_repeated_findings(before, after, sides.changes)
     differences: list[Difference] = []
     unchanged: Counter[str] = Counter()
     dropped = _dropped_controls(old, new)
-    for key in sorted(_keys_to_compare(before, after)):
+    for key in sorted(before.keys() | after.keys()):
         was, now = before.get(key), after.get(key)
         if key[:2] in dropped:
             if was is not None and sides.explain_source is not None:
@@ -141,10 +138,20 @@ def compare(sides: Sides) -> Comparison:
     )
 
 
-def _keys_to_compare(before: Mapping[Key, Result], after: Mapping[Key, Result]) -> list[Key]:
-    """Return all keys except those of the passed results that both reports share, which are nearly all."""
-    changed = [key for key, now in after.items() if now.status != "pass" or before.get(key) is not now]
-    return [*changed, *(key for key in before if key not in after)]
+def _results_to_compare(
+    old: Report, new: Report, renamed: Mapping[str, str]
+) -> tuple[dict[Key, Result], dict[Key, Result]]:
+    """Return the results of both reports by their current keys, without the passed results that the reports share.
+    These are nearly all."""
+    shared = set(map(id, old.results)).intersection([id(r) for r in new.results if r.status == "pass"])
+    if renamed:  # keep the results that lose or gain an earlier result
+        subjects = {r.subject for r in old.results}
+        moved = {
+            name for old_id in subjects if (new_id := rename_id(old_id, renamed)) != old_id for name in (old_id, new_id)
+        }
+        shared -= {id(r) for r in old.results if r.subject in moved}
+    before = {(r.control, r.aspect, rename_id(r.subject, renamed)): r for r in old.results if id(r) not in shared}
+    return before, {r.key: r for r in new.results if id(r) not in shared}
 
 
 def exit_code(differences: Iterable[Difference], report: Report) -> int:

@@ -96,7 +96,9 @@ class Reuse:
         """Write the cache for the next audit."""
         if mentions := {version: names for version, names in self.mentions.items() if version in self.versions}:
             with suppress(ValueError):  # a name that is not UTF-8
-                self.entries.add(self._mentions_key, Entry(Inputs([], b"", [], ""), extra=self.folder.encode(mentions)))
+                self.entries.add(
+                    self._mentions_key, Entry(Inputs(b"", b"", [], ""), extra=self.folder.encode(mentions))
+                )
         self.entries.save()
 
     def count(self, repository: str, *, is_reused: bool) -> None:
@@ -117,16 +119,15 @@ class Reuse:
     def _find_unchanged(self, parts: list[_Part], context: CollectContext) -> None:
         """Give each part whose inputs are unchanged its entry."""
         outcomes = Outcomes(context, self.folder).cached()
+        ordered = sorted(parts, key=lambda part: part.repository)  # the parts of a repository share many inputs
+        known = [(part, entry) for part in ordered if (entry := self.entries.find(part.key)) is not None]
 
-        def check(some: Sequence[_Part]) -> list[bool]:
-            recorded = (self.entries.find_inputs(part.key) for part in some)
-            return [inputs is not None and inputs.is_current(outcomes, self.folder) for inputs in recorded]
+        def check(some: Sequence[tuple[_Part, Entry]]) -> list[bool]:
+            return [entry.inputs is not None and entry.inputs.is_current(outcomes, self.folder) for _, entry in some]
 
-        known = [part for part in parts if part.key in self.entries]
-        known.sort(key=lambda part: part.repository)  # the parts of a repository share many inputs
-        for part, is_current in zip(known, self._workers.divide(check, known, len(self._names)), strict=True):
-            part.entry = self.entries.find(part.key) if is_current else None
-            part.is_reused = part.entry is not None
+        for (part, entry), is_current in zip(known, self._workers.divide(check, known, len(self._names)), strict=True):
+            if is_current:
+                part.entry, part.is_reused = entry, True
 
     def _read_on_workers(self, parts: list[_Part], tasks: list[Task], context: CollectContext) -> None:
         """Read the changed parts, if there are enough for other processes. Those that fail remain unread."""

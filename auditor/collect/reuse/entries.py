@@ -79,14 +79,7 @@ class _File(Struct, frozen=True):
     """`OWNER/NAME@COMMIT` of the archives that have an entry."""
 
 
-class _Header(Struct):
-    """The part of an entry that shows whether it can be reused."""
-
-    inputs: Inputs | None = None
-
-
 _decode_entry = msgspec.msgpack.Decoder(Entry).decode
-_decode_header = msgspec.msgpack.Decoder(_Header).decode
 
 
 class Entries:
@@ -118,16 +111,6 @@ class Entries:
             return _decode_entry(zlib.decompress(self._old.entries[key])) if key in self._old.entries else None
         except (zlib.error, msgspec.MsgspecError, UnicodeDecodeError):
             return None
-
-    def find_inputs(self, key: bytes) -> Inputs | None:
-        """Return the inputs of the entry that `find` returns, without decoding the rest."""
-        try:
-            return _decode_header(zlib.decompress(self._old.entries[key])).inputs if key in self else None
-        except (zlib.error, msgspec.MsgspecError, UnicodeDecodeError):
-            return None
-
-    def __contains__(self, key: bytes) -> bool:
-        return key in self._old.entries
 
     def keep(self, key: bytes) -> None:
         """Keep an entry of the previous audit."""

@@ -9,6 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, get_args
 
+import msgspec
 from msgspec import Struct
 from msgspec.structs import asdict, replace
 
@@ -30,12 +31,14 @@ _CODE = (
 """Folders with the data files of this build and its libraries."""
 _NOT_INPUTS = {"root", "ledger", "collector", "progress", "share", "render_chart", "deployed"}
 _INPUT_FIELDS = frozenset(name for name in CollectContext.__struct_fields__ if name[0] != "_") - _NOT_INPUTS
+_decode_queries = msgspec.msgpack.Decoder(list[Input]).decode
 
 
 class Inputs(Struct, frozen=True, array_like=True):
     """Everything that a result depends on."""
 
-    queries: list[Input]
+    queries: bytes
+    """A list of `Input` as MessagePack, so that each process decodes only those that it checks."""
     digest: bytes
     """Hash of their outcomes."""
     hosted_files: list[tuple[str, str, str, str, bytes]]
@@ -46,8 +49,10 @@ class Inputs(Struct, frozen=True, array_like=True):
     def is_current(self, outcome: Callable[[Input], object], folder: Folder) -> bool:
         """Return whether the inputs are unchanged, except for `hosted_files`."""
         try:
-            return self.folder in {"", folder.root} and digest(map(outcome, self.queries)) == self.digest
-        except TypeError:
+            return (
+                self.folder in {"", folder.root} and digest(map(outcome, _decode_queries(self.queries))) == self.digest
+            )
+        except (TypeError, msgspec.MsgspecError, UnicodeDecodeError):
             return False
 
     def has_same_hosted_files(self, context: CollectContext) -> bool:
@@ -126,7 +131,11 @@ class Recording:
     def finish(self) -> Inputs | None:
         """Return the inputs. None if the result cannot be reused, also because a file changed while it was read."""
         folder = self._folder.root if self._is_pinned else ""
-        recorded = Inputs(list(self._values), digest(self._values.values()), self._hosted_files, folder)
+        try:
+            queries = msgspec.msgpack.encode(list(self._values))
+        except UnicodeEncodeError:  # a file name that is not UTF-8
+            return None
+        recorded = Inputs(queries, digest(self._values.values()), self._hosted_files, folder)
         return recorded if self.is_repeatable and recorded.is_current(self._outcomes.of, self._folder) else None
 
 

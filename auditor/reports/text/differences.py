@@ -37,7 +37,7 @@ def lines(report: Report, comparison: Comparison, width: int, *, verbose: bool =
             yield Line(Text(f"and {len(setting.switches_off) - MOST_RESULTS} more"), 2, 2)
     shown_excerpts: finding.ShownExcerpts = set()
     counts: Counter[str] = Counter()
-    current = changes.results_by_key(report)
+    current = changes.results_by_key(report, comparison.differences)
     entries, others = causes.split(comparison)
     for entry in entries:
         yield EMPTY

@@ -11,7 +11,7 @@ from auditor.readers.text.excluded_store import CACHE
 from auditor.runs.store import Store
 
 log = logging.getLogger("auditor")
-_CHECKSUM_SIZE = hashlib.sha256().digest_size
+_CHECKSUM_SIZE = 32
 
 
 @runtime_checkable
@@ -49,7 +49,7 @@ class StoreCache:
             log.info("the cache was not saved: %s", error)
 
     def _checksum(self, name: str, data: bytes) -> bytes:
-        digest = hashlib.sha256(f"{self._organization}\0{name}\0".encode())
+        digest = hashlib.blake2b(f"{self._organization}\0{name}\0".encode(), digest_size=_CHECKSUM_SIZE)
         digest.update(data)
         return digest.digest()
 
