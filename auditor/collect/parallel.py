@@ -39,11 +39,11 @@ log = logging.getLogger("auditor")
 
 
 class _Part(Struct, frozen=True):
-    """Collectors, by name and with their options, and the part of the repositories that they read (number, of how
-    many; None if they cannot be divided)."""
+    """A collector, and the options for each repository or entry that one task reads."""
 
-    tasks: list[tuple[str, Any]]
-    share: tuple[int, int] | None
+    collector: str
+    options: list[Any]
+    is_divided: bool
 
 
 def useful_jobs(workers: Workers, repositories: int, per_process: int = 0) -> int:
@@ -70,12 +70,12 @@ def read(tasks: list[Task], context: CollectContext, workers: Workers) -> tuple[
     if not jobs or not files:
         return EvidenceBuilder(), tasks
     context.progress(", ".join(dict.fromkeys(task.name for task in files)))
-    parts = list(_parts(files, min(PARTS_PER_JOB * jobs, len(context.places))))
     gathered = EvidenceBuilder()
     ledgers = []
     try:
+        parts = list(_parts(files, PARTS_PER_JOB * jobs, context))
         for evidence, ledger in read_parts(
-            _read_part, parts, context, workers, files, jobs=jobs, is_long=lambda part: part.share is None
+            _read_part, parts, context, workers, files, jobs=jobs, is_long=lambda part: not part.is_divided
         ):
             if evidence.stopped or not gathered.merge(evidence):
                 return EvidenceBuilder(), tasks
@@ -91,24 +91,23 @@ def read(tasks: list[Task], context: CollectContext, workers: Workers) -> tuple[
     return gathered, [task for task in tasks if id(task) not in done]
 
 
-def _parts(files: list[Task], wanted: int) -> Iterator[_Part]:
-    """Yield about `wanted` parts of each collector, in the order in which one process would read them."""
-    for _, group in itertools.groupby(files, key=lambda task: task.name):
+def _parts(files: list[Task], wanted: int, context: CollectContext) -> Iterator[_Part]:
+    """Yield up to `wanted` parts of each collector, in the order in which one process would read them."""
+    for name, group in itertools.groupby(files, key=lambda task: task.name):
         tasks = list(group)
-        if tasks[0].collector.DIVISIBLE:
-            count = -(-wanted // len(tasks))
-            size = -(-len(tasks) // wanted)
-            for start in range(0, len(tasks), size):
-                named = [(task.name, task.options) for task in tasks[start : start + size]]
-                yield from (_Part(named, (number, count)) for number in range(count))
-        else:
-            yield _Part([(task.name, task.options) for task in tasks], None)
+        options = [part.options for task in tasks for _, part in task.divide(context)]
+        is_divided = tasks[0].collector.divide is not None
+        count = min(wanted, len(options)) if is_divided else 1
+        for number in range(count):
+            yield _Part(
+                name, options[len(options) * number // count : len(options) * (number + 1) // count], is_divided
+            )
 
 
 def _read_part(context: CollectContext, part: _Part) -> tuple[EvidenceBuilder, SourceLedger]:
-    gathered, context = EvidenceBuilder(), context.separate(part.share or (0, 1))
-    for name, options in part.tasks:
-        gathered.run(Task(collectors.load(name), options), context)
+    gathered, context, collector = EvidenceBuilder(), context.separate(), collectors.load(part.collector)
+    for options in part.options:
+        gathered.run(Task(collector, options), context)
     return gathered, context.ledger
 
 

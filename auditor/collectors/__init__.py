@@ -141,8 +141,6 @@ class Collector(Struct, frozen=True):
     """Whether it uses `context.changes` when it reads activity. It then runs after the collectors that read them."""
     DECLARED: str = ""
     """The key in auditor.yaml that enables it, for a collector without an entry under `sources`."""
-    DIVISIBLE: bool = False
-    """Whether it only reads the repositories in `context.mine(...)`, so that several processes can share them."""
     divide: Callable[[Any, CollectContext], list[tuple[str, Any]]] | None = None
     """Returns parts that can be read separately, in order: the name of a repository ("" for none) and the options that
     read only this repository. Together, they yield the same as the undivided options. The options of a part must not

@@ -8,7 +8,7 @@ import os
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import datetime
 from pathlib import Path
-from typing import Any, Literal, Protocol, TypeVar
+from typing import Any, Literal, Protocol
 from urllib.parse import quote
 
 import msgspec
@@ -26,8 +26,6 @@ from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.yaml import Node
-
-T = TypeVar("T")
 
 DEFAULT_PERIOD = 28
 
@@ -158,8 +156,6 @@ class CollectContext(Struct, frozen=True):
     """Products whose pipelines are read."""
     older: bool = False
     """Whether to evaluate migrations that were released before the audit period."""
-    share: tuple[int, int] = (0, 1)
-    """Which part of the repositories this process reads, and the number of parts."""
     collector: str = ""
     """Name of the collector that runs."""
     deployed: Callable[[str], list[ChartDeployment]] = _no_deployments
@@ -304,14 +300,9 @@ class CollectContext(Struct, frozen=True):
             **fields,
         )
 
-    def mine(self, items: Sequence[T]) -> Sequence[T]:
-        """Return the part of `items` that this process reads."""
-        number, parts = self.share
-        return items[len(items) * number // parts : len(items) * (number + 1) // parts]
-
-    def separate(self, share: tuple[int, int] = (0, 1)) -> CollectContext:
+    def separate(self) -> CollectContext:
         """Return the same context with an empty ledger, for another process or a cache."""
-        return msgspec.structs.replace(self, share=share, progress=_no_progress, ledger=SourceLedger())
+        return msgspec.structs.replace(self, progress=_no_progress, ledger=SourceLedger())
 
     def place_of(self, path: Path) -> RepositoryRoot:
         """Return the innermost repository that contains `path`, or `own`."""

@@ -58,19 +58,22 @@ def test_closing_ends_running_tasks(tmp_path):
     assert not multiprocessing.active_children()
 
 
-def test_tasks_do_not_grow_with_the_number_of_services(tmp_path, monkeypatch):
+def test_tasks_contain_only_their_own_services(tmp_path, monkeypatch):
+    """If each task contained all services, sending them would take quadratic time."""
     monkeypatch.setattr(parallel, "REPOSITORIES_PER_PROCESS", 1)
-    largest = []
+    sent = []
 
     def run_here(_, function, shared, items, **__):
         items = list(items)
-        largest.append(max(len(pickle.dumps(item)) for item in items))
+        sent.append([pickle.dumps(item) for item in items])
         return (function(shared, item) for item in items)
 
     monkeypatch.setattr(Workers, "map", run_here)
     for count in (8, 40):
         auditing.collect(bench_cluster.services(tmp_path / f"{count:02}", count), workers=Workers(2))
-    assert largest[0] == largest[1]
+    few, many = sent
+    assert len(few) == len(many)
+    assert sum(b"s0007" in task for task in many) == 1
 
 
 @pytest.mark.slow

@@ -43,7 +43,6 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 KINDS = ("pipeline_file", "pipeline", "job", "gate")
-DIVISIBLE = True
 USES_FILE_SERVER = True
 PIPELINES = ".github/workflows"
 PRODUCT: Final = "GitHub Actions"

@@ -46,7 +46,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
         for kind in KINDS:
             reason = f"There is no folder at {config.path}."
             yield Gap(kind=kind, path=context.place_of(context.root).name, reason=reason, hint=HINT)
-    for path in context.mine(paths):
+    for path in paths:
         if not globs.may_exist(path):
             name = context.place_of(repository_folder(path)).name
             source = context.mention(path, status="does not exist").source

@@ -40,7 +40,6 @@ SERVER_KINDS = (
     "ci_server", "server_group", "server_project", "server_secret", "server_pipeline", "server_gate", "deployment",
 )  # fmt: skip
 KINDS = (*FILE_KINDS, *SERVER_KINDS)
-DIVISIBLE = True
 PIPELINES = ".gocdnext"
 USES_CHANGES = True
 ELSEWHERE = dict.fromkeys(("implementation", "operation", *SERVER_KINDS), "sources.gocdnext.url")

@@ -39,7 +39,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
                 reason=reason,
                 hint="Correct `sources.gocdnext.path`, or remove the source.",
             )
-    for path in context.mine(paths):
+    for path in paths:
         if not globs.may_exist(path):
             name = context.place_of(files.repository_folder(path)).name
             source = context.mention(path, status="does not exist").source

@@ -20,7 +20,6 @@ from auditor.readers.text.decode import Mismatch
 from auditor.readers.text.yaml import Node
 
 KINDS = ("repository", "code_owners", "risk_path", "rule_file", *migrations.KINDS)
-DIVISIBLE = True
 ELSEWHERE = {"implementation": "", "operation": ""}
 
 

@@ -82,9 +82,9 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
         yield from _collect_part(config, context)
         return
     searches = []
-    for _, part in context.mine(divide(config, context)):
+    for _, part in divide(config, context):
         for item in _collect_part(part, context):
-            if isinstance(item, Search) and context.share == (0, 1):
+            if isinstance(item, Search):
                 searches.append(item)
             else:
                 yield item
