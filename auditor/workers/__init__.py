@@ -27,7 +27,7 @@ B = TypeVar("B")
 TASKS_PER_JOB = 3
 """Unfinished tasks for each process, so that it does not wait for the next one."""
 REPOSITORIES_PER_FORK = 100
-"""Repositories from which on it takes less time to copy the main process than it saves."""
+"""Fewest repositories for each process. With fewer, a copy of the main process costs more time than it saves."""
 
 
 class Pool(Protocol):
@@ -97,6 +97,7 @@ class Workers:
         """Start `function` in a copy of this process, and return a function that waits for its value. Call that once.
 
         `function` must have no effects and use no connections, because it can also run later in this process.
+        `track_opened_files` does not record the files that a copy reads.
         `repositories`: the size of the audit. By default, the copy has a lower priority than the work of this process.
         """
         if self._count_forks(repositories) == 1:

@@ -13,6 +13,8 @@ from auditor import evidence, workers
 from auditor.runs.store import Store
 from auditor.workers import Workers, forks
 from tests import auditing, bench_organization
+from tests.checking.test_check import commit
+from tests.repositories import git
 from tests.services import cases, organization
 
 pytestmark = [
@@ -117,3 +119,20 @@ def test_a_daily_run_has_the_same_report_and_parts(tmp_path, auditor, copies, mo
     runs = [Store(str(store)).run(2) for store in stores.values()]
     assert (runs[0].evidence, runs[0].report) == (runs[1].evidence, runs[1].report)
     assert auditor("store", "verify", f"--store={stores[3]}").code == 0
+
+
+@pytest.mark.usefixtures("copies")
+def test_check_reads_a_changed_file_in_each_folder(tmp_path, auditor, monkeypatch):
+    """`auditor check` skips the newer side if it has not opened any changed file."""
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "auditor.yaml").write_text("organization: my-org\nsources: {gocdnext: {path: '*/.gocdnext'}}\n")
+    for name in "ab":
+        (tmp_path / name / ".gocdnext").mkdir(parents=True)
+        (tmp_path / name / ".gocdnext/main.yaml").write_text("stages: [test]\njobs: {}\n")
+        (tmp_path / name / "web.tf").write_text("# empty\n")
+    git(tmp_path, "init", "-q", "-b", "main")
+    commit(tmp_path, "begin")
+    (tmp_path / "b/web.tf").write_text('resource "helm_release" "web" {}\n')
+    alone, divided = (auditor("check", "--offline", "--base=HEAD", f"--jobs={jobs}") for jobs in (1, 2))
+    assert "Cannot evaluate b/web.tf" in alone.out, alone.err
+    assert divided.out == alone.out
