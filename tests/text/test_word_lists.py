@@ -1,17 +1,47 @@
-"""The YAML files of the package are read like PyYAML reads them."""
+from __future__ import annotations
 
+import re
+from collections import Counter
 from pathlib import Path
 
 import pytest
 import yaml
 
+import auditor
 from auditor.readers.text.word_lists import load_table
-from tests import auditing
+
+PACKAGE = Path(auditor.__file__).parent
+USES = re.compile(r'WordLists\(__file__, "([^"]+)"\)')
+MODULES: dict[Path, list[str]] = {}
+"""Data file -> the text of each module that reads it."""
+for module in PACKAGE.rglob("*.py"):
+    for name in USES.findall(source := module.read_text(encoding="utf-8")):
+        MODULES.setdefault(module.with_name(name), []).append(source)
+
+
+def test_each_data_file_belongs_to_a_module():
+    """A file without a module would be read by nobody, and a module without its file cannot be imported."""
+    files = {path for folder in ("analysis", "collectors") for path in PACKAGE.glob(f"{folder}/**/*.yaml")}
+    assert set(MODULES) == files - {PACKAGE / "collectors/github_actions/parsing/schema.yaml"}
+
+
+@pytest.mark.parametrize("path", sorted(MODULES), ids=lambda path: path.name)
+def test_lists_are_sorted_explained_and_used(path):
+    """A new word has one place in its list, so that two changes cannot add it twice."""
+    text = path.read_text(encoding="utf-8")
+    keys = [key.value for key, _ in yaml.compose(text, yaml.BaseLoader).value]
+    assert set(keys) == set(re.findall(r'\.(?:words|mapping)\("(\w+)"\)', "".join(MODULES[path])))
+    for key, node in yaml.compose(text, yaml.BaseLoader).value:
+        entries = [entry[0] if isinstance(node, yaml.MappingNode) else entry for entry in node.value]
+        words = [entry.value for entry in entries]
+        assert words == sorted(words), key.value
+        assert [word for word, count in Counter(words).items() if count > 1] == []
+        assert text.splitlines()[key.start_mark.line - 1].startswith("# "), key.value
 
 
 def test_tables_equal_those_of_pyyaml() -> None:
     """This applies to each YAML file of the package."""
-    tables = sorted((auditing.ROOT / "auditor").rglob("*.yaml"))
+    tables = sorted(PACKAGE.rglob("*.yaml"))
     assert tables
     assert [file for file in tables if load_table(file) != yaml.load(file.read_bytes(), yaml.BaseLoader)] == []
 
