@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import threading
+from types import SimpleNamespace
 
 import pytest
 
@@ -29,14 +30,22 @@ def test_a_short_limit_applies_after_a_long_one(watchdog, expired):
     assert expired.wait(30)
 
 
-def test_the_limit_of_a_finished_request_does_not_end_the_next_one(watchdog, expired):
-    watchdog.start(1)
+def test_the_limit_of_a_finished_request_does_not_end_the_next_one(watchdog, expired, monkeypatch):
+    """The clock moves only when the test sets it, so that a slow machine cannot reach a limit."""
+    now = 0
+    monkeypatch.setattr("auditor.policy.engine.watchdog.time", SimpleNamespace(monotonic=lambda: now))
+    watchdog.start(0.01)
+    assert not expired.wait(0.1)
     watchdog.cancel()
-    assert not expired.wait(1.2)
-    watchdog.start(1)
+    now = 1
+    assert not expired.wait(0.1)
+    watchdog.start(0.01)
+    assert not expired.wait(0.1)
     watchdog.cancel()
-    watchdog.start(1.5)
-    assert not expired.wait(1.1)
+    watchdog.start(0.05)
+    now = 1.02
+    assert not expired.wait(0.1)
+    now = 2
     assert expired.wait(30)
 
 
