@@ -37,7 +37,7 @@ class Organization:
     lock: threading.Lock = field(default_factory=threading.Lock)
     used_permissions: set[str] = field(default_factory=set)
     access_hints: set[str] = field(default_factory=set)
-    """The hints of the errors that other credentials may not have."""
+    """Hints of errors that are caused by missing access. Other credentials may be able to read this data."""
 
 
 class Api:
