@@ -90,8 +90,6 @@ def collect(
         tasks, needing_images, context, gathered, declared=configuration.path is not None, workers=workers
     )
     gathered.gaps = explain_missing_paths(gathered.gaps, configuration, gathered.facts["repository"])
-    if collector_cache is not None:  # `auditor check` tracks the opened files, which works only in this process
-        workers = Workers(1)
     document = build(
         msgspec.structs.replace(configuration, scope=context.scope), tasks, context, gathered, assumed, workers
     )

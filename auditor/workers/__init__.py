@@ -15,6 +15,7 @@ from contextlib import AbstractContextManager
 from functools import partial
 from typing import TYPE_CHECKING, Any, Protocol, Self, TypeVar
 
+from auditor.readers.text.files import is_tracking_opened_files
 from auditor.workers.limits import usable_jobs
 
 if TYPE_CHECKING:
@@ -97,7 +98,6 @@ class Workers:
         """Start `function` in a copy of this process, and return a function that waits for its value. Call that once.
 
         `function` must have no effects and use no connections, because it can also run later in this process.
-        `track_opened_files` does not record the files that a copy reads.
         `repositories`: the size of the audit. By default, the copy has a lower priority than the work of this process.
         """
         if self._count_forks(repositories) == 1:
@@ -115,8 +115,10 @@ class Workers:
         return [value for result in results for value in result()]
 
     def _count_forks(self, repositories: int) -> int:
-        """Return the number of processes, including this one. The client of a scheduler has threads, so it is 1 then."""
-        return 1 if self.scheduler else self.jobs_for(repositories, REPOSITORIES_PER_FORK)
+        """Return the number of processes, including this one."""
+        if self.scheduler or is_tracking_opened_files():  # the client of a scheduler has threads
+            return 1
+        return self.jobs_for(repositories, REPOSITORIES_PER_FORK)
 
     def _start(self, jobs: int = 0) -> Pool:
         if self._pool is None and self.scheduler:

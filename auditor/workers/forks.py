@@ -8,7 +8,7 @@ import pickle
 import signal
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Generic, NoReturn, TypeVar
+from typing import Generic, TypeVar
 
 R = TypeVar("R")
 
@@ -27,12 +27,17 @@ class Fork(Generic[R]):
                 self._start(niceness)
 
     def _start(self, niceness: int) -> None:
+        parent = os.getpid()
         self._pipe, writing = os.pipe()
         try:
             self._child = os.fork()
             if not self._child:
-                _run(self._function, niceness, self._pipe, writing)
+                os.close(self._pipe)
+                os.nice(niceness)
+                _write_value(self._function, writing)
         finally:
+            if os.getpid() != parent:
+                os._exit(0)  # without cleaning up, because all files and buffers belong to the parent
             os.close(writing)
 
     def result(self) -> R:
@@ -66,14 +71,8 @@ def _has_one_thread() -> bool:
     return len(os.listdir("/proc/self/task")) == 1  # noqa: PTH208
 
 
-def _run(function: Callable[[], object], niceness: int, reading: int, writing: int) -> NoReturn:
-    """Write the value to the pipe. End without cleaning up, because all files and buffers belong to the parent."""
-    try:
-        os.close(reading)
-        os.nice(niceness)
-        gc.freeze()  # a collection would copy all shared objects
-        data = pickle.dumps(function(), pickle.HIGHEST_PROTOCOL)
-        with open(writing, "wb") as pipe:
-            pipe.write(data)
-    finally:
-        os._exit(0)
+def _write_value(function: Callable[[], object], descriptor: int) -> None:
+    gc.freeze()  # a collection would copy all shared objects
+    data = pickle.dumps(function(), pickle.HIGHEST_PROTOCOL)  # before writing, which waits until the parent reads
+    with open(descriptor, "wb") as pipe:  # noqa: PTH123
+        pipe.write(data)

@@ -57,6 +57,11 @@ def track_opened_files() -> Iterator[set[int]]:
         _open_trackers.pop()
 
 
+def is_tracking_opened_files() -> bool:
+    """Return whether `track_opened_files` is active. It does not notice the files that other processes open."""
+    return bool(_open_trackers)
+
+
 def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES) -> bytes:
     """Return the content of a regular file.
 
