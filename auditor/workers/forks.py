@@ -6,6 +6,7 @@ import gc
 import os
 import pickle
 import signal
+import weakref
 from collections.abc import Callable
 from contextlib import suppress
 from typing import Generic, TypeVar
@@ -21,48 +22,50 @@ class Fork(Generic[R]):
     """
 
     def __init__(self, function: Callable[[], R], niceness: int = 0) -> None:
-        self._function, self._child, self._pipe = function, 0, -1
+        self._function = function
+        self._pipe = -1
         with suppress(OSError):
             if _has_one_thread():
-                self._start(niceness)
-
-    def _start(self, niceness: int) -> None:
-        parent = os.getpid()
-        self._pipe, writing = os.pipe()
-        try:
-            self._child = os.fork()
-            if not self._child:
-                os.close(self._pipe)
-                os.nice(niceness)
-                _write_value(self._function, writing)
-        finally:
-            if os.getpid() != parent:
-                os._exit(0)  # without cleaning up, because all files and buffers belong to the parent
-            os.close(writing)
+                child, self._pipe = _start(function, niceness)
+                self._end = weakref.finalize(self, _end, child, self._pipe)
 
     def result(self) -> R:
         """Wait for the value of the function."""
-        try:
-            if self._child:
-                with suppress(EOFError, pickle.UnpicklingError), open(self._pipe, "rb", closefd=False) as pipe:
+        descriptor, self._pipe = self._pipe, -1
+        if descriptor >= 0:
+            try:
+                with suppress(EOFError, pickle.UnpicklingError), open(descriptor, "rb", closefd=False) as pipe:
                     value: R = pickle.load(pipe)  # noqa: S301 - from a copy of this process
                     return value
-        finally:
-            self.close()
+            finally:
+                self._end()
         return self._function()
 
-    def close(self) -> None:
-        """End the copy. Can be called more than once."""
-        child, pipe, self._child, self._pipe = self._child, self._pipe, 0, -1
-        if pipe >= 0:
-            os.close(pipe)
-        if child:
-            with suppress(ProcessLookupError, ChildProcessError):  # the caller of `auditor` can ignore SIGCHLD
-                if not os.waitpid(child, os.WNOHANG)[0]:
-                    os.kill(child, signal.SIGKILL)
-                    os.waitpid(child, 0)
 
-    __del__ = close
+def _start(function: Callable[[], object], niceness: int) -> tuple[int, int]:
+    """Return the process ID of a new copy, and the pipe with its value. Raises OSError."""
+    parent, child = os.getpid(), 0
+    reading, writing = os.pipe()
+    try:
+        if not (child := os.fork()):
+            os.close(reading)
+            os.nice(niceness)
+            _write_value(function, writing)
+    finally:
+        if os.getpid() != parent:
+            os._exit(0)  # without cleaning up, because all files and buffers belong to the parent
+        os.close(writing)
+        if not child:
+            os.close(reading)
+    return child, reading
+
+
+def _end(child: int, pipe: int) -> None:
+    os.close(pipe)
+    with suppress(ProcessLookupError, ChildProcessError):  # the caller of `auditor` can ignore SIGCHLD
+        if not os.waitpid(child, os.WNOHANG)[0]:
+            os.kill(child, signal.SIGKILL)
+            os.waitpid(child, 0)
 
 
 def _has_one_thread() -> bool:
@@ -74,5 +77,5 @@ def _has_one_thread() -> bool:
 def _write_value(function: Callable[[], object], descriptor: int) -> None:
     gc.freeze()  # a collection would copy all shared objects
     data = pickle.dumps(function(), pickle.HIGHEST_PROTOCOL)  # before writing, which waits until the parent reads
-    with open(descriptor, "wb") as pipe:  # noqa: PTH123
+    with open(descriptor, "wb") as pipe:
         pipe.write(data)

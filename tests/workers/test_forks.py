@@ -136,3 +136,13 @@ def test_check_reads_a_changed_file_in_each_folder(tmp_path, auditor, monkeypatc
     alone, divided = (auditor("check", "--offline", "--base=HEAD", f"--jobs={jobs}") for jobs in (1, 2))
     assert "Cannot evaluate b/web.tf" in alone.out, alone.err
     assert divided.out == alone.out
+
+
+def test_no_code_runs_when_a_finished_copy_is_released(copies):
+    """Python would print an interrupt in such code as a traceback, and then ignore it."""
+    result, calls = Workers(2).start(os.getpid, 2), []
+    assert [result()] == copies
+    sys.setprofile(lambda frame, event, _: event == "call" and calls.append(frame.f_code.co_name))
+    del result
+    sys.setprofile(None)
+    assert calls == []
