@@ -11,7 +11,7 @@ from auditor.changes.compare import Changes, Sides, compare
 from auditor.cli import run
 from auditor.policy.baseline import with_baseline
 from auditor.reports import causes, html, markdown, text
-from tests import answering
+from tests import answering, bench_organization
 from tests.auditing import FIXTURES, collect, judge, library
 from tests.repositories import git
 
@@ -460,3 +460,12 @@ def test_a_longer_interval_between_runs_weakens_the_rules(repository, every, wea
     [cause] = repository.compare().causes
     assert (cause.text, cause.weakens) == (f"`store.every` changed from 24h to {every}", weakens)
     assert cause.commit.title == "Change the schedule"
+
+
+def test_a_removed_repository_is_no_resolved_gap(tmp_path):
+    repository = Repository(bench_organization.create(tmp_path / "organization", 2))
+    repository.old = repository.audit()
+    shutil.rmtree(repository.root / "services/s00001")
+    texts = [cause.text for cause in repository.compare().causes]
+    assert "`my-org/s00001` is no longer part of the audit" in texts
+    assert not [text for text in texts if "gap" in text]

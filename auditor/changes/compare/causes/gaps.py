@@ -66,6 +66,10 @@ class ChangedGaps(Struct, frozen=True, dict=True):
         if not gaps:
             return None
         gap = min(gaps, key=lambda gap: (-self._counts[gap.reason], gap.reason))
+        container = container_of(gap.path, self.report.containers)
+        is_in_both = not container or rename_id(container, self.origins.audits.renamed) in self.other.containers
+        if self.words == RESOLVED and not is_in_both:
+            return Cause(kind="source", text=f"`{container}` is no longer part of the audit")
         reason = next((root for root in self._roots if root in gap.reason), gap.reason)
         cause = Cause(kind="source", text=self.words + reason.removesuffix("."))
         origin = self._origin(gap)
