@@ -111,3 +111,14 @@ def test_the_reason_names_the_pipeline():
         ".github/workflows/deploy.yaml, which is not supported, sets it"
         in joined(workload(), text=script(f"{SET}@$D"))[1]
     )
+
+
+def test_the_hint_for_an_unreadable_pipeline_is_about_the_pipeline():
+    lost = Gap(kind="job", path="o/r#p", reason="Invalid YAML.")
+    hints = [
+        item.hint
+        for gaps, texts in (([lost], []), ([], [("s", "Jenkinsfile", None)]))
+        for item in connect_images({"c/x": workload()}, {}, gaps, SCOPE, texts.copy)
+        if isinstance(item, Gap)
+    ]
+    assert hints == ["Correct the pipeline or its source, so that it can be read."] * 2

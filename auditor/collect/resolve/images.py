@@ -35,6 +35,7 @@ _TOOLS = ("kubectl", "argocd")
 _AROUND = 600
 """Number of characters before and after a command that are searched for its deployment target."""
 HINT = "Write the digest into the file in the repository."
+HINT_UNREAD = "Correct the pipeline or its source, so that it can be read."
 
 
 def connect_images(
@@ -62,7 +63,7 @@ def connect_images(
             yield identity, msgspec.structs.replace(workload, containers=containers)
         doubt = next((doubt for _, doubt in resolved if doubt is not None), None)
         if doubt is not None:
-            yield msgspec.structs.replace(doubt, kind="workload.containers.digest", path=identity, hint=HINT)
+            yield msgspec.structs.replace(doubt, kind="workload.containers.digest", path=identity)
 
 
 class _ImageSettings:
@@ -103,20 +104,20 @@ class _ImageSettings:
                 return _with_unknown_image(container, f"{file}, which is not supported, sets it", source)
         if self._unread is not None:
             return _with_unknown_image(
-                container, f"{self._unread[0]}, which may set it, could not be read", self._unread[1]
+                container, f"{self._unread[0]}, which may set it, could not be read", self._unread[1], hint=HINT_UNREAD
             )
         if not container.digest and self._lost is not None:
             reason = f"a pipeline that may set it could not be read: {self._lost.reason}"
-            return _with_unknown_image(container, reason, self._lost.source, self._lost.line)
+            return _with_unknown_image(container, reason, self._lost.source, self._lost.line, HINT_UNREAD)
         return container, None
 
 
 def _with_unknown_image(
-    container: WorkloadContainer, why: str, source: str, line: int = 0
+    container: WorkloadContainer, why: str, source: str, line: int = 0, hint: str = HINT
 ) -> tuple[WorkloadContainer, Gap]:
     reason = sentence(f"The image of container `{container.name}` is unknown: {why}")
     return msgspec.structs.replace(container, digest=None), Gap(
-        kind="", path="", reason=reason, source=source, line=line
+        kind="", path="", reason=reason, source=source, line=line, hint=hint
     )
 
 
