@@ -56,7 +56,7 @@ _shortened(reference) := regex.replace(reference, "@sha256:([0-9a-f]{4})[0-9a-f]
 start(coverage) := "Correct the existing policy, or add this one." if {
 	is_array(coverage.near_misses)
 	count(coverage.near_misses) > 0
-} else := "Add this policy."
+} else := "Add an admission policy for these images."
 
 # The start of a Kyverno policy for the images of a pattern in a namespace.
 kyverno(name, coverage) := sprintf(
