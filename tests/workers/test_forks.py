@@ -5,8 +5,8 @@ import signal
 import sys
 import threading
 import time
+from pathlib import Path
 
-import psutil
 import pytest
 
 from auditor import evidence, workers
@@ -33,12 +33,16 @@ def copies(monkeypatch):
     return started
 
 
+def exists(process):
+    return Path(f"/proc/{process}").exists()
+
+
 def test_parts_run_in_other_processes_and_keep_their_order(copies):
     values = Workers(3).divide(lambda part: [(item, os.getpid()) for item in part], range(8), 8)
     assert [item for item, _ in values] == list(range(8))
     assert list(dict.fromkeys(process for _, process in values)) == [os.getpid(), *copies]
     assert len(copies) == 2
-    assert not any(map(psutil.pid_exists, copies))
+    assert not any(map(exists, copies))
 
 
 @pytest.mark.parametrize("failure", ["killed", "error", "no pickle"])
@@ -63,7 +67,7 @@ def test_an_error_is_raised_once_and_ends_the_other_copies(copies, capfd):
     with pytest.raises(ZeroDivisionError):
         Workers(3).divide(compute, [1, 0, 2], 3)
     assert len(copies) == 2
-    assert not any(map(psutil.pid_exists, copies))
+    assert not any(map(exists, copies))
     assert capfd.readouterr() == ("", "")
 
 
