@@ -163,7 +163,7 @@ def test_changed_service_is_evaluated_alone(tmp_path, monkeypatch):
         assert evaluated(evidence) == {"production"}
         monkeypatch.setattr(package_data, "build_hash", lambda: "another build")
         assert evaluated(evidence) == everything
-        monkeypatch.setattr(type(loaded._engines["embedded"]), "identity", lambda _: {"name": "another engine"})
+        monkeypatch.setattr(loaded, "identity", lambda _: {"name": "another engine"})
         assert evaluated(evidence) == everything
 
 
