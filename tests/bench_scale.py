@@ -76,14 +76,15 @@ def daily_runs(place: Path, folder: Path) -> tuple[Cost, Cost, Cost]:
     return first, daily, plain
 
 
-def on_dask(place: Path) -> list[float]:
-    """Return the seconds of an audit with one Dask worker and with two. The first audit of each worker is not
-    measured, because it imports the modules."""
+def on_dask(place: Path, small: Path) -> list[float]:
+    """Return the seconds of an audit with one Dask worker and with two. Before each, the workers import
+    their modules in an audit of `small`."""
     seconds = []
     with cluster.running(0) as dask:
         for _ in range(2):
             dask.add_workers(1)
-            seconds.append([audit(place, f"--dask={dask.address}").wall for _ in range(2)][-1])
+            audit(small, f"--dask={dask.address}")
+            seconds.append(audit(place, f"--dask={dask.address}").wall)
     return seconds
 
 
@@ -114,7 +115,7 @@ def measure(organizations: Path, folder: Path) -> list[str]:
     )
     first, daily, medium = daily_runs(organization(organizations, MEDIUM), folder)
     few, many = (total_memory(organization(organizations, MEDIUM), jobs) for jobs in (FEW_JOBS, MANY_JOBS))
-    one_worker, two_workers = on_dask(organization(organizations, SMALL))
+    one_worker, two_workers = on_dask(organization(organizations, MEDIUM), organization(organizations, SMALL))
     large = audit(organization(organizations, LARGE), "--format=text", f"--format=json={folder / 'large.json'}")
     targets: list[Target] = [
         ("one ordinary repository: seconds of processor time", ordinary.cpu, "at most", 0.5),
@@ -145,7 +146,7 @@ def measure(organizations: Path, folder: Path) -> list[str]:
         f"`make bench` writes this part, here on {usable_jobs()} cores ({processor()}) with Python {platform.python_version()}.",
         "Each service is a Git repository with four pipelines, and one cluster contains all rollouts",
         "(`tests/bench_organization.py`). Each figure is one run unless stated otherwise. Peak memory is that of the largest",
-        f"process. The memory for each job is measured with {MEDIUM:,} services, and Dask with {SMALL}. Runs without a store",
+        f"process. The memory for each job and Dask are measured with {MEDIUM:,} services. Runs without a store",
         f"of {SMALL} or more services also write a JSON report.",
         "",
         "| audit | wall | processor | peak memory |",
