@@ -237,6 +237,12 @@ def chart_renderer() -> Callable[[ChartInstallation, CollectContext], list[tuple
     return next(collector.render_chart for collector in load_all().values() if collector.render_chart is not None)
 
 
+@cache
+def load_once(name: str) -> Collector:
+    """Like `load`, for callers that read the constants of a collector many times."""
+    return load(name)
+
+
 def pipeline_folders() -> list[str]:
     """Return the folders in a repository that contain pipelines of a supported source."""
     return list(_pipeline_folders(_names(tuple(__path__))))

@@ -4,19 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
 from fnmatch import fnmatchcase
-from functools import cache
 
 from auditor import collectors
 from auditor.errors import ConfigurationError
 from auditor.model.configuration import Selection
 from auditor.model.control import Aspect, Control
 from auditor.readers.text.decode import did_you_mean
-
-
-@cache
-def _load_collector(name: str) -> collectors.Collector:
-    """Return a collector for its constants, which each skipped control reads."""
-    return collectors.load(name)
 
 
 def matches_any(identity: str, patterns: Iterable[str]) -> bool:
@@ -62,7 +55,7 @@ def skip_reason(
         unread = _missing_option(control, [source for source in configured if source in collector_names], readable)
         return f"requires {unread}" if unread else ""
     missing = [
-        _load_collector(source).ELSEWHERE.get(aspect, f"sources.{source}")
+        collectors.load_once(source).ELSEWHERE.get(aspect, f"sources.{source}")
         if source in collector_names
         else f"sources.{source}"
         for source in _without_other_pipelines(control.sources, assessable)
@@ -78,7 +71,7 @@ def unread_ci_reason(control: Control, aspect: Aspect, assessable: Mapping[str, 
         return ""
     for source in control.sources:
         if source in assessable["design"] and source not in assessable[aspect]:
-            collector = _load_collector(source)
+            collector = collectors.load_once(source)
             if collector.PIPELINES:
                 return f"requires {collector.ELSEWHERE.get(aspect, f'sources.{source}')}"
     return ""
@@ -87,7 +80,7 @@ def unread_ci_reason(control: Control, aspect: Aspect, assessable: Mapping[str, 
 def _without_other_pipelines(sources: list[str], assessable: Mapping[str, list[str]]) -> list[str]:
     """Return the sources without the CI systems that are not configured, if one of them is."""
     known = collectors.names()
-    systems = {source for source in sources if source in known and _load_collector(source).PIPELINES}
+    systems = {source for source in sources if source in known and collectors.load_once(source).PIPELINES}
     configured = {name for names in assessable.values() for name in names} & systems
     return [source for source in sources if source not in systems - configured] if configured else sources
 
@@ -97,7 +90,7 @@ def _missing_option(control: Control, sources: list[str], readable: Collection[s
     kinds = {kind.partition(".")[0] for kind in control.subjects}
     if readable is None or not kinds.isdisjoint(readable):
         return ""
-    for source in map(_load_collector, sources):
+    for source in map(collectors.load_once, sources):
         for kind in sorted(kinds.intersection(source.KINDS)):
             return source.ELSEWHERE.get(kind, f"sources.{source.name}")
     return "evidence from a newer version: run `auditor collect` again" if kinds == {"service"} and sources else ""

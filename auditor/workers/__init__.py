@@ -71,7 +71,7 @@ class Workers:
     def jobs(self) -> int:
         """Return how many tasks run at the same time."""
         if self.scheduler:
-            return self._start().jobs
+            return self._open_pool().jobs
         self._jobs = self._jobs or usable_jobs()
         return self._jobs
 
@@ -81,7 +81,7 @@ class Workers:
 
     def executor(self) -> Executor:
         """Return the executor. Raises WorkerError."""
-        return self._start().executor
+        return self._open_pool().executor
 
     def map(self, function: Callable[[S, A], B], shared: S, items: Iterable[A], *, jobs: int = 0) -> Iterator[B]:
         """Yield `function(shared, item)` for each item, in order. Each worker receives `shared` only once.
@@ -91,16 +91,16 @@ class Workers:
         """
         from auditor.workers.scheduling import run_in_order
 
-        pool = self._start(jobs)
+        pool = self._open_pool(jobs)
         return run_in_order(pool, function, shared, items, TASKS_PER_JOB * pool.jobs)
 
     def start(self, function: Callable[[], B], repositories: int, niceness: int = 5) -> Callable[[], B]:
-        """Start `function` in a copy of this process, and return a function that waits for its value. Call that once.
+        """Start `function` in a copy of this process, and return a function that waits for its value.
 
         `function` must have no effects and use no connections, because it can also run later in this process.
         `repositories`: the size of the audit. By default, the copy has a lower priority than the work of this process.
         """
-        if self._count_forks(repositories) == 1:
+        if self._count_processes(repositories) == 1:
             return function
         from auditor.workers.forks import Fork
 
@@ -108,19 +108,19 @@ class Workers:
 
     def divide(self, function: Callable[[Sequence[A]], list[B]], items: Sequence[A], repositories: int) -> list[B]:
         """Call `function` for consecutive parts of the items, as in `start`. Return its values in one list."""
-        size = max(1, -(-len(items) // self._count_forks(repositories)))
+        size = max(1, -(-len(items) // self._count_processes(repositories)))
         parts = [partial(function, items[start : start + size]) for start in range(0, len(items), size)]
         others = [self.start(part, repositories, niceness=0) for part in parts[1:]]
         results: list[Callable[[], list[B]]] = [*parts[:1], *others]
         return [value for result in results for value in result()]
 
-    def _count_forks(self, repositories: int) -> int:
-        """Return the number of processes, including this one."""
+    def _count_processes(self, repositories: int) -> int:
+        """Return the number of copies plus this process."""
         if self.scheduler or is_tracking_opened_files():  # the client of a scheduler has threads
             return 1
         return self.jobs_for(repositories, REPOSITORIES_PER_FORK)
 
-    def _start(self, jobs: int = 0) -> Pool:
+    def _open_pool(self, jobs: int = 0) -> Pool:
         if self._pool is None and self.scheduler:
             from auditor.workers.dask_pool import DaskPool
 

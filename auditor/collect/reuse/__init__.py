@@ -8,7 +8,6 @@ never compared, so the entries remain valid in new clones and in other folders.
 
 from __future__ import annotations
 
-import functools
 import logging
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
@@ -85,8 +84,10 @@ class Reuse:
                 gathered.run(task, context)
                 continue
             prepared = gathered.prepare(task, context)
-            if not (own := parts.pop(id(task), None)):
-                self._find_unchanged(own := self._parts(task, prepared), prepared)
+            own = parts.pop(id(task), None)
+            if not own:
+                own = self._parts(task, prepared)
+                self._find_unchanged(own, prepared)
             self._add(task, own, prepared, gathered)
         for part in unread:
             if (entry := self._entry(part, context)) is not None:
@@ -117,7 +118,7 @@ class Reuse:
         return _Part(repository, work, self.entries.key(work))
 
     def _find_unchanged(self, parts: list[_Part], context: CollectContext) -> None:
-        """Give each part whose inputs are unchanged its entry."""
+        """Reuse the entries of the parts whose inputs are unchanged."""
         outcomes = Outcomes(context, self.folder).cached()
         ordered = sorted(parts, key=lambda part: part.repository)  # the parts of a repository share many inputs
         known = [(part, entry) for part in ordered if (entry := self.entries.find(part.key)) is not None]
@@ -187,13 +188,8 @@ class Reuse:
         return entry
 
 
-@functools.cache
-def _load(name: str) -> collectors.Collector:
-    return collectors.load(name)
-
-
 def _is_undivided(work: _Work) -> bool:
-    return bool(work.collector) and _load(work.collector).divide is None
+    return bool(work.collector) and collectors.load_once(work.collector).divide is None
 
 
 def _read_part(context: CollectContext, part: tuple[Folder, _Work]) -> Entry | None:
