@@ -10,7 +10,10 @@ from types import ModuleType
 
 NAMES = {
     "auditor.http": "auditor.readers.http",
-    "auditor.reports.wording": "auditor.reports.shared",
+    "auditor.reports.shared": "auditor.reports.common.shared",
+    "auditor.reports.view": "auditor.reports.common.view",
+    "auditor.reports.wording": "auditor.reports.common.shared",
+    "auditor.reports.words": "auditor.reports.common.words",
     "auditor.text": "auditor.readers.text",
     "auditor.evidence.reading": "auditor.evidence.context",
     "auditor.text.reading": "auditor.evidence.context",

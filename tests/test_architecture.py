@@ -168,7 +168,7 @@ def test_the_manual_names_every_command_format_and_collector():
     missing = [f"`auditor {command}`" for command in COMMANDS if not re.search(rf"`auditor {command}\b", text)]
     missing += [f"`{name}`" for name in (*formats(), *collectors.names()) if f"`{name}`" not in text]
     assert not missing, (
-        f"README.md and docs do not name {', '.join(missing)}; a module that only helps formats stands in HELPERS of their package"
+        f"README.md and docs do not name {', '.join(missing)}; a module that only helps formats belongs in auditor/reports/common"
     )
 
 

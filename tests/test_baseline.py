@@ -14,7 +14,7 @@ from auditor.evidence.context import RepositoryRoot
 from auditor.model.configuration import Known
 from auditor.policy.baseline import with_baseline
 from auditor.reports import json as json_format
-from auditor.reports.baseline import mark_existing
+from auditor.reports.common.baseline import mark_existing
 from auditor.reports.text import render as render_text
 from tests.checking.test_check import PAY, commit, edit, git, weaken
 from tests.reports import minimal

@@ -8,7 +8,8 @@ import pytest
 
 from auditor.evidence.consistency import inconsistencies
 from auditor.model.report import Report
-from auditor.reports import markdown, no_production, text
+from auditor.reports import markdown, text
+from auditor.reports.common import no_production
 from tests import auditing
 from tests.test_discover import tree
 from tests.test_production import REMOTE

@@ -25,7 +25,7 @@ import pytest
 from auditor.model import Report, Result
 from auditor.model.control import with_named_examples
 from auditor.policy.parameters import with_defaults
-from auditor.reports.words import split_code
+from auditor.reports.common.words import split_code
 from tests import auditing, real
 from tests.pasting import paste
 

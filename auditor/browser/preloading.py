@@ -23,7 +23,7 @@ MODULES = (
     "auditor.policy.engine.webassembly",
     "auditor.policy.missing_production",
     "auditor.policy.verdict",
-    "auditor.reports.baseline",
+    "auditor.reports.common.baseline",
     "auditor.reports.csv",
     "auditor.reports.html.pages",
     "auditor.reports.oscal",

@@ -15,7 +15,7 @@ from auditor.browser.reading import Reading
 from auditor.errors import AuditorError, BundleError
 from auditor.model.bundle import Check, Verification
 from auditor.policy.engine import BrowserLimitation
-from auditor.reports.words import one_line, plural
+from auditor.reports.common.words import one_line, plural
 from auditor.runs.bundle import signing, verifying
 from auditor.runs.bundle.archive import NOT_CHECKED_HERE, NotCheckedHere
 from auditor.runs.bundle.conclusion import state_verdict

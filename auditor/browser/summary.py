@@ -7,7 +7,7 @@ import hashlib
 from msgspec import Struct
 
 from auditor.model.bundle import Verification
-from auditor.reports.words import one_line
+from auditor.reports.common.words import one_line
 from auditor.runs.bundle.conclusion import NEVER_PROVEN, list_claims
 
 _CAVEATS = {

@@ -11,10 +11,10 @@ from msgspec import Struct
 
 from auditor.model.assessment import Assessment
 from auditor.model.register import Register
-from auditor.reports.register import summary, wording
-from auditor.reports.register import xlsx as register_sheets
-from auditor.reports.shared import escape_url
-from auditor.reports.words import escape_controls
+from auditor.reports.common.register import summary, wording
+from auditor.reports.common.register import xlsx as register_sheets
+from auditor.reports.common.shared import escape_url
+from auditor.reports.common.words import escape_controls
 from auditor.reports.xlsx import Cell, Link, Sheet
 from auditor.runs.assessment import columns, tables
 

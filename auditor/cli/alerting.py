@@ -56,7 +56,7 @@ class Alerts:
             self._first = describe_first_run(self.runs.store, configuration)
         if not self._delivery.is_wanted:
             return
-        from auditor.changes.notify.summary import AuditEvent, summarize
+        from auditor.api.notify.summary import AuditEvent, summarize
         from auditor.cli import run_events
 
         first = self._first
@@ -76,8 +76,8 @@ class Alerts:
 
     def _send_failure(self, error: BaseException) -> None:
         """Send the error before the store is accessed: the store may be the cause, and a scheduler waits only briefly."""
-        from auditor.changes import notify
-        from auditor.changes.notify.summary import AuditEvent, announce
+        from auditor.api import notify
+        from auditor.api.notify.summary import AuditEvent, announce
         from auditor.cli import delivering
 
         if not notify.is_configured():

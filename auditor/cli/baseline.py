@@ -16,7 +16,7 @@ from auditor.errors import UsageError
 from auditor.evidence.context import RepositoryRoot
 from auditor.model.configuration import Known
 from auditor.model.report import Report
-from auditor.reports.words import plural
+from auditor.reports.common.words import plural
 
 
 @click.command("baseline")

@@ -19,8 +19,8 @@ from auditor.model.readings import Reading
 from auditor.model.record import ORGANIZATION
 from auditor.model.register import Register
 from auditor.readers.text.durations import parse_duration
-from auditor.reports.register import FORMATS, render
-from auditor.reports.words import plural
+from auditor.reports.common.register import FORMATS, render
+from auditor.reports.common.words import plural
 from auditor.runs.register import build_register, intervals, load_readings, planning, register_settings
 
 DEFAULT_SINCE = "365d"

@@ -12,10 +12,10 @@ from msgspec.structs import replace
 
 from auditor import collect as pipeline
 from auditor import evidence as documents
-from auditor.changes.check import Evaluator
 from auditor.cli import common, output, publishing, running, workers
 from auditor.cli.reading import read_document, refuse_other
 from auditor.collect import baseline_evidence, cache
+from auditor.compare.check import Evaluator
 from auditor.config import Configuration
 from auditor.errors import EvidenceError, UsageError
 from auditor.model.evidence import Assumed, Evidence
@@ -65,7 +65,7 @@ def command(
     Compares the current files with the merge base, without a checkout. Configuration, waivers and policies are those of
     the merge base. The exit code is 1 for a new or worse finding, and 3 for a new unknown result.
     """
-    from auditor.changes import check
+    from auditor.compare import check
     from auditor.readers.git.commits import Commits
     from auditor.readers.text import memo
     from auditor.readers.text.files import Unreadable, git_root

@@ -18,7 +18,7 @@ from auditor.evidence.views import evidence_for_origin
 from auditor.model.evidence import KINDS, Evidence
 from auditor.readers.text import times
 from auditor.readers.text.decode import did_you_mean
-from auditor.reports.words import plural
+from auditor.reports.common.words import plural
 
 _URL_HINT = "Add `sources: {gocdnext: {url: https://HOST}}` to auditor.yaml, and use `--source gocdnext`."
 

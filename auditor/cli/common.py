@@ -284,7 +284,7 @@ def print_error(message: str, *hints: str) -> None:
 
 def _escape(message: str) -> str:
     """Return the message on one line, without control characters and commands for CI systems."""
-    from auditor.reports.words import escape_controls
+    from auditor.reports.common.words import escape_controls
 
     return escape_controls(
         "".join(character if character.isprintable() else " " if character.isspace() else "�" for character in message)

@@ -6,7 +6,7 @@ import contextlib
 
 from msgspec.structs import replace
 
-from auditor.changes import notify
+from auditor.api import notify
 from auditor.cli import common
 from auditor.errors import StoreError
 from auditor.model.notification import Notification

@@ -33,7 +33,7 @@ def command(old: Path, new: Path, store: str | None, formats: tuple[str, ...], e
 
     The exit code is 1 if NEW has a new or worse finding.
     """
-    from auditor.changes.compare import Changes, Sides, compare
+    from auditor.compare import Changes, Sides, compare
     from auditor.policy.former_subjects import current_ids
 
     targets = output.parse_targets(formats)

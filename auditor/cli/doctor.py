@@ -16,7 +16,7 @@ from auditor.cli import common, terminal
 from auditor.collect import settings
 from auditor.errors import AuditorError
 from auditor.readers.text import globs
-from auditor.reports.words import escape_controls, plural
+from auditor.reports.common.words import escape_controls, plural
 from auditor.version import full_version
 
 if TYPE_CHECKING:

@@ -66,7 +66,7 @@ def command(control: str, subject: str, waiver: bool, document: Path | None, sto
     if location is None and not (subject or waiver or demo or document):
         common.print_document([terminal.encode_for_stdout(_explain_control(control)).encode()])
         return 0
-    from auditor.reports.baseline import mark_existing
+    from auditor.reports.common.baseline import mark_existing
 
     identity = "" if location is not None else control
     report, identity, root = _read_report(document, store, identity) if document is not None else _audit(identity, demo)
@@ -82,7 +82,8 @@ def command(control: str, subject: str, waiver: bool, document: Path | None, sto
     if waiver:
         return _print_waivers(report, results)
 
-    from auditor.reports import services, text
+    from auditor.reports import text
+    from auditor.reports.common import services
 
     row = next((row for row in services.rows(report) if [row.result] == results), None) if location is None else None
     with terminal.console() as console:
@@ -96,7 +97,7 @@ def command(control: str, subject: str, waiver: bool, document: Path | None, sto
 def _list_services(document: Path | None, store: str | None, demo: bool) -> int:
     """Print the explanation of the control that counts people, and the number of each service."""
     from auditor.reports import text
-    from auditor.reports.baseline import mark_existing
+    from auditor.reports.common.baseline import mark_existing
 
     common.print_document([terminal.encode_for_stdout(_explain_control(PEOPLE_CONTROL) + "\n").encode()])
     report, _, _ = _audit(PEOPLE_CONTROL, demo) if document is None else _read_report(document, store, PEOPLE_CONTROL)
@@ -169,7 +170,7 @@ def _audit(control: str, demo: bool) -> tuple[Report, str, Path]:
 def _match_subject(results: list[Result], subject: str) -> list[Result]:
     """Return the results for a subject. If there are none, return those whose subject ends with the name, or else
     contains it."""
-    from auditor.reports.words import one_line
+    from auditor.reports.common.words import one_line
 
     name = one_line(subject)
     for fits in (str.__eq__, lambda subject, end: subject.endswith(f"/{end}"), str.endswith, str.__contains__):
@@ -200,8 +201,8 @@ def _parse_location(text: str) -> _Location | None:
 def _results_at(report: Report, requested: _Location, root: Path) -> list[Result]:
     """Return the results with a finding at a location, worst first. If there are none, print the locations of other
     findings in the file. Raises UsageError if the file has none."""
-    from auditor.reports import shared
-    from auditor.reports.words import one_line
+    from auditor.reports.common import shared
+    from auditor.reports.common.words import one_line
 
     files = _match_sources(report, requested.path, root)
     if not files:
@@ -242,8 +243,8 @@ def _match_sources(report: Report, path: str, root: Path) -> set[str]:
     """Return the IDs of the sources that a path can refer to. It can be written as in the report, relative to the
     current folder, or relative to its repository. If no source matches, return those whose path ends with it."""
     from auditor.readers.text.files import git_root
-    from auditor.reports import shared
-    from auditor.reports.words import one_line
+    from auditor.reports.common import shared
+    from auditor.reports.common.words import one_line
 
     names = {
         identity: {one_line(source.uri), shared.repository_path(report, source), source.page} - {""}
@@ -262,7 +263,7 @@ def _print_waivers(report: Report, results: list[Result]) -> int:
     """Print an entry for `waivers` in auditor.yaml for each failed resource. The placeholders count as missing, so that
     the waiver has no effect before it is completed."""
     from auditor.config.baseline import quote
-    from auditor.reports.words import KNOWN, STATUS_NAMES, one_line
+    from auditor.reports.common.words import KNOWN, STATUS_NAMES, one_line
 
     failed = dict.fromkeys((result.control, result.subject) for result in results if result.status in {"fail", KNOWN})
     if not failed:
@@ -297,9 +298,9 @@ def _print_waivers(report: Report, results: list[Result]) -> int:
 
 def _list_subjects(report: Report, control: str, subject: str, matching: list[Result]) -> int:
     """Print the resources of a control, worst first, as commands to copy. Returns the exit code."""
-    from auditor.reports import shared
+    from auditor.reports.common import shared
+    from auditor.reports.common.words import STATUS_NAMES, plural
     from auditor.reports.text.summary import command_for
-    from auditor.reports.words import STATUS_NAMES, plural
 
     results = matching or [result for result in report.results if result.control == control]
     if not results:

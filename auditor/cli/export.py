@@ -159,7 +159,7 @@ def command(
 
 def _report_bundle(target: str, run_count: int, change_count: int | None, *, is_signed: bool) -> None:
     """Print what a bundle contains, unless it was written to stdout. `change_count` is None without a register."""
-    from auditor.reports.words import plural
+    from auditor.reports.common.words import plural
 
     if target != "-":
         changes = f" and a register of {plural(change_count, 'change')}" if change_count is not None else ""
@@ -181,7 +181,7 @@ def _copy(file: BinaryIO, target: str) -> None:
 
 def _report_missing_runs(period: str | None, all_runs: list[Run], selected: list[Run], complete: list[Run]) -> None:
     """Print why the bundle lacks runs: there are none in the period, or their contents were pruned."""
-    from auditor.reports.words import plural
+    from auditor.reports.common.words import plural
 
     if not all_runs:
         common.print_note("There are no runs in the run store. To save one, run `auditor audit`.")

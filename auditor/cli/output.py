@@ -18,11 +18,11 @@ from auditor.cli.common import option, print_document, print_error, print_note, 
 from auditor.errors import AuditorError, NothingToUpload, UsageError
 from auditor.model.report import Report
 from auditor.readers.text.decode import did_you_mean
-from auditor.reports import first_steps
-from auditor.reports.baseline import mark_existing
-from auditor.reports.changes import headline, without_previous_run
-from auditor.reports.shared import summary_line
-from auditor.reports.shared_causes import merge_causes
+from auditor.reports.common import first_steps
+from auditor.reports.common.baseline import mark_existing
+from auditor.reports.common.changes import headline, without_previous_run
+from auditor.reports.common.shared import summary_line
+from auditor.reports.common.shared_causes import merge_causes
 
 WITHOUT_BASELINE = frozenset({"json", "sarif-github"})
 """Formats in which existing findings are failures. JSON is for programs. Code scanning would close the alerts of
@@ -51,9 +51,7 @@ def formats_help() -> str:
 def formats() -> list[str]:
     """Return the names of all formats: the modules of `auditor.reports`, with `-` for `_`."""
     return sorted(
-        info.name.replace("_", "-")
-        for info in pkgutil.iter_modules(reports.__path__)
-        if info.name not in reports.HELPERS
+        info.name.replace("_", "-") for info in pkgutil.iter_modules(reports.__path__) if info.name != "common"
     )
 
 

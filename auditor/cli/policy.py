@@ -29,7 +29,7 @@ def check() -> int:
     from auditor.cli.running import policy_folders
     from auditor.policy.check import findings, notes
     from auditor.policy.library import load
-    from auditor.reports.words import plural
+    from auditor.reports.common.words import plural
 
     folders = policy_folders()
     library = load(folders)

@@ -12,7 +12,7 @@ from auditor.errors import UsageError
 from auditor.model.report import Report
 
 if TYPE_CHECKING:
-    from auditor.changes.publish import Destination
+    from auditor.api.publish import Destination
 
 PLACES: tuple[Destination, ...] = ("github", "comment")
 
@@ -37,8 +37,8 @@ def publish(report: Report, places: Sequence[str], code: int) -> None:
     """Publish the report and print the outcome. A failure does not change the exit code."""
     if not places:
         return
-    from auditor.changes import publish as publishing
-    from auditor.reports.changes import without_previous_run
+    from auditor.api import publish as publishing
+    from auditor.reports.common.changes import without_previous_run
 
     selected = [place for place in PLACES if place in places]
     for sent in publishing.publish(without_previous_run(report), selected, code):

@@ -17,7 +17,7 @@ from auditor.model.record import ORGANIZATION
 from auditor.model.run import StoredReading
 from auditor.readers.http.response_store import ResponseStore, UsedResponse
 from auditor.readers.text.files import git_root
-from auditor.reports.words import shorten_list
+from auditor.reports.common.words import shorten_list
 from auditor.runs.register import has_register, load_readings
 from auditor.runs.register.storing import ReadingWriter, load_records
 from auditor.runs.store import Store

@@ -5,10 +5,10 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Iterator, Sequence
 
-from auditor.changes.compare import Sides, compare
-from auditor.changes.notify.causes import UNDETERMINED, Earlier
-from auditor.changes.notify.summary import AuditEvent
+from auditor.api.notify.causes import UNDETERMINED, Earlier
+from auditor.api.notify.summary import AuditEvent
 from auditor.cli.storing import Runs
+from auditor.compare import Sides, compare
 from auditor.errors import EvidenceError, StoreError
 from auditor.model.cause import RULE_KINDS, Cause
 from auditor.model.comparison import FAILING, Comparison
@@ -16,7 +16,7 @@ from auditor.model.control import Key
 from auditor.model.evidence import Evidence
 from auditor.model.notification import Notification
 from auditor.model.report import Report
-from auditor.reports.words import format_time, plural, shorten_list
+from auditor.reports.common.words import format_time, plural, shorten_list
 
 
 def find_events(runs: Runs, report: Report, evidence: Evidence, sent: Sequence[Notification]) -> Iterator[AuditEvent]:

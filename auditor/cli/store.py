@@ -46,7 +46,7 @@ def command() -> None:
 @as_json
 def listing(store: str | None, form: str) -> int:
     """List the runs, with the latest at the end."""
-    from auditor.reports.words import format_time, one_line, plural
+    from auditor.reports.common.words import format_time, one_line, plural
     from auditor.runs.provenance import describe_all
 
     opened = runs.open_store(store)
@@ -72,7 +72,7 @@ def listing(store: str | None, form: str) -> int:
 
 def _describe_register(store: Store) -> str:
     """Return the size and age of the register of changes, "" if there is none."""
-    from auditor.reports.words import plural
+    from auditor.reports.common.words import plural
     from auditor.runs.register.storing import load_records
 
     records = load_records(store)
@@ -132,7 +132,7 @@ def verify(store: str | None, form: str) -> int:
     The exit code is 1 if a file is missing or changed.
     """
     from auditor.reports import json
-    from auditor.reports.words import plural
+    from auditor.reports.common.words import plural
     from auditor.runs.register.verifying import add_readings
     from auditor.runs.store import verifying
 
@@ -191,7 +191,7 @@ def prune(store: str | None, keep: str | None, dry_run: bool) -> int:
     Runs are deleted by month. Their records stay, so that `auditor store list` still shows them. The register of
     changes is never deleted.
     """
-    from auditor.reports.words import plural
+    from auditor.reports.common.words import plural
     from auditor.runs.store import pruning
 
     written = keep or runs.settings(store).keep
@@ -277,7 +277,7 @@ def answers(run: str, folder: Path, store: str | None) -> int:
     `auditor audit --replay DIR`.
     """
     from auditor.readers.http.response_store import ResponseStore
-    from auditor.reports.words import plural
+    from auditor.reports.common.words import plural
 
     if not runs.is_run_name(run):
         raise UsageError(f"{run}: not a run", f"Use {runs.RUN_NAMES}.")

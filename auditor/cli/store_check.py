@@ -5,8 +5,8 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Iterator
 
-from auditor.changes import notify
-from auditor.changes.notify.summary import AuditEvent, announce
+from auditor.api import notify
+from auditor.api.notify.summary import AuditEvent, announce
 from auditor.cli import common, delivering
 from auditor.cli.first_run import absolute_location, find_similar_store
 from auditor.errors import AuditorError

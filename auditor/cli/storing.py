@@ -103,7 +103,7 @@ class Runs(Struct, frozen=True):
 
     def _compare_with(self, previous: Run, report: Report, evidence: Evidence, library: Library) -> Comparison:
         """Return the comparison with the previous run."""
-        from auditor.changes.compare import Changes, Sides, compare
+        from auditor.compare import Changes, Sides, compare
         from auditor.policy.former_subjects import current_ids
 
         old_evidence, old, self.divided[:] = self.store.documents_before(previous, evidence, report, self.divided)
@@ -169,7 +169,7 @@ class Runs(Struct, frozen=True):
 
     def _count_lost_results(self, report: Report) -> int:
         """Return the number of results of the previous run that are unknown or missing in this run."""
-        from auditor.changes.compare.removed_results import LOSSES, count_losses
+        from auditor.compare.removed_results import LOSSES, count_losses
 
         differences = report.comparison.differences if report.comparison is not None else []
         if self.last is None or not any(difference.change in LOSSES for difference in differences):

@@ -49,7 +49,7 @@ def console() -> Iterator[Console]:
 
 def encode_for_stdout(text: str) -> str:
     """Return the text with replacements for characters that the encoding of stdout does not support."""
-    from auditor.reports.words import encoding_for, replace_unencodable
+    from auditor.reports.common.words import encoding_for, replace_unencodable
 
     return replace_unencodable(text, encoding_for(sys.stdout.encoding or "utf-8"))
 

@@ -129,7 +129,7 @@ def _list_names(requested: str, candidates: list[str], kind: str, *, several: bo
     exit code."""
     from difflib import SequenceMatcher
 
-    from auditor.reports.words import plural
+    from auditor.reports.common.words import plural
 
     if not candidates:
         raise UsageError(

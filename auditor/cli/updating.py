@@ -14,7 +14,7 @@ from auditor.errors import AuditorError
 from auditor.model.readings import Interruption, Reading
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text import times
-from auditor.reports.words import plural
+from auditor.reports.common.words import plural
 from auditor.runs.register import has_register, intervals, load_readings, planning, register_settings
 from auditor.runs.register.facts import combine
 from auditor.runs.register.people import People

@@ -130,7 +130,7 @@ def _write_pages(folder: Path, pages: dict[str, bytes]) -> None:
 def _lines(verification: Verification) -> Iterator[str]:
     """Yield the verdict, the checks and the conclusion."""
     from auditor.cli.terminal import encode_for_stdout
-    from auditor.reports.words import one_line
+    from auditor.reports.common.words import one_line
     from auditor.runs.bundle.conclusion import state_verdict
 
     yield one_line(f"{verification.file}: {state_verdict(verification)}")
@@ -150,7 +150,7 @@ def _lines(verification: Verification) -> Iterator[str]:
 
 def _check(check: Check) -> Iterator[str]:
     """Yield the lines of a check: its message, details, and a hint."""
-    from auditor.reports.words import one_line
+    from auditor.reports.common.words import one_line
 
     texts = [check.said, *check.details, *([check.hint] if check.hint else [])]
     for number, text in enumerate(texts):

@@ -23,9 +23,9 @@ from msgspec.structs import replace
 
 from auditor.model.comparison import Comparison
 from auditor.model.report import Report, Result
-from auditor.reports import changes
-from auditor.reports.shared import describe_waiver, reasons, recorded_location, unevaluated_aspects, worst_first
-from auditor.reports.words import escape_line, one_line
+from auditor.reports.common import changes
+from auditor.reports.common.shared import describe_waiver, reasons, recorded_location, unevaluated_aspects, worst_first
+from auditor.reports.common.words import escape_line, one_line
 
 suffix = ".csv"
 

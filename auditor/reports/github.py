@@ -20,11 +20,19 @@ from msgspec.structs import replace
 
 from auditor.model.comparison import REGRESSIONS, Comparison
 from auditor.model.report import Report, Result
-from auditor.reports import no_production, view
-from auditor.reports.annotations import ORDER, Annotation, annotate
-from auditor.reports.fallback_locations import FileLocation, FileLocator
-from auditor.reports.shared import LEVELS, headline, severity, short_reasons, shorten, summary_line, worst_first
-from auditor.reports.words import STATUS_NAMES, escape_line, format_time, one_line, plural, sentences, shorten_list
+from auditor.reports.common import no_production, view
+from auditor.reports.common.annotations import ORDER, Annotation, annotate
+from auditor.reports.common.fallback_locations import FileLocation, FileLocator
+from auditor.reports.common.shared import LEVELS, headline, severity, short_reasons, shorten, summary_line, worst_first
+from auditor.reports.common.words import (
+    STATUS_NAMES,
+    escape_line,
+    format_time,
+    one_line,
+    plural,
+    sentences,
+    shorten_list,
+)
 
 suffix = ".txt"
 

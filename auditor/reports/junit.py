@@ -20,8 +20,8 @@ from html import escape
 from auditor.model.comparison import REGRESSIONS, Difference
 from auditor.model.control import family_order
 from auditor.model.report import Report, Result
-from auditor.reports import changes, view
-from auditor.reports.shared import (
+from auditor.reports.common import changes, view
+from auditor.reports.common.shared import (
     coverage,
     describe_waiver,
     fixes,
@@ -33,7 +33,7 @@ from auditor.reports.shared import (
     unevaluated_aspects,
     worst_first,
 )
-from auditor.reports.words import (
+from auditor.reports.common.words import (
     KNOWN,
     STATUS_NAMES,
     escape_controls,

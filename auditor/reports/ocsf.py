@@ -13,8 +13,16 @@ from typing import Any
 
 from auditor.model.control import Status
 from auditor.model.report import Report, Result
-from auditor.reports.shared import describe_waiver, fixes, headline, reasons, recorded_location, severity, worst_first
-from auditor.reports.words import KNOWN, escape_controls, escape_line, one_line, sentences
+from auditor.reports.common.shared import (
+    describe_waiver,
+    fixes,
+    headline,
+    reasons,
+    recorded_location,
+    severity,
+    worst_first,
+)
+from auditor.reports.common.words import KNOWN, escape_controls, escape_line, one_line, sentences
 
 suffix = ".jsonl"
 

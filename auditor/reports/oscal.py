@@ -20,8 +20,8 @@ from urllib.parse import quote
 from auditor.model.control import Aspect
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import Finding, Report, Result
-from auditor.reports import view
-from auditor.reports.shared import (
+from auditor.reports.common import view
+from auditor.reports.common.shared import (
     control_headline,
     coverage,
     describe_waiver,
@@ -33,7 +33,7 @@ from auditor.reports.shared import (
     waiver_of,
     worst_first,
 )
-from auditor.reports.words import KNOWN, encode_text, one_line, plural, sentences
+from auditor.reports.common.words import KNOWN, encode_text, one_line, plural, sentences
 
 suffix = ".oscal.json"
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from auditor.model.report import Report
-from auditor.reports.sarif_model import imported, results, run, serialize
+from auditor.reports.common.sarif_model import imported, results, run, serialize
 
 suffix = ".sarif"
 

@@ -9,7 +9,7 @@ An upload replaces the previous one of its category and closes the alerts that i
 from __future__ import annotations
 
 from auditor.model.report import Report
-from auditor.reports.sarif_model import preflight, results, run, serialize, upload_check
+from auditor.reports.common.sarif_model import preflight, results, run, serialize, upload_check
 
 suffix = ".sarif"
 

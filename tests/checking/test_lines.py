@@ -6,8 +6,8 @@ import re
 
 import pytest
 
-from auditor.changes.compare.edits import find_edits
 from auditor.cli import run
+from auditor.compare.edits import find_edits
 from tests import auditing
 from tests.repositories import git
 

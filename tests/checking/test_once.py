@@ -7,9 +7,9 @@ import shutil
 import pytest
 
 from auditor import collect as pipeline
-from auditor.changes.check import Evaluator
-from auditor.changes.check.renames import Moves
 from auditor.cli import run
+from auditor.compare.check import Evaluator
+from auditor.compare.check.renames import Moves
 from auditor.readers.text import files, memo
 from tests.checking.test_check import GATE, PAY, commit, edit, git
 

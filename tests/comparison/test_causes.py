@@ -7,10 +7,11 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from auditor.changes.compare import Changes, Sides, compare
 from auditor.cli import run
+from auditor.compare import Changes, Sides, compare
 from auditor.policy.baseline import with_baseline
-from auditor.reports import causes, html, markdown, text
+from auditor.reports import html, markdown, text
+from auditor.reports.common import causes
 from tests import answering, bench_organization
 from tests.auditing import FIXTURES, collect, judge, library
 from tests.repositories import git

@@ -3,7 +3,7 @@
 import msgspec
 import pytest
 
-from auditor.changes.compare import Changes, Sides, compare
+from auditor.compare import Changes, Sides, compare
 from auditor.model.facts.actions import Check
 from auditor.model.place import At
 from auditor.model.report import Finding, Reason

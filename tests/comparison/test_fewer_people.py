@@ -2,13 +2,14 @@
 
 import pytest
 
-from auditor.changes.compare import Changes, Sides, compare
-from auditor.changes.compare.edits import EditedFile, add_locations
-from auditor.changes.notify import wording
-from auditor.changes.notify.summary import summarize
+from auditor.api.notify import wording
+from auditor.api.notify.summary import summarize
+from auditor.compare import Changes, Sides, compare
+from auditor.compare.edits import EditedFile, add_locations
 from auditor.model.configuration import Known
 from auditor.policy.baseline import with_baseline
-from auditor.reports import annotations, html, markdown, text
+from auditor.reports import html, markdown, text
+from auditor.reports.common import annotations
 from tests import auditing, patching
 from tests.reports import minimal, people
 

@@ -3,7 +3,7 @@
 import msgspec
 import pytest
 
-from auditor.changes.compare import Changes, Sides, compare, renames
+from auditor.compare import Changes, Sides, compare, renames
 from tests.auditing import demo, judge
 
 DEPLOY, PIPELINE = "my-org/pay#prod/deploy-prod", "my-org/pay#prod"

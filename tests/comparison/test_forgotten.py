@@ -2,8 +2,8 @@
 
 import pytest
 
-from auditor.changes.compare import Sides, compare
-from auditor.changes.compare.removed_results import count_losses
+from auditor.compare import Sides, compare
+from auditor.compare.removed_results import count_losses
 from tests.history.keeping import gate
 from tests.reports import minimal
 

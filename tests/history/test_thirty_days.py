@@ -6,7 +6,7 @@ import shutil
 import pytest
 from msgspec.structs import replace
 
-from auditor.changes.compare import Changes, Sides, compare
+from auditor.compare import Changes, Sides, compare
 from auditor.model.history import IN_FORCE
 from auditor.policy import evaluation
 from auditor.reports import html

@@ -5,10 +5,10 @@ import time
 
 import pytest
 
-from auditor.changes.compare import Sides, compare
-from auditor.changes.notify import forms, posting, send
-from auditor.changes.notify.causes import Earlier
-from auditor.changes.notify.summary import summarize
+from auditor.api.notify import forms, posting, send
+from auditor.api.notify.causes import Earlier
+from auditor.api.notify.summary import summarize
+from auditor.compare import Sides, compare
 from auditor.model.cause import Cause, Commit
 from tests.github.wire import Answer
 from tests.notifying.receivers import SECRET, find_interpreted_text

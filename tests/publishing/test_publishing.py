@@ -8,7 +8,7 @@ import re
 
 import pytest
 
-from auditor.changes.publish import find_target, publish
+from auditor.api.publish import find_target, publish
 from auditor.errors import UsageError
 from auditor.readers.http import client
 from tests.github import compliant, history

@@ -6,7 +6,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from auditor.changes.compare import Sides, compare
+from auditor.compare import Sides, compare
 from auditor.model.comparison import Comparison, Difference, FactChange, SettingChange, Side
 from auditor.model.place import At
 from auditor.model.report import Reason, Report, Result

@@ -11,8 +11,8 @@ from xml.etree import ElementTree as ET
 import pytest
 from rich.console import Console
 
-from auditor.changes.compare import Sides, compare
 from auditor.cli.output import formats
+from auditor.compare import Sides, compare
 from auditor.errors import NothingToUpload
 from auditor.model.report import Reason
 from auditor.reports import csv, github, html, junit, markdown, sarif, sarif_github, text

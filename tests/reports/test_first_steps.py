@@ -9,7 +9,8 @@ import pytest
 from rich.console import Console
 
 from auditor.model.report import Report
-from auditor.reports import first_steps, html, markdown, text
+from auditor.reports import html, markdown, text
+from auditor.reports.common import first_steps
 from tests.reports import minimal
 from tests.reports.minimal import control, finding, result, source
 

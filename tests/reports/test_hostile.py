@@ -20,7 +20,7 @@ from openpyxl.utils.escape import unescape
 
 from auditor.cli.output import formats
 from auditor.reports import csv, github, junit, markdown, ocsf, sarif, sarif_github, text, xlsx
-from auditor.reports.words import encode_text, escape_controls, escape_line, escape_workflow_commands, one_line
+from auditor.reports.common.words import encode_text, escape_controls, escape_line, escape_workflow_commands, one_line
 from tests.reports import compared, hostile, schema
 
 REPORT = hostile.report()

@@ -14,7 +14,8 @@ import pytest
 
 from auditor.model.evidence import Unsupported
 from auditor.model.report import Finding, Reason
-from auditor.reports import html, view
+from auditor.reports import html
+from auditor.reports.common import view
 from auditor.reports.html import lazy_rows, matrix, pages, tables
 from tests.reports import minimal, sample
 

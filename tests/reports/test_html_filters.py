@@ -13,7 +13,8 @@ import pytest
 
 from auditor.model.control import SEVERITIES, STATUSES
 from auditor.model.report import Report, Result
-from auditor.reports import html, repeated, shared, view
+from auditor.reports import html
+from auditor.reports.common import repeated, shared, view
 from auditor.reports.html import lazy_rows
 from tests import regenerate
 from tests.reports import sample

@@ -5,7 +5,8 @@ import json
 import pytest
 
 from auditor.model.place import At
-from auditor.reports import html, markdown, sarif, sarif_github, shared, text
+from auditor.reports import html, markdown, sarif, sarif_github, text
+from auditor.reports.common import shared
 from tests.reports import minimal
 
 COMMIT = "3f2a9c1b7d10" + "0" * 28

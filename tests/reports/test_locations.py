@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from auditor.model.place import At
-from auditor.reports import shared
+from auditor.reports.common import shared
 from tests.reports import minimal
 
 DIGEST = "sha256:" + "a5" * 32

@@ -9,8 +9,8 @@ from auditor.cli import output
 from auditor.model.history import Irregular, Line, Past, Seen
 from auditor.model.report import KnownLine
 from auditor.reports import html, markdown, text
-from auditor.reports.baseline import mark_existing
-from auditor.reports.changes import without_previous_run
+from auditor.reports.common.baseline import mark_existing
+from auditor.reports.common.changes import without_previous_run
 from tests.reports import compared, minimal
 
 

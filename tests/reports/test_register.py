@@ -16,8 +16,8 @@ import pytest
 from auditor import schemas
 from auditor.model.readings import Contributor, Mismatch, Review
 from auditor.model.register import Contradiction, Register
-from auditor.reports.register import FORMATS, months, render, summary
-from auditor.reports.register.values import values_of
+from auditor.reports.common.register import FORMATS, months, render, summary
+from auditor.reports.common.register.values import values_of
 from tests.reports import hostile, registers
 from tests.reports.browsing import Page, browsers
 from tests.reports.registers import Outcome, branch, mixed, register, row

@@ -9,13 +9,14 @@ import click
 import pytest
 from msgspec.structs import replace
 
-from auditor.changes.compare import Sides, compare
 from auditor.cli import output
+from auditor.compare import Sides, compare
 from auditor.model.gap import Gap
 from auditor.model.report import Reason, Report, Result
-from auditor.reports import html, markdown, repeated, text
+from auditor.reports import html, markdown, text
+from auditor.reports.common import repeated
+from auditor.reports.common.words import KNOWN
 from auditor.reports.text import lines, summary
-from auditor.reports.words import KNOWN
 from tests.reports import minimal
 
 CONTROL = "duties.gate_quorum"

@@ -9,8 +9,8 @@ from auditor.errors import EvidenceError, NothingToUpload
 from auditor.model.place import At
 from auditor.model.report import Checkout, Reason
 from auditor.reports import sarif_github
-from auditor.reports.sarif_model import run as sarif_run
-from auditor.reports.sarif_model.rules import rules
+from auditor.reports.common.sarif_model import run as sarif_run
+from auditor.reports.common.sarif_model.rules import rules
 from tests.reports import minimal, schema
 
 

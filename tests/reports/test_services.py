@@ -6,7 +6,8 @@ import msgspec
 import pytest
 
 from auditor.errors import EvidenceError
-from auditor.reports import html, json, markdown, sarif, services, text
+from auditor.reports import html, json, markdown, sarif, text
+from auditor.reports.common import services
 from auditor.reports.text import lines
 from auditor.reports.text import services as text_services
 from tests.reports import minimal, people

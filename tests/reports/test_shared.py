@@ -6,7 +6,7 @@ import msgspec
 
 from auditor.model.place import At
 from auditor.model.report import Reason
-from auditor.reports import shared
+from auditor.reports.common import shared
 from tests.reports import sample
 
 

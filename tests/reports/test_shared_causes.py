@@ -8,7 +8,7 @@ import msgspec
 
 from auditor.cli import run
 from auditor.model.report import Report
-from auditor.reports.shared_causes import merge_causes
+from auditor.reports.common.shared_causes import merge_causes
 from tests import auditing
 from tests.test_discover import tree
 

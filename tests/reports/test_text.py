@@ -17,10 +17,11 @@ from rich.text import Text
 import auditor.reports.json as json_format
 from auditor.model.gap import Gap
 from auditor.model.report import Reason, Report
-from auditor.reports import shared, text
+from auditor.reports import text
+from auditor.reports.common import shared
+from auditor.reports.common.words import one_line, split_code
 from auditor.reports.text import lines
 from auditor.reports.text.summary import command_for
-from auditor.reports.words import one_line, split_code
 from tests.reports import minimal, sample
 
 GOLDEN = Path(__file__).with_name("sample.txt")

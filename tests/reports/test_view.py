@@ -7,7 +7,7 @@ import pytest
 
 from auditor.model.control import STATUSES
 from auditor.model.report import Report
-from auditor.reports import view
+from auditor.reports.common import view
 from tests.reports import catalogue, minimal, sample
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from hypothesis import given
 from hypothesis import strategies as st
 
-from auditor.reports import words
+from auditor.reports.common import words
 
 
 @given(st.text())

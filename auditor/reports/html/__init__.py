@@ -16,12 +16,10 @@ from markupsafe import Markup
 
 from auditor.model.report import Report
 from auditor.readers.text.images import shorten_digests
-from auditor.reports import changes, imported, no_production, services, shared, view
-from auditor.reports.html import comparison, history_chart, matrix, pages, repeated_rows, tables, templates
-from auditor.reports.html.lazy_rows import LazyLists
-from auditor.reports.register import months
-from auditor.reports.register.wording import ORIGIN_MEANINGS
-from auditor.reports.words import (
+from auditor.reports.common import changes, imported, no_production, services, shared, view
+from auditor.reports.common.register import months
+from auditor.reports.common.register.wording import ORIGIN_MEANINGS
+from auditor.reports.common.words import (
     ALL_STATUSES,
     ASPECT_NAMES,
     KNOWN,
@@ -36,6 +34,8 @@ from auditor.reports.words import (
     split_entries,
     tally,
 )
+from auditor.reports.html import comparison, history_chart, matrix, pages, repeated_rows, tables, templates
+from auditor.reports.html.lazy_rows import LazyLists
 
 suffix = ".html"
 BATCH = 100

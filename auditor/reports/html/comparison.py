@@ -9,9 +9,9 @@ import msgspec
 from auditor.model.comparison import REGRESSIONS, Comparison, Difference
 from auditor.model.record import Record
 from auditor.model.report import Report, Result
-from auditor.reports import causes, changes, shared
+from auditor.reports.common import causes, changes, shared
+from auditor.reports.common.words import plural, sentences
 from auditor.reports.html.pages import anchor
-from auditor.reports.words import plural, sentences
 
 MARKS = {
     "newly failing": "new", "worse": "worse", "newly unknown": "new unknown", "fails otherwise": "another reason",

@@ -13,9 +13,9 @@ from typing import Any
 
 from markupsafe import Markup
 
+from auditor.reports.common.services import Row
+from auditor.reports.common.words import one_line
 from auditor.reports.html.pages import ResultRow, subject
-from auditor.reports.services import Row
-from auditor.reports.words import one_line
 
 MOST_CHARACTERS = {"results": 2_300_000, "names": 1_000_000, "sources": 400_000, "services": 200_000}
 """Type of list -> maximum number of characters on the page that are not compressed."""

@@ -9,9 +9,9 @@ from collections.abc import Mapping
 from auditor.model.control import SEVERITIES, Status, worst_status
 from auditor.model.record import ORGANIZATION, Record
 from auditor.model.report import AskedControl, Report, Result
-from auditor.reports import shared, view
+from auditor.reports.common import shared, view
+from auditor.reports.common.words import one_line
 from auditor.reports.html.pages import LISTED_BY_NAME, anchor, container_index
-from auditor.reports.words import one_line
 
 COLUMNS = 12
 """Maximum number of containers that are columns. If there are more, they are rows."""

@@ -14,8 +14,8 @@ from auditor.model.control import SEVERITIES
 from auditor.model.place import At
 from auditor.model.record import ORGANIZATION, Record
 from auditor.model.report import Report, Result, WaiverLine
-from auditor.reports import first_steps, repeated, shared, view
-from auditor.reports.words import ALL_STATUSES, KNOWN, escape_controls, one_line, split_code
+from auditor.reports.common import first_steps, repeated, shared, view
+from auditor.reports.common.words import ALL_STATUSES, KNOWN, escape_controls, one_line, split_code
 
 MOST_ROWS = 10
 """Maximum number of results of a control that are all shown. If there are more, only the first `FIRST_ROWS` are shown;

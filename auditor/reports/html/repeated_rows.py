@@ -8,8 +8,8 @@ from typing import Generic, NamedTuple, TypeVar
 
 from auditor.model.gap import Gap
 from auditor.model.report import Report, Result
-from auditor.reports import repeated, services, shared
-from auditor.reports.words import plural
+from auditor.reports.common import repeated, services, shared
+from auditor.reports.common.words import plural
 
 T = TypeVar("T")
 

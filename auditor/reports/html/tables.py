@@ -8,7 +8,7 @@ from typing import Any
 from auditor.model.control import Status
 from auditor.model.record import Record
 from auditor.model.report import Report
-from auditor.reports import view
+from auditor.reports.common import view
 
 
 class Criterion(Record, frozen=True, kw_only=True):

@@ -9,7 +9,7 @@ from importlib.resources import files
 
 import jinja2
 
-from auditor.reports.words import escape_controls
+from auditor.reports.common.words import escape_controls
 
 
 def environment(package: str) -> jinja2.Environment:

@@ -8,8 +8,8 @@ from itertools import chain
 from rich.console import Console
 
 from auditor.model.report import Report, Result
-from auditor.reports import changes
-from auditor.reports.services import Row
+from auditor.reports.common import changes
+from auditor.reports.common.services import Row
 from auditor.reports.text import differences, finding, full, lines, services, summary
 
 suffix = ".txt"

@@ -12,10 +12,10 @@ from auditor.model.record import ORGANIZATION
 from auditor.model.report import Report, Result
 from auditor.readers.text.images import shorten_digests
 from auditor.readers.text.regex import compile_lazily
-from auditor.reports import view
+from auditor.reports.common import view
+from auditor.reports.common.words import one_line
 from auditor.reports.text.critical import control_label, count_controls
 from auditor.reports.text.lines import EMPTY, Line
-from auditor.reports.words import one_line
 
 _LOCATION = 24
 """Width of the column with locations."""

@@ -10,9 +10,9 @@ from rich.text import Text
 from auditor.model.report import Finding, Report, Result
 from auditor.readers.text.images import shorten_digests
 from auditor.readers.text.regex import compile_lazily
-from auditor.reports import shared, view
+from auditor.reports.common import shared, view
+from auditor.reports.common.words import SIGNS, one_line, plural, split_code
 from auditor.reports.text.lines import COLORS, EMPTY, Line, cut
-from auditor.reports.words import SIGNS, one_line, plural, split_code
 
 _SHORTEST = 45
 """Minimum width of a message that has its location on the same line."""

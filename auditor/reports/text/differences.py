@@ -10,10 +10,10 @@ from rich.text import Text
 
 from auditor.model.comparison import REGRESSIONS, SHOWN_WITH_FINDINGS, Comparison, Difference
 from auditor.model.report import Report, Result
-from auditor.reports import causes, changes, repeated, shared
+from auditor.reports.common import causes, changes, repeated, shared
+from auditor.reports.common.words import one_line, plural
 from auditor.reports.text import finding, services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
-from auditor.reports.words import one_line, plural
 
 MOST_RESULTS = 20
 """Maximum number of results of each type that are shown with all details. Of the others, only the resource is shown."""

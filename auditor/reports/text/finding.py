@@ -9,11 +9,9 @@ from rich.text import Text
 
 from auditor.model.control import Status
 from auditor.model.report import Finding, Report, Result
-from auditor.reports import shared, view
-from auditor.reports.services import proof
-from auditor.reports.text import services
-from auditor.reports.text.lines import COLORS, EMPTY, Line, cut, unbroken
-from auditor.reports.words import (
+from auditor.reports.common import shared, view
+from auditor.reports.common.services import proof
+from auditor.reports.common.words import (
     AFTER_NUMBER,
     ASPECT_NAMES,
     KNOWN,
@@ -24,6 +22,8 @@ from auditor.reports.words import (
     plural,
     split_code,
 )
+from auditor.reports.text import services
+from auditor.reports.text.lines import COLORS, EMPTY, Line, cut, unbroken
 
 ROWS = 3
 """Maximum number of rows for the line that a finding points to. Lines around it have one row."""

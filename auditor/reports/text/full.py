@@ -10,10 +10,10 @@ from rich.text import Text
 
 from auditor.model.control import SEVERITIES, Aspect, Status
 from auditor.model.report import Report, Result
-from auditor.reports import repeated, shared, view
+from auditor.reports.common import repeated, shared, view
+from auditor.reports.common.words import ASPECT_NAMES, KNOWN, one_line, plural, tally
 from auditor.reports.text import finding, heading, imported, services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
-from auditor.reports.words import ASPECT_NAMES, KNOWN, one_line, plural, tally
 
 
 def lines(report: Report, width: int, explain: str) -> Iterator[Line]:

@@ -9,10 +9,10 @@ from rich.text import Text
 
 from auditor.model.control import Status
 from auditor.model.report import Report
-from auditor.reports import no_production, view
+from auditor.reports.common import no_production, view
+from auditor.reports.common.words import AFTER_NUMBER, SIGNS, format_time, tally
 from auditor.reports.text.finding import status_label
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
-from auditor.reports.words import AFTER_NUMBER, SIGNS, format_time, tally
 
 TABLE_TITLE = "Control family (1 to 5: prerequisites)"
 

@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from rich.text import Text
 
 from auditor.model.report import Report
-from auditor.reports import imported
+from auditor.reports.common import imported
+from auditor.reports.common.words import one_line
 from auditor.reports.text.lines import EMPTY, Line
-from auditor.reports.words import one_line
 
 FEW = 5
 """Number of findings of each tool in the summary."""

@@ -10,7 +10,7 @@ from rich.cells import cell_len
 from rich.console import Console
 from rich.text import Text
 
-from auditor.reports.words import KNOWN, encoding_for, replace_unencodable
+from auditor.reports.common.words import KNOWN, encoding_for, replace_unencodable
 
 NARROWEST, WIDEST = 30, 140
 COLORS = {

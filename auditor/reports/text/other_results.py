@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from rich.text import Text
 
 from auditor.model.report import MissingProduction, Report, Result, needs_unconfigured_source
-from auditor.reports import first_steps, repeated, shared, view
+from auditor.reports.common import first_steps, repeated, shared, view
+from auditor.reports.common.words import one_line, plural
 from auditor.reports.text import heading
 from auditor.reports.text.lines import EMPTY, Line
-from auditor.reports.words import one_line, plural
 
 REASONS = 5
 """Maximum number of reasons for unknown results."""

@@ -10,10 +10,10 @@ from collections.abc import Iterator
 from rich.text import Text
 
 from auditor.model.report import Report, Result
-from auditor.reports import first_steps, view
+from auditor.reports.common import first_steps, view
+from auditor.reports.common.words import one_line
 from auditor.reports.text import by_location, critical, heading, imported, other_results, services
 from auditor.reports.text.lines import EMPTY, Line, lay_out, unbroken
-from auditor.reports.words import one_line
 
 LENGTH = 85
 """Maximum number of lines, without the overview of the services."""

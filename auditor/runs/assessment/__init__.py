@@ -77,7 +77,8 @@ def files(
         **tables.csv_files(assessment),
     }
     if last := next((run for run in reversed(runs) if run.number not in assessment.bare), None):
-        from auditor.reports import baseline, oscal
+        from auditor.reports import oscal
+        from auditor.reports.common import baseline
         from auditor.runs.assessment.details import load_report
 
         contents["oscal.json"] = oscal.render(baseline.mark_existing(load_report(store, last).report)).encode()

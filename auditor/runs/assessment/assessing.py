@@ -24,8 +24,8 @@ from auditor.model.report import AskedControl, Report
 from auditor.model.run import Run
 from auditor.policy.frameworks import frameworks
 from auditor.readers.text.times import parse_time
-from auditor.reports import view
-from auditor.reports.register import summary as register_summary
+from auditor.reports.common import view
+from auditor.reports.common.register import summary as register_summary
 from auditor.runs import provenance
 from auditor.runs.assessment import sampling
 from auditor.runs.assessment.causes import StoredCauses

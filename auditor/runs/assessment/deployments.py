@@ -13,7 +13,7 @@ from typing import NamedTuple
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.changes.compare.facts import rename_id
+from auditor.compare.facts import rename_id
 from auditor.model.assessment import Deployed, DeployedState, DeploymentEvent, Deviation, Event
 from auditor.model.evidence import Evidence
 from auditor.model.facts.deployments import Deployment
@@ -22,8 +22,8 @@ from auditor.model.record import ORGANIZATION, is_within
 from auditor.model.register import Register, Row
 from auditor.model.run import Run
 from auditor.policy.waivers import matches_any
-from auditor.reports.shared import web_url
-from auditor.reports.words import format_time, one_line
+from auditor.reports.common.shared import web_url
+from auditor.reports.common.words import format_time, one_line
 from auditor.runs.register import facts, intervals, load_readings
 from auditor.runs.register.intervals import Interval
 from auditor.runs.register.shipping import Listing

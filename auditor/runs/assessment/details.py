@@ -20,8 +20,8 @@ from auditor.model.place import At
 from auditor.model.report import Report, Result, WaiverLine
 from auditor.model.run import Run
 from auditor.policy import change_text, deployment_text
-from auditor.reports import shared
-from auditor.reports.words import one_line
+from auditor.reports.common import shared
+from auditor.reports.common.words import one_line
 from auditor.runs.assessment.mapping import with_current_mapping
 from auditor.runs.history.reading import StoredResult
 from auditor.runs.history.timeline import Timeline

@@ -17,9 +17,9 @@ from auditor.model.assessment import (
 from auditor.model.cause import Cause
 from auditor.model.history import Seen
 from auditor.readers.text.times import seconds_between
-from auditor.reports.causes import SHORT_HASH, changes_rules, describe
-from auditor.reports.shared import web_url
-from auditor.reports.words import format_time, one_line, plural, sentences, shorten_list
+from auditor.reports.common.causes import SHORT_HASH, changes_rules, describe
+from auditor.reports.common.shared import web_url
+from auditor.reports.common.words import format_time, one_line, plural, sentences, shorten_list
 
 CORRECTION_NAMES: dict[CorrectionKind, str] = {
     "corrected": "corrected",

@@ -10,7 +10,7 @@ from auditor.model.assessment import DEVIATING, OPEN, Correction, CorrectionKind
 from auditor.model.cause import Cause
 from auditor.model.control import SCHEDULE_CONTROL, Key
 from auditor.model.history import IN_FORCE, Seen
-from auditor.reports.causes import changes_rules
+from auditor.reports.common.causes import changes_rules
 from auditor.runs.assessment.causes import StoredCauses
 from auditor.runs.assessment.spans import Span
 

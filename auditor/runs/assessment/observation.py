@@ -13,7 +13,7 @@ from msgspec import Struct
 from auditor.model.assessment import Assessment, ControlEvidence
 from auditor.model.history import Days, State
 from auditor.model.run import RunOrigin
-from auditor.reports.words import format_time, one_line, plural, shorten_list
+from auditor.reports.common.words import format_time, one_line, plural, shorten_list
 from auditor.runs.register import intervals
 
 Reason = Literal[

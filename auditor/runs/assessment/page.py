@@ -14,11 +14,11 @@ from msgspec import Struct
 from auditor.model.assessment import AspectTest, Assessment, Item
 from auditor.model.control import Aspect
 from auditor.model.history import IN_FORCE, State
+from auditor.reports.common.register.wording import ORIGIN_MEANINGS
+from auditor.reports.common.shared import web_url
+from auditor.reports.common.words import ORIGIN_SIGNS, format_time, one_line, plural
 from auditor.reports.html import templates
 from auditor.reports.html.pages import mark_code
-from auditor.reports.register.wording import ORIGIN_MEANINGS
-from auditor.reports.shared import web_url
-from auditor.reports.words import ORIGIN_SIGNS, format_time, one_line, plural
 from auditor.runs.assessment import deviation_text, observation, tables, wording
 
 MAX_EVENTS = 25

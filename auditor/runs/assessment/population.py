@@ -9,7 +9,7 @@ from functools import partial
 import msgspec
 from msgspec import Struct
 
-from auditor.changes.compare.facts import rename_id
+from auditor.compare.facts import rename_id
 from auditor.model.assessment import (
     DEVIATING,
     OPEN,
@@ -26,8 +26,8 @@ from auditor.model.assessment import (
 from auditor.model.control import Aspect, Key
 from auditor.model.history import IN_FORCE
 from auditor.model.record import ORGANIZATION, is_within
-from auditor.reports.causes import changes_rules
-from auditor.reports.shared import WHOLE_CONTROL
+from auditor.reports.common.causes import changes_rules
+from auditor.reports.common.shared import WHOLE_CONTROL
 from auditor.runs.assessment import lapses
 from auditor.runs.assessment.causes import StoredCauses
 from auditor.runs.assessment.details import Detail

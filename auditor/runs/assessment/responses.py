@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from auditor.model.assessment import Assessment, Deviation, Item, Response
 from auditor.model.configuration import ManagementResponse
 from auditor.policy.waivers import matches_any
-from auditor.reports.words import one_line
+from auditor.reports.common.words import one_line
 from auditor.runs.anonymize import anonymize_subject
 from auditor.runs.assessment.period import Period
 

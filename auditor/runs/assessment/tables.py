@@ -16,7 +16,7 @@ from auditor.model.assessment import (
     UndeterminedPart,
 )
 from auditor.reports import csv, xlsx
-from auditor.reports.words import format_time, one_line
+from auditor.reports.common.words import format_time, one_line
 from auditor.runs.assessment import columns, deviation_text, observation, wording
 
 Row = Sequence[str | int]

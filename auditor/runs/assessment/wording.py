@@ -26,8 +26,8 @@ from auditor.model.assessment import (
 )
 from auditor.model.control import Aspect
 from auditor.model.history import IN_FORCE, Days, Irregular, Redefined, Seen, State
-from auditor.reports import causes
-from auditor.reports.words import format_time, one_line, plural, shorten_list
+from auditor.reports.common import causes
+from auditor.reports.common.words import format_time, one_line, plural, shorten_list
 from auditor.runs.assessment import observation
 from auditor.runs.history.wording import describe_change, describe_problem, format_run
 

@@ -27,7 +27,7 @@ from auditor.model.bundle import Check
 from auditor.model.run import ResponseReference, Run, Tree
 from auditor.policy.engine.run import Runs
 from auditor.readers.http.response_store import ResponseStore
-from auditor.reports.words import plural
+from auditor.reports.common.words import plural
 from auditor.runs.bundle import parallel, reevaluate
 from auditor.runs.bundle.archive import MAX_FILE, MAX_FILES, NOT_CHECKED_HERE, InvalidBundle
 from auditor.runs.bundle.replay import ANSWERS, EVIDENCE, FILES, ReplayResult, servers

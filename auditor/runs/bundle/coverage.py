@@ -14,7 +14,7 @@ from auditor.model.bundle import Check
 from auditor.model.run import Run
 from auditor.readers.text.durations import count_overdue
 from auditor.readers.text.times import parse_time, seconds_between
-from auditor.reports.words import plural
+from auditor.reports.common.words import plural
 from auditor.runs.assessment.period import Period
 from auditor.runs.bundle.inputs import describe_record
 from auditor.runs.bundle.reevaluate import shorten_list

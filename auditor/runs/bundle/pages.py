@@ -9,7 +9,7 @@ from auditor import __version__, package_data
 from auditor.model.bundle import Check, ExportInputs
 from auditor.model.register import Register
 from auditor.model.run import Run
-from auditor.reports.words import plural
+from auditor.reports.common.words import plural
 from auditor.runs.assessment.pseudonyms import ORIGINALS
 from auditor.runs.bundle import CLOSING, INPUTS, STORE, deriving, outcomes, register, workbook
 from auditor.runs.bundle.archive import NAME, BundleArchive, InvalidBundle

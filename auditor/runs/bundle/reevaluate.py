@@ -27,7 +27,7 @@ from auditor.policy import evaluation
 from auditor.policy import library as policies
 from auditor.policy.library import MAX_MODULE_BYTES, MAX_MODULES, Library
 from auditor.reports import json
-from auditor.reports.words import plural
+from auditor.reports.common.words import plural
 from auditor.runs.bundle import parallel
 from auditor.runs.bundle.archive import MAX_FILE, InvalidBundle
 from auditor.runs.store import Store

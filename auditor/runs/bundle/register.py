@@ -15,9 +15,9 @@ from auditor.model.bundle import Check, ExportInputs, Manifest, RegisterInputs
 from auditor.model.readings import Reading
 from auditor.model.register import Register, RegisterSettings, Row
 from auditor.model.run import StoredReading
-from auditor.reports import register as formats
+from auditor.reports.common import register as formats
+from auditor.reports.common.words import plural
 from auditor.reports.json import encode_value
-from auditor.reports.words import plural
 from auditor.runs.assessment.period import Period
 from auditor.runs.bundle import STORE
 from auditor.runs.bundle.archive import MAX_FILE, BundleArchive, InvalidBundle

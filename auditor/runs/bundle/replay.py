@@ -23,9 +23,9 @@ from msgspec.structs import replace
 
 from auditor import collectors, config
 from auditor import evidence as documents
-from auditor.changes.compare.facts import Changes
 from auditor.collect import resolve, steps
 from auditor.collect.runner import EvidenceBuilder, create_tasks
+from auditor.compare.facts import Changes
 from auditor.errors import AuditorError
 from auditor.evidence.compressed import encode
 from auditor.evidence.context import CollectContext

@@ -21,7 +21,7 @@ from auditor.errors import BundleError, StoreError
 from auditor.model.bundle import BUNDLE_VERSION, Check, ExportInputs, Manifest, Verification
 from auditor.model.register import Register
 from auditor.model.run import Run
-from auditor.reports.words import plural
+from auditor.reports.common.words import plural
 from auditor.runs.assessment.period import Period
 from auditor.runs.bundle import (
     CLOSING,

@@ -12,7 +12,7 @@ from itertools import groupby
 import msgspec
 from msgspec import Struct
 
-from auditor.changes.compare.facts import rename_id
+from auditor.compare.facts import rename_id
 from auditor.errors import StoreError
 from auditor.evidence.chunks import hash_content, hash_gap
 from auditor.model.control import Aspect, Key, Severity, Status

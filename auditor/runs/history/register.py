@@ -7,7 +7,7 @@ from msgspec.structs import replace
 from auditor.model.history import History, Past, RegisterMonth
 from auditor.model.register import RegisterSettings
 from auditor.model.report import Report
-from auditor.reports.register.months import count_months
+from auditor.reports.common.register.months import count_months
 from auditor.runs.register import build_register, load_readings
 from auditor.runs.store import Store
 

@@ -9,12 +9,12 @@ from rich.text import Text
 
 from auditor.model.control import SCHEDULE_CONTROL, SEVERITIES
 from auditor.model.history import IN_FORCE, ControlHistory, History, News, Seen
-from auditor.reports import changes
-from auditor.reports.causes import changes_rules
-from auditor.reports.register import months
-from auditor.reports.register.wording import ORIGIN_MEANINGS
+from auditor.reports.common import changes
+from auditor.reports.common.causes import changes_rules
+from auditor.reports.common.register import months
+from auditor.reports.common.register.wording import ORIGIN_MEANINGS
+from auditor.reports.common.words import ORIGIN_SIGNS, one_line, plural
 from auditor.reports.text.lines import EMPTY, Line
-from auditor.reports.words import ORIGIN_SIGNS, one_line, plural
 from auditor.runs.history import sparkline
 from auditor.runs.history.days import SEVERITY_ORDER
 from auditor.runs.history.wording import (

@@ -10,8 +10,8 @@ from typing import Any
 import msgspec
 from msgspec import Struct
 
-from auditor.changes.compare.facts import rename_id
-from auditor.changes.compare.policy_logic import has_same_logic
+from auditor.compare.facts import rename_id
+from auditor.compare.policy_logic import has_same_logic
 from auditor.model.control import Key, worst_status
 from auditor.model.history import Redefined, Seen, State
 from auditor.model.record import ORGANIZATION

@@ -9,8 +9,8 @@ from msgspec.structs import replace
 
 from auditor.model.cause import Cause
 from auditor.model.history import History, Irregular, Redefined, RunCause, Seen
-from auditor.reports import causes
-from auditor.reports.words import one_line, plural
+from auditor.reports.common import causes
+from auditor.reports.common.words import one_line, plural
 
 _CAUSE_KINDS = {
     "parameter": {"parameter", "policy"},

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from auditor.model.readings import ChangeRecord, Contributor, Review
 from auditor.model.register import Origin, TestResult
-from auditor.reports.words import format_time
+from auditor.reports.common.words import format_time
 from auditor.runs.register.facts import Change
 from auditor.runs.register.people import People
 from auditor.runs.register.words import explain, join_names, unknown

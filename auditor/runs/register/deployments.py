@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from auditor.model.readings import ChangeRecord, DeploymentApprover, DeploymentRecord
 from auditor.model.register import RowDeployment, TestResult, TestStatus
-from auditor.reports.words import format_time, plural
+from auditor.reports.common.words import format_time, plural
 from auditor.runs.register.facts import Deployment
 from auditor.runs.register.people import People
 from auditor.runs.register.shipping import MAX_UNCERTAIN, Listing, Route

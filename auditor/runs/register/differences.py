@@ -13,7 +13,7 @@ from auditor.model.readings import (
     DeploymentRecord,
     ReleaseRecord,
 )
-from auditor.reports.words import format_time
+from auditor.reports.common.words import format_time
 from auditor.runs.register.people import People
 from auditor.runs.register.words import join_names
 

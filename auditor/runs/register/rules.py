@@ -9,7 +9,7 @@ from typing import NamedTuple
 from auditor.model.readings import BypassRecord, RequiredCheck, Rule, RuleVersion, Unread
 from auditor.model.register import Origin, TestResult
 from auditor.readers.text.times import seconds_between
-from auditor.reports.words import format_time, plural
+from auditor.reports.common.words import format_time, plural
 from auditor.runs.register.facts import OBSERVED_WITHIN, Branch, Seen
 from auditor.runs.register.words import explain, join_code, unknown
 

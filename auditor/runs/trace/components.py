@@ -12,7 +12,7 @@ from auditor.model.evidence import Evidence
 from auditor.model.facts.images import Image
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.oci.strict_json import InvalidContent, decode_base64, get_list, get_text, get_value, parse_object
-from auditor.reports.words import plural
+from auditor.reports.common.words import plural
 from auditor.runs.trace.image_page import REGISTRY_HINT
 from auditor.runs.trace.images import short_name
 from auditor.runs.trace.page import Page, Section, Statement

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from html import escape
 
-from auditor.reports.shared import escape_url
-from auditor.reports.words import SIGNS, STATUS_NAMES, format_time, one_line
+from auditor.reports.common.shared import escape_url
+from auditor.reports.common.words import SIGNS, STATUS_NAMES, format_time, one_line
 from auditor.runs.trace.page import Page, Statement
 
 _STYLE = """

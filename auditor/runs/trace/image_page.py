@@ -19,7 +19,7 @@ from auditor.model.place import At
 from auditor.model.record import is_within
 from auditor.policy import change_text
 from auditor.readers.text.images import split
-from auditor.reports.words import plural
+from auditor.reports.common.words import plural
 from auditor.runs.trace.deployments import describe_deployments
 from auditor.runs.trace.gocdnext import describe_gocdnext_deployments
 from auditor.runs.trace.images import PROVENANCE_HINT, short_name

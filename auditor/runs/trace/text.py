@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from rich.text import Text
 
+from auditor.reports.common.words import SIGNS, format_time, one_line
 from auditor.reports.text.lines import COLORS, EMPTY, Line
-from auditor.reports.words import SIGNS, format_time, one_line
 from auditor.runs.trace.page import Page, Statement
 
 _INDENT = 2

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from auditor.model.control import STATUSES
-from auditor.reports.sarif_model.identity import AUDITOR_KEY, GITHUB_KEY, fingerprints
+from auditor.reports.common.sarif_model.identity import AUDITOR_KEY, GITHUB_KEY, fingerprints
 from tests.reports import minimal
 
 ONE = minimal.result("digests.plugins_pinned", "fail", findings=[minimal.finding(line=7)])

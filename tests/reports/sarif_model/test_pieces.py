@@ -1,7 +1,7 @@
 import pytest
 
 from auditor.reports import sarif
-from auditor.reports.sarif_model import results, run, serialize
+from auditor.reports.common.sarif_model import results, run, serialize
 from tests.reports import minimal, sample
 
 EMPTY = {"controls": {}, "sources": {}, "gaps": [], "waivers": []}

@@ -8,7 +8,7 @@ import pytest
 
 from auditor.errors import EvidenceError
 from auditor.reports import sarif_github
-from auditor.reports.sarif_model import preflight
+from auditor.reports.common.sarif_model import preflight
 from tests.reports import minimal
 
 GOOD = json.loads(sarif_github.render(minimal.complete()))

@@ -10,7 +10,7 @@ import pytest
 from auditor.model.gap import contains_kind
 from auditor.policy import assemble
 from auditor.policy.parameters import resolve
-from auditor.reports.sarif_model import upload_check
+from auditor.reports.common.sarif_model import upload_check
 from tests import auditing
 from tests.test_laws import losses, named_kinds
 

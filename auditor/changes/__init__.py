@@ -1,1 +1,0 @@
-"""Compare audits, and report regressions."""

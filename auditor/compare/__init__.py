@@ -1,0 +1,347 @@
+"""Compare two reports: which results changed, and why.
+
+Results are matched by control, aspect and resource. If a file was renamed, its results are matched by their new names.
+The same applies to the pipelines of a workflow whose events changed.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from contextlib import closing
+from functools import cached_property
+from pathlib import Path
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor.compare.causes import Audits, Case, FindPath, find_causes
+from auditor.compare.causes.checkouts import Checkouts
+from auditor.compare.causes.context import Policies
+from auditor.compare.facts import Changes, rename_id
+from auditor.compare.fewer_people import find_fewer_people
+from auditor.compare.removed_results import ExplainSource, RemovedResults
+from auditor.compare.still_unknown import REASON, may_have_changed
+from auditor.model.comparison import CHANGES, FAILING, REGRESSIONS, Change, Comparison, Difference, Side
+from auditor.model.control import SEVERITIES, Aspect, Key, Status, worst_status
+from auditor.model.pipeline_ids import rename_in_message
+from auditor.model.record import prefixes
+from auditor.model.report import Finding, Report, Result, needs_unconfigured_source
+from auditor.policy import waivers
+from auditor.policy.finding_changes import changed_findings, compare_failures
+from auditor.policy.selection import matches_any
+
+__all__ = ["Changes", "Sides", "compare", "exit_code"]
+
+_UNDETERMINED = frozenset({"unknown", "error"})
+
+
+class Sides(Struct, frozen=True, dict=True):
+    """The two reports to compare."""
+
+    old: Report
+    new: Report
+    name: str
+    """Name of the older report, for messages."""
+    renamed: Mapping[str, str] = {}
+    """Beginning of a former ID -> its new name."""
+    changes: Changes | None = None
+    """Facts that changed. None if only the reports are available."""
+    explain_source: ExplainSource | None = None
+    """Returns why a source is no longer evaluated although it still exists. None if the files are not available."""
+    policies: Policies | None = None
+    """Older and newer policies. None if they are not available."""
+    root: Path | None = None
+    """Folder of `auditor.yaml`, to find commits and moved sources. None if it is not available."""
+    current: bool = False
+    """Whether the newer report was just created from `root`."""
+    find_path: FindPath | None = None
+    """Returns the new path of a moved file or folder. None to search for it in `root`."""
+
+    @cached_property
+    def earlier_waivers(self) -> set[str]:
+        """Names of the waivers in the older report."""
+        return {waivers.name(waiver) for waiver in self.old.waivers}
+
+    @cached_property
+    def removed_results(self) -> RemovedResults:
+        """Explains results that no longer exist."""
+        return RemovedResults(self.old, self.new, self.changes, self.explain_source)
+
+    @cached_property
+    def earlier_statuses(self) -> dict[tuple[str, Aspect], set[Status]]:
+        """Statuses of each control in the older report."""
+        statuses: dict[tuple[str, Aspect], set[Status]] = {}
+        for result in self.old.results:
+            statuses.setdefault((result.control, result.aspect), set()).add(result.status)
+        return statuses
+
+
+def compare(sides: Sides) -> Comparison:
+    """Return how the newer report differs from the older one."""
+    old, new = sides.old, sides.new
+    renamed = {**sides.renamed, **(sides.changes.renamed if sides.changes is not None else {})}
+    before, after = _results_to_compare(old, new, renamed)
+    _match_renamed(before, after, old, new, sides.changes)
+    if sides.changes is not None:
+        before |= _find_repeated_findings(before, after, sides.changes)
+    differences: list[Difference] = []
+    unchanged: Counter[str] = Counter()
+    dropped = _dropped_controls(old, new)
+    for key in sorted(before.keys() | after.keys()):
+        was, now = before.get(key), after.get(key)
+        if key[:2] in dropped:
+            if was is not None and sides.explain_source is not None:
+                differences += _dropped_result(key, was, sides)
+            continue
+        difference = _compare_results(key, was, now, sides)
+        if difference is not None:
+            differences.append(difference)
+        elif was is not None and now is not None and now.status in {"fail", "unknown", "error"}:
+            unchanged[now.status] += 1
+    explained = {(difference.control, difference.aspect) for difference in differences}
+    for (control, aspect), reason in dropped.items():
+        if (control, aspect) in explained:
+            continue
+        status = worst_status(sides.earlier_statuses.get((control, aspect), ()))
+        differences.append(
+            Difference(
+                control=control, aspect=aspect, subject="*", change="newly not assessed", before=status, why=reason
+            )
+        )
+    controls = old.controls | new.controls
+    differences.sort(
+        key=lambda difference: (
+            CHANGES.index(difference.change),
+            -SEVERITIES.index(controls[difference.control].severity),
+            difference.control,
+            difference.aspect,
+            difference.subject,
+        )
+    )
+    unlisted = {key for key in after if key not in before} - {difference.key for difference in differences}
+    added = [number for number, result in enumerate(new.results) if result.key in unlisted] if unlisted else []
+    side = Side(name=sides.name, as_of=old.as_of, evidence_sha256=old.evidence_sha256)
+    code = exit_code(differences, new)
+    cases = [Case(difference, before.get(difference.key), after.get(difference.key)) for difference in differences]
+    with closing(Checkouts(sides.root, old, new, current=sides.current)) as checkouts:
+        audits = Audits(old, new, renamed, sides.changes, sides.policies, checkouts)
+        causes, differences = find_causes(audits, cases, sides.find_path)
+    return Comparison(
+        old=side,
+        differences=differences,
+        causes=causes,
+        fewer_people=find_fewer_people(old, new, renamed, differences),
+        unchanged=dict(unchanged),
+        added=added,
+        exit_code=code,
+    )
+
+
+def _results_to_compare(
+    old: Report, new: Report, renamed: Mapping[str, str]
+) -> tuple[dict[Key, Result], dict[Key, Result]]:
+    """Return the results of both reports by their current keys, without the passed results that the reports share.
+    These are nearly all."""
+    shared = set(map(id, old.results)).intersection([id(r) for r in new.results if r.status == "pass"])
+    if renamed:  # keep the results that lose or gain an earlier result
+        subjects = {r.subject for r in old.results}
+        moved = {
+            name for old_id in subjects if (new_id := rename_id(old_id, renamed)) != old_id for name in (old_id, new_id)
+        }
+        shared -= {id(r) for r in old.results if r.subject in moved}
+    before = {(r.control, r.aspect, rename_id(r.subject, renamed)): r for r in old.results if id(r) not in shared}
+    return before, {r.key: r for r in new.results if id(r) not in shared}
+
+
+def exit_code(differences: Iterable[Difference], report: Report) -> int:
+    """Return 1 if a finding is new or worse, 3 if a result is newly unknown or missing, else 0.
+
+    Only enforced controls with at least the severity `fail_on` count. Unknown results do not count if `allow_unknown`
+    accepts them, or if they only need a source that is not configured.
+    """
+    unconfigured = {result.key for result in report.results if needs_unconfigured_source(result, report.gaps)}
+    lowest_severity = SEVERITIES.index(report.fail_on)
+    changes = {
+        difference.change
+        for difference in differences
+        if difference.control in report.controls
+        and report.controls[difference.control].enforced
+        and SEVERITIES.index(report.controls[difference.control].severity) >= lowest_severity
+        and not (difference.after == "unknown" and matches_any(difference.control, report.allow_unknown))
+        and difference.key not in unconfigured
+    }
+    return 1 if changes & FAILING else 3 if changes & REGRESSIONS else 0
+
+
+def _match_renamed(
+    before: dict[Key, Result], after: dict[Key, Result], old: Report, new: Report, changes: Changes | None
+) -> None:
+    """Match results whose resource has a new name.
+
+    Two results match if they have the same findings at the same lines, or are unknown because of the same gaps. If the
+    facts are available, a result also matches the fact that replaces its resource.
+    """
+    removed: dict[object, list[Key]] = {}
+    for key, result in before.items():
+        if key not in after and (text := _cause(result, old)):
+            removed.setdefault((key[:2], result.status, text), []).append(key)
+    for key, result in list(after.items()):
+        if key in before or not (text := _cause(result, new)):
+            continue
+        names = removed.get((key[:2], result.status, text))
+        if names:
+            before[key] = before.pop(names.pop(0))
+    if changes is None or before.keys() <= after.keys() or after.keys() <= before.keys():
+        return
+    for key in [key for key in before if key not in after]:
+        new_key = (key[0], key[1], changes.successor_id(before[key].subject))
+        if new_key in after and new_key not in before and {before[key].status, after[new_key].status} != {"fail"}:
+            before[new_key] = before.pop(key)
+
+
+def _find_repeated_findings(before: dict[Key, Result], after: dict[Key, Result], changes: Changes) -> dict[Key, Result]:
+    """Return the earlier result for each failed result of an added pipeline that only repeats it: the same job had the
+    same findings at the same lines for another event."""
+    return {
+        key: earlier
+        for key, result in after.items()
+        if result.status == "fail" and key not in before
+        for sibling in changes.sibling_ids(result.subject)
+        if (earlier := before.get((key[0], key[1], sibling))) is not None
+        and earlier.status == "fail"
+        and _quoted_findings(_with_pipeline_of(result.subject, earlier)) == _quoted_findings(result)
+    }
+
+
+def _with_pipeline_of(subject: str, result: Result) -> Result:
+    """Return an earlier result whose messages name the pipeline of another resource."""
+    if subject == result.subject:
+        return result
+    findings = [
+        replace(finding, message=rename_in_message(finding.message, result.subject, subject))
+        for finding in result.findings
+    ]
+    return replace(result, findings=findings)
+
+
+def _with_new_name(was: Result, now: Result | None, renamed: Mapping[str, str]) -> Result:
+    """Return an earlier result with the messages of the newer one, if they differ only in a name that changed."""
+    former = next((prefix for prefix in prefixes(was.subject) if prefix in renamed), None) if renamed else None
+    if former is None or now is None:
+        return was
+    messages = {finding.message for finding in now.findings}
+    findings = [
+        replace(finding, message=message)
+        if (message := finding.message.replace(former, renamed[former])) in messages
+        else finding
+        for finding in was.findings
+    ]
+    return replace(was, findings=findings)
+
+
+def _quoted_findings(result: Result) -> tuple[tuple[str, ...], ...]:
+    """Return the message and source line of each finding."""
+    return tuple(sorted((finding.message, _quoted_line(finding)) for finding in result.findings))
+
+
+def _cause(result: Result, report: Report) -> tuple[tuple[str, ...], ...]:
+    """Return the findings of a failed result or the gaps of an unknown result. Empty for other results."""
+    if result.status == "fail":
+        return _quoted_findings(result)
+    if result.status != "unknown" or any(reason.gap is None for reason in result.reasons):
+        return ()
+    gaps = (report.gaps[reason.gap] for reason in result.reasons if reason.gap is not None)
+    return tuple(sorted((gap.kind, gap.path, gap.reason) for gap in gaps))
+
+
+def _quoted_line(finding: Finding) -> str:
+    """Return the source line of a finding."""
+    number = finding.at.line - finding.excerpt_start
+    return finding.excerpt[number].strip() if finding.at.line and 0 <= number < len(finding.excerpt) else ""
+
+
+def _dropped_controls(old: Report, new: Report) -> dict[tuple[str, Aspect], str]:
+    """Return the controls that are no longer evaluated, with the reason."""
+    return {
+        (name, aspect): new.controls[name].reason.get(aspect, "")
+        if name in new.controls
+        else "the control no longer exists"
+        for name, control in old.controls.items()
+        for aspect in control.assessed
+        if name not in new.controls or aspect not in new.controls[name].assessed
+    }
+
+
+def _dropped_result(key: Key, was: Result, sides: Sides) -> list[Difference]:
+    """Return a difference if the control is no longer evaluated, but the resource of this result still exists."""
+    change, reason = sides.removed_results.explain(was)
+    if change != "no longer judged":
+        return []
+    control, aspect, subject = key
+    return [Difference(control=control, aspect=aspect, subject=subject, change=change, before=was.status, why=reason)]
+
+
+def _compare_results(key: Key, was: Result | None, now: Result | None, sides: Sides) -> Difference | None:
+    """Return the difference between two results. None if they are the same."""
+    if was and now and was.status == now.status == "pass" and now.waiver is None:
+        return None  # nearly all results
+    earlier = was and _with_new_name(_with_pipeline_of(key[2], was), now, sides.renamed)
+    new_findings, new_messages = changed_findings(earlier, now)
+    change, reason = _classify(was, now, new_findings, new_messages, sides)
+    if change is None and may_have_changed(now, sides.new, sides.changes):
+        change, reason = "newly unknown", REASON
+    if change is None:
+        return None
+    control, aspect, subject = key
+    latest = was if now is None else now
+    control_info = (sides.new if control in sides.new.controls else sides.old).controls[control]
+    changes = None if control_info.of_the_audit else sides.changes  # such a control evaluates the runs, not the files
+    facts = changes.relevant_changes(control_info, latest) if changes is not None and latest is not None else []
+    return Difference(
+        control=control,
+        aspect=aspect,
+        subject=subject,
+        change=change,
+        before=was.status if was else None,
+        after=now.status if now else None,
+        formerly=was.subject if was is not None and was.subject != subject else "",
+        found=new_findings,
+        said=new_messages,
+        why=reason,
+        facts=facts,
+    )
+
+
+def _was_never_known(now: Result, sides: Sides) -> bool:
+    """Return whether the older report has no known result for this control. A new unknown result is then no
+    regression."""
+    statuses = sides.earlier_statuses.get((now.control, now.aspect), set())
+    return bool(statuses - {"not_applicable"}) and statuses <= {*_UNDETERMINED, "not_applicable"}
+
+
+def _classify(
+    was: Result | None, now: Result | None, new_findings: list[int], new_messages: list[str], sides: Sides
+) -> tuple[Change | None, str]:
+    """Return the type of change, None if there is none, and its reason."""
+    before, after = (was.status if was else None), (now.status if now else None)
+    if now is not None and after == "fail":
+        if before != "fail":
+            return "newly failing", ""
+        return compare_failures(now, new_findings, new_messages), ""
+    if after in _UNDETERMINED:
+        expected = (
+            was is None
+            and now is not None
+            and after == "unknown"
+            and (matches_any(now.control, sides.new.allow_unknown) or _was_never_known(now, sides))
+        )
+        return (None, "") if before in _UNDETERMINED or expected else ("newly unknown", "")
+    if after is None:
+        return sides.removed_results.explain(was) if was is not None else (None, "")
+    if before == "fail":
+        return ("waived" if after == "waived" else "fixed"), ""
+    if now is not None and now.waiver is not None and before not in {"waived", *_UNDETERMINED}:
+        is_new = waivers.name(sides.new.waivers[now.waiver]) not in sides.earlier_waivers
+        return ("waived" if is_new else None), ""
+    return ("now known" if before in _UNDETERMINED else None), ""

@@ -1,0 +1,113 @@
+"""Find why two audits differ: every change of the rules, and one cause for each changed result."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+
+from msgspec.structs import replace
+
+from auditor.compare.causes.attribution import Attribution, Case, Explanation
+from auditor.compare.causes.context import MAX_VALUE, Audits
+from auditor.compare.causes.controls import parameter_changes, selection_changes
+from auditor.compare.causes.gaps import RESOLVED
+from auditor.compare.causes.moves import FindPath, MovedSources
+from auditor.compare.causes.people import explain_cases
+from auditor.compare.causes.policies import policy_changes
+from auditor.compare.causes.scope import scope_changes
+from auditor.compare.causes.waivers import waiver_changes
+from auditor.model.cause import Cause
+from auditor.model.comparison import Difference, FactChange
+from auditor.readers.text.redact import remove_secrets
+from auditor.reports.common.words import plural
+
+__all__ = ["Audits", "Case", "FindPath", "find_causes"]
+
+_RULES = (parameter_changes, policy_changes, selection_changes, waiver_changes, scope_changes)
+
+
+def find_causes(
+    audits: Audits, cases: Sequence[Case], find_path: FindPath | None
+) -> tuple[list[Cause], list[Difference]]:
+    """Return the causes, and the differences with only the facts that belong to their cause.
+
+    Changes that weaken the rules come first, then the causes in the order of their first difference.
+    """
+    rules = [rule for find in _RULES for rule in find(audits)]
+    attribution = Attribution(audits, rules, MovedSources(audits, find_path))
+    groups: dict[object, tuple[Cause, list[tuple[Case, Explanation]]]] = {}
+    differences = []
+    for case, explanation in zip(cases, explain_cases(attribution, cases), strict=True):
+        groups.setdefault(_identity(explanation.cause), (explanation.cause, []))[1].append((case, explanation))
+        differences.append(replace(case.difference, facts=list(explanation.facts)))
+    for cause in [*attribution.moves.causes.values(), *(rule.cause for rule in rules)]:
+        groups.setdefault(_identity(cause), (cause, []))
+    edits: dict[object, list[Cause]] = {}
+    for identity, (cause, members) in groups.items():
+        completed = _complete(cause, members, attribution)
+        values = {(fact.kind, fact.field, fact.before, fact.after) for _, one in members for fact in one.facts}
+        is_edit = completed.kind == "file" and completed.commit is not None and bool(values)
+        edits.setdefault((completed.commit, frozenset(values)) if is_edit else identity, []).append(completed)
+    causes = [_merge(same) for same in edits.values()]
+    return sorted(causes, key=lambda cause: not cause.weakens), differences
+
+
+def _merge(causes: list[Cause]) -> Cause:
+    """Return one cause for a commit that makes the same edit in several files."""
+    if len(causes) == 1:
+        return causes[0]
+    text = f"{causes[0].text}, and likewise in {plural(len(causes) - 1, 'other file')}"
+    return replace(causes[0], text=text, results=[key for cause in causes for key in cause.results])
+
+
+def _identity(cause: Cause) -> object:
+    """Return what causes have in common that are the same. One edit of a file can cause both findings and gaps."""
+    if cause.kind in {"file", "source"} and cause.file:
+        return cause.file, cause.commit
+    return cause.kind, cause.text, cause.file, cause.commit, tuple(cause.controls[:1])
+
+
+def _complete(cause: Cause, members: list[tuple[Case, Explanation]], attribution: Attribution) -> Cause:
+    """Return a cause with its results and its final text, without secrets."""
+    facts = list(dict.fromkeys(fact for _, explanation in members for fact in explanation.facts))
+    if cause.kind in {"file", "source"} and cause.file:
+        counts = Counter((one.cause.kind, one.cause.text) for _, one in members)
+        cause = max((one.cause for _, one in members), key=lambda one: (_rank(one), counts[one.kind, one.text]))
+        if not attribution.origins.changed_files[cause.file][0]:  # a gap of a new file does not explain its findings
+            findings = (one.cause for case, one in members if case.difference.after == "fail")
+            cause = next((one for one in findings if one.kind == "file"), cause)
+    text = cause.text
+    if cause.kind == "file":
+        line = next((explanation.line for _, explanation in members if explanation.line), 0)
+        before, after = attribution.origins.changed_files[cause.file]
+        text = f"`{cause.file}` {'changed' if before and after else 'was added' if after else 'was removed'}"
+        text = _describe_facts(facts) if facts and before and after else text
+        cause = attribution.audits.checkouts.locate(cause, cause.file, line, cause.commit)
+    elif cause.kind in {"setting", "event"}:
+        results = (case.now for case, _ in members if case.now is not None and case.now.subject == cause.text)
+        about = next((result.about for result in results if result.about), "") if cause.kind == "event" else ""
+        text = _describe_facts(facts) + (f": {about.removesuffix('.')}" if about else "")
+    elif cause.kind == "build" and any(_is_accepted(case.difference) for case, _ in members):
+        cause = replace(cause, weakens=True)
+    keys = [case.difference.key for case, _ in members]
+    return replace(cause, text=remove_secrets(text), fix=remove_secrets(cause.fix), results=keys)
+
+
+def _is_accepted(difference: Difference) -> bool:
+    return difference.before == "fail" and difference.after != "fail"
+
+
+def _rank(cause: Cause) -> int:
+    """Return how well a cause describes the edit of a file: a new gap best, a resolved one least."""
+    return 1 if cause.kind == "file" else 0 if cause.text.startswith(RESOLVED) else 2
+
+
+def _describe_facts(facts: list[FactChange]) -> str:
+    """Return the shortest change, and the number of others. Long values are omitted."""
+    fact = min(facts, key=lambda fact: len(fact.before) + len(fact.after))
+    others = f", with {plural(len(facts) - 1, 'other change')}" if facts[1:] else ""
+    if not fact.field:
+        return f"`{fact.kind}` `{fact.id}` {'is new' if fact.after else 'no longer exists'}{others}"
+    is_short = max(len(fact.before), len(fact.after)) <= MAX_VALUE
+    values = f" from {fact.before} to {fact.after}" if is_short else ""
+    return f"`{fact.kind}.{fact.field}` of `{fact.id}` changed{values}{others}"

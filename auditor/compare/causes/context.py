@@ -1,0 +1,190 @@
+"""What the search for causes knows about the two audits."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Collection, Mapping, Sequence
+from functools import cached_property
+from typing import Any
+
+from msgspec import Struct
+
+from auditor.compare.causes.checkouts import Checkouts
+from auditor.compare.facts import Changes
+from auditor.config.paths import parse_settings, recorded_settings
+from auditor.model.cause import Cause, CauseKind
+from auditor.model.evidence import Evidence
+from auditor.model.report import Report
+from auditor.readers.text.redact import remove_secrets
+from auditor.readers.text.yaml import Node, TextError
+from auditor.reports.common.words import shorten_list
+
+Policies = tuple[Mapping[str, str], Mapping[str, str]]
+"""The older and the newer policies: path -> text."""
+Setting = Sequence[str]
+"""The keys that lead to a setting in `auditor.yaml`."""
+MOST_NAMES = 5
+MAX_VALUE = 120
+"""Maximum number of characters of a value."""
+
+
+class RuleChange(Struct, frozen=True):
+    """A change of the rules, and the results that it can change."""
+
+    cause: Cause
+    evaluates: Collection[str] = ()
+    """Controls that may give other results for the same facts."""
+    selects: Collection[str] = ()
+    """Controls that it switches on or off."""
+    collects: bool = False
+    """Whether the same files and systems may give other facts."""
+    finds_files: bool = False
+    """Whether other files or systems may be read."""
+    source: str = ""
+    """Name of the source whose options changed."""
+    waivers: Collection[str] = ()
+    """Names of the waivers that it changes."""
+
+
+class Audits(Struct, frozen=True, dict=True):
+    """Two audits."""
+
+    old: Report
+    new: Report
+    renamed: Mapping[str, str]
+    """Beginning of a former ID -> its new name."""
+    changes: Changes | None
+    policies: Policies | None
+    checkouts: Checkouts
+
+    @cached_property
+    def settings(self) -> tuple[Node | None, Node | None]:
+        """The older and the newer `auditor.yaml`. None if it is not available."""
+        if self.changes is None:
+            return None, None
+        return _settings(self.old, self.changes.old), _settings(self.new, self.changes.new)
+
+    @cached_property
+    def configuration_file(self) -> str:
+        """Name of `auditor.yaml`. Empty if neither audit has one."""
+        sources = (source for report in (self.new, self.old) for source in report.sources.values())
+        return next((source.uri for source in sources if source.kind == "configuration"), "")
+
+    @cached_property
+    def file_hashes(self) -> tuple[dict[str, str], dict[str, str]]:
+        """Path -> SHA-256 of the files that the older and the newer audit read."""
+        old, new = (
+            {
+                source.uri: source.sha256
+                for source in report.sources.values()
+                if source.kind in {"file", "rendered"} and source.sha256
+            }
+            for report in (self.old, self.new)
+        )
+        return old, new
+
+    @cached_property
+    def folders(self) -> dict[str, str]:
+        """Repository -> its folder in the newer audit."""
+        return _folders(self.changes.new) if self.changes is not None else {}
+
+    @cached_property
+    def former_folders(self) -> dict[str, str]:
+        """Repository -> its folder in the older audit."""
+        return _folders(self.changes.old) if self.changes is not None else {}
+
+    @cached_property
+    def _versions(self) -> dict[bytes, Node | None]:
+        return {}
+
+    def _parse(self, data: bytes) -> Node | None:
+        """Return a version of `auditor.yaml` as the evidence would contain it, without secrets."""
+        if data not in self._versions:
+            self._versions[data] = parse_settings(remove_secrets(data.decode("utf-8-sig", "replace")))
+        return self._versions[data]
+
+    def setting_cause(
+        self,
+        kind: CauseKind,
+        text: str,
+        setting: Setting,
+        *,
+        weakens: bool,
+        controls: Collection[str] = (),
+        line: int = 0,
+        select: Callable[[Any], object] = lambda value: value,
+    ) -> Cause:
+        """Return the cause for a changed setting, with its line and commit. `select` returns the relevant part of the
+        value."""
+        cause = Cause(kind=kind, text=text, weakens=weakens, controls=sorted(controls))
+        before, after = (select(value_of(node, setting)) for node in self.settings)
+        if self.old.configuration_sha256 == self.new.configuration_sha256 or (any(self.settings) and before == after):
+            return cause  # a default, an option of the command line, or an assumption
+        line = line or _line_of(self.settings[1], setting)
+        is_collection = isinstance(before, (list, dict)) or isinstance(after, (list, dict))
+        find = self.checkouts.find if is_collection else self.checkouts.find_last  # each entry can have its own commit
+        commit = find(
+            self.configuration_file,
+            lambda data: select(value_of(self._parse(data), setting)),
+            before,
+            after,
+        )
+        return self.checkouts.locate(cause, self.configuration_file, line, commit)
+
+
+def _folders(evidence: Evidence) -> dict[str, str]:
+    return {name: repository.path or "." for name, repository in evidence.repository.items()}
+
+
+def _settings(report: Report, evidence: Evidence) -> Node | None:
+    identity = next((identity for identity, source in report.sources.items() if source.kind == "configuration"), "")
+    source = evidence.sources.get(identity)
+    return recorded_settings(source) if source is not None else None
+
+
+def value_of(settings: Node | None, setting: Setting) -> Any:
+    """Return the value of a setting as plain data, None if it is missing."""
+    node = settings.get(*setting) if settings is not None else None
+    try:
+        return node.plain() if node is not None else None
+    except TextError:
+        return None
+
+
+def _line_of(node: Node | None, setting: Setting) -> int:
+    """Return the line of a setting. If it was removed, return the line of its nearest parent."""
+    line = 0
+    for key in setting:
+        if node is None or key not in node.keys:
+            break
+        line, node = node.keys[key][0], node.get(key)
+    return line
+
+
+def format_value(value: object) -> str:
+    """Return a value as it is written in YAML."""
+    text = value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False, default=str)
+    return text if len(text) <= MAX_VALUE else text[: MAX_VALUE - 1] + "…"
+
+
+def format_names(names: Sequence[object]) -> str:
+    """Return "`a`, `b` and 3 more"."""
+    return shorten_list([f"`{format_value(name)}`" for name in names], MOST_NAMES)
+
+
+def describe_entries(name: str, added: Sequence[object], removed: Sequence[object]) -> str:
+    """Return "`a` was added to `scope.releasers`"."""
+    if added and removed:
+        return (
+            f"{format_names(removed)} {'were' if removed[1:] else 'was'} replaced by {format_names(added)} in `{name}`"
+        )
+    if not added and not removed:
+        return f"`{name}` changed"
+    entries, verb = (added, "added to") if added else (removed, "removed from")
+    return f"{format_names(entries)} {'were' if entries[1:] else 'was'} {verb} `{name}`"
+
+
+def compare_lists(old: Sequence[Any], new: Sequence[Any]) -> tuple[list[Any], list[Any]]:
+    """Return the added and the removed entries."""
+    before, after = ({repr(entry): entry for entry in entries} for entries in (old, new))
+    return [after[key] for key in after if key not in before], [before[key] for key in before if key not in after]

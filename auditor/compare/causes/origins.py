@@ -1,0 +1,90 @@
+"""Find the file, setting or event that a changed fact comes from."""
+
+from __future__ import annotations
+
+from functools import cached_property
+
+from msgspec import Struct
+
+from auditor.compare.causes.context import Audits
+from auditor.compare.facts import rename_id
+from auditor.model.cause import CauseKind
+from auditor.model.comparison import FactChange
+from auditor.model.evidence import ORGANIZATION_KINDS
+from auditor.model.place import SourceLine
+from auditor.model.record import container_of, prefixes
+
+
+class Origin(Struct, frozen=True, order=True):
+    """Something that changed in the audited systems."""
+
+    kind: CauseKind
+    name: str
+    """Path of the file, or ID of the setting or event."""
+
+
+class Origins(Struct, frozen=True, dict=True):
+    """The origins of the changes between two audits."""
+
+    audits: Audits
+
+    @cached_property
+    def changed_files(self) -> dict[str, tuple[str, str]]:
+        """Path -> older and newer SHA-256 of each changed file. A file that was only moved did not change."""
+        old, new = self.audits.file_hashes
+        folders = {
+            folder: self.audits.folders.get(rename_id(name, self.audits.renamed), folder)
+            for name, folder in self.audits.former_folders.items()
+        }
+        moved = {was: now for was, now in folders.items() if was != now}
+        old = {uri if uri in new else rename_id(uri, moved): digest for uri, digest in old.items()}
+        return {
+            uri: (old.get(uri, ""), new.get(uri, ""))
+            for uri in sorted({*old, *new})
+            if old.get(uri) != new.get(uri) and " (" not in uri  # not a rendering
+        }
+
+    def of_source(self, *versions: SourceLine | None) -> Origin | None:
+        """Return the first of these sources that is a changed file."""
+        uris = (source.uri for source in versions if source is not None)
+        return next((Origin("file", uri) for uri in uris if uri in self.changed_files), None)
+
+    def of_fact(self, change: FactChange) -> Origin | None:
+        """Return the origin of a changed fact. None if it follows from something other than its own source."""
+        assert self.audits.changes is not None
+        old_at, origin = self.audits.changes.former[change]
+        was = self.audits.old.sources.get(old_at.source) if old_at is not None else None
+        now = self.audits.new.sources.get(change.at.source) if change.at is not None else None
+        if origin == "file":
+            return self.of_source(now, was)
+        if change.field == "recent" or (change.field.endswith(("days", "age")) and change.field != "image"):
+            return Origin("time", "")
+        source = now or was
+        if source is not None and self._responses[0].get(source.uri) == self._responses[1].get(source.uri):
+            return None
+        return Origin("event" if origin == "history" else "setting", change.id)
+
+    @cached_property
+    def _responses(self) -> list[dict[str, str]]:
+        """URI -> SHA-256 of the sources of each audit."""
+        reports = (self.audits.old, self.audits.new)
+        return [{source.uri: source.sha256 or source.read_at for source in r.sources.values()} for r in reports]
+
+    @cached_property
+    def _by_container(self) -> dict[str, dict[Origin, FactChange | None]]:
+        """Repository or cluster -> the files and settings that changed in it, each with a changed fact."""
+        origins: dict[str, dict[Origin, FactChange | None]] = {}
+        containers = {**self.audits.old.containers, **self.audits.new.containers}
+        for change in self.audits.changes.all_changes if self.audits.changes is not None else ():
+            origin = self.of_fact(change)
+            if origin is not None and origin.kind in {"file", "setting"} and change.kind not in ORGANIZATION_KINDS:
+                origins.setdefault(container_of(change.id, containers), {}).setdefault(origin, change)
+        repositories = {folder: name for name, folder in self.audits.folders.items()}
+        for uri in self.changed_files:
+            folder = next((prefix for prefix in prefixes(uri) if prefix in repositories), ".")
+            origins.setdefault(repositories.get(folder, ""), {}).setdefault(Origin("file", uri), None)
+        return origins
+
+    def in_container(self, container: str) -> dict[Origin, FactChange | None]:
+        """Return the files and settings that changed in a repository or cluster."""
+        return self._by_container.get(rename_id(container, self.audits.renamed), {})

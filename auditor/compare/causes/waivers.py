@@ -1,0 +1,121 @@
+"""Changes of waivers."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from auditor.compare.causes.context import Audits, RuleChange, format_names
+from auditor.compare.facts import rename_id
+from auditor.model.cause import Cause
+from auditor.model.report import WaiverLine
+from auditor.policy import waivers
+
+MOST_WITH_COMMIT = 50
+"""Maximum number of changed waivers whose commit is searched. Each search reads all waivers."""
+REMOVED = "was removed"
+_INVALID = frozenset({"expired", "approved by its requester", "incomplete", "too long"})
+"""States in which a waiver accepts nothing."""
+_DETAILS = ("reason", "requested_by", "approved_by")
+
+
+def waiver_changes(audits: Audits) -> Iterator[RuleChange]:
+    """Yield a change for each added, removed or edited waiver."""
+    changed = ((old, new, *_describe(audits, old, new)) for old, new in _pairs(audits))
+    for number, (old, new, verb, weakens) in enumerate(change for change in changed if change[2]):
+        versions = [version for version in (old, new) if version is not None]
+        text, controls = f"{describe_waiver(versions[-1])} {verb}", [versions[-1].control]
+        line = new.at.line if new is not None and new.at is not None else 0
+        if number < MOST_WITH_COMMIT:
+            cause = audits.setting_cause(
+                "waiver", text, ["waivers"], weakens=weakens, controls=controls, line=line, select=_entries_of(versions)
+            )
+        else:
+            file = audits.configuration_file
+            cause = Cause(kind="waiver", text=text, weakens=weakens, controls=controls, file=file, line=line)
+        yield RuleChange(cause, waivers=[waivers.name(version) for version in versions])
+
+
+def describe_waiver(waiver: WaiverLine) -> str:
+    """Return "The waiver of `duties.gate_quorum` for `my-org/shop#prod`"."""
+    authors = f" by {format_names(waiver.authors)}" if waiver.authors else ""
+    return f"The waiver of `{waiver.control}` for {format_names(_subjects(waiver))}{authors}"
+
+
+def _subjects(waiver: WaiverLine) -> list[str]:
+    return [waiver.subject] if waiver.subject else waiver.subjects or ["*"]
+
+
+def _entries_of(versions: list[WaiverLine]) -> Callable[[Any], object]:
+    """Return a function that selects these waivers from the value of `waivers`."""
+    wanted = [(version.control, version.subject, version.subjects, version.authors) for version in versions]
+    return lambda entries: [
+        entry
+        for entry in (entries if isinstance(entries, list) else [])
+        if isinstance(entry, dict)
+        and (entry.get("control"), entry.get("subject", ""), entry.get("subjects", []), entry.get("authors", []))
+        in wanted
+    ]
+
+
+def _pairs(audits: Audits) -> Iterator[tuple[WaiverLine | None, WaiverLine | None]]:
+    """Yield the older and the newer version of each waiver. They have the same resources, or else the same reason."""
+    keys: list[Callable[[WaiverLine], object]] = [
+        lambda waiver: (waivers.name(waiver), waiver.expires, waiver.reason),
+        waivers.name,
+        lambda waiver: (waiver.control, *(rename_id(subject, audits.renamed) for subject in _subjects(waiver))),
+        lambda waiver: (waiver.control, waiver.reason),
+    ]
+    old, new = audits.old.waivers, audits.new.waivers
+    for key in keys:
+        earlier: dict[object, list[WaiverLine]] = {}
+        for waiver in old:
+            earlier.setdefault(key(waiver), []).append(waiver)
+        unmatched = []
+        for waiver in new:
+            if same := earlier.get(key(waiver)):
+                yield same.pop(0), waiver
+            else:
+                unmatched.append(waiver)
+        old, new = [waiver for same in earlier.values() for waiver in same], unmatched
+    yield from ((None, waiver) for waiver in new)
+    yield from ((waiver, None) for waiver in old)
+
+
+def _describe(audits: Audits, old: WaiverLine | None, new: WaiverLine | None) -> tuple[str, bool]:
+    """Return what happened to a waiver, "" if nothing did, and whether it accepts more."""
+    if new is None:
+        return REMOVED, False
+    is_valid = new.state not in _INVALID
+    if old is None:
+        return (
+            f"with the expiry date {new.expires} was added" if is_valid else f"was added, but is invalid ({new.state})"
+        ), is_valid
+    verbs = []
+    if _is_wider(audits, old, new):
+        verbs.append(f"was widened from {format_names([*_subjects(old), *old.authors])}")
+    if new.expires > old.expires:
+        verbs.append(f"was extended from {old.expires or 'no date'} to {new.expires}")
+    if verbs:
+        return " and ".join(verbs), is_valid
+    is_edited = (waivers.name(old), old.expires) != (waivers.name(new), new.expires) or any(
+        getattr(old, field) != getattr(new, field) for field in _DETAILS
+    )
+    if is_edited and is_valid and old.state in _INVALID:
+        return "was edited, and is now valid", True
+    return "was edited" if is_edited else "", False
+
+
+def _is_wider(audits: Audits, old: WaiverLine, new: WaiverLine) -> bool:
+    """Return whether the newer waiver may cover a resource or an author that the older one did not."""
+    earlier = [*_subjects(old), *(rename_id(subject, audits.renamed) for subject in _subjects(old))]
+    for subject in _subjects(new):
+        is_glob = not new.subject and bool(set(subject) & {"*", "?"})
+        if old.subject:
+            covered = subject in earlier and not is_glob
+        else:  # `?` matches the character `*`, but not everything that it stands for
+            globs = [glob for glob in earlier if not is_glob or "?" not in glob]
+            covered = subject in earlier or waivers.matches_any(globs, subject)
+        if not covered:
+            return True
+    return bool(old.authors) and not (new.authors and set(new.authors) <= set(old.authors))

@@ -1,0 +1,356 @@
+"""Find the regressions of a change: evaluate the repository before and after it with the same rules, and compare the
+results.
+
+A pull request can also edit `auditor.yaml`, policies and other files that decide what is evaluated (`rules.py`). Their
+previous versions are therefore restored before the newer side is evaluated.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from pathlib import Path
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor import evidence as documents
+from auditor.collect.cache import CollectorCache
+from auditor.collect.defaults import assume, with_detected_sources
+from auditor.compare import Changes, Sides, compare
+from auditor.compare.check import lines, rules, settings, unread_changes
+from auditor.compare.check.renames import Moves
+from auditor.compare.check.rules import Rules, Side
+from auditor.compare.edits import add_locations
+from auditor.config import NAMES, Configuration, merge_production
+from auditor.errors import ConfigurationError, PolicyError, UsageError
+from auditor.model.comparison import Comparison
+from auditor.model.configuration import Resolved, Scope
+from auditor.model.evidence import Assumed, Evidence
+from auditor.model.place import SourceLine
+from auditor.model.record import is_within
+from auditor.model.report import Report
+from auditor.policy.library import Library
+from auditor.readers import ci_environment
+from auditor.readers.git import trees
+from auditor.readers.git.checkout import find_checkout
+from auditor.readers.git.commits import Commits
+from auditor.readers.git.repository import git_info
+from auditor.readers.text import files
+from auditor.readers.text.files import Unreadable
+from auditor.reports.common.changes import weakens
+
+_DEFAULT_BRANCHES = ("main", "master")
+UNKNOWN = 3
+"""Exit code if a result is unknown or missing since the change."""
+LoadedConfiguration = tuple[Configuration, list[Assumed]]
+"""A configuration, and the assumptions that replace missing settings."""
+
+
+class Evaluation(Struct, frozen=True):
+    """Evidence and results of one side."""
+
+    evidence: Evidence
+    report: Report
+
+    def in_folder(self, root: Path) -> Evaluation:
+        """Return the same evaluation for another folder with the same content."""
+        evidence = replace(self.evidence, checkout=find_checkout(root))
+        return self.with_evidence(evidence, documents.sha256(evidence))
+
+    def with_evidence(self, evidence: Evidence, digest: str) -> Evaluation:
+        """Return the same results for evidence in which only the commit differs."""
+        return Evaluation(evidence, replace(self.report, checkout=evidence.checkout, evidence_sha256=digest))
+
+
+class Evaluator(Struct, frozen=True):
+    """The steps of an evaluation, which the command line provides."""
+
+    library: Callable[[Configuration], Library]
+    """Returns the policies of a configuration."""
+    override: Callable[[Configuration, Library], Configuration]
+    """Applies the options of the command line to a configuration."""
+    collect: Callable[[Configuration, Library, list[Assumed]], Evidence]
+    """Collects the evidence."""
+    evaluate_evidence: Callable[[Evidence, Library], Report]
+    """Evaluates the evidence."""
+    cache: CollectorCache
+    """Cache with the output of collectors for the older side."""
+
+    def evaluate(self, loaded: LoadedConfiguration, library: Library, other: Evaluation | None = None) -> Evaluation:
+        """Evaluate one side. If the evidence is the same as that of the other side, reuse its results.
+
+        Both sides must have the same policies.
+        """
+        evidence = self.collect(self.override(loaded[0], library), library, loaded[1])
+        if other is not None:
+            digest = documents.sha256(replace(evidence, checkout=other.evidence.checkout))
+            if digest == other.report.evidence_sha256:
+                return other.with_evidence(evidence, documents.sha256(evidence))
+        return Evaluation(evidence, self.evaluate_evidence(evidence, library))
+
+
+class Change(Struct, frozen=True):
+    """The commits to compare."""
+
+    base: str
+    """Commit before the change."""
+    head: str
+    """Commit after the change. Empty for the work tree."""
+    since: str
+    """Name of `base` for messages."""
+    target: str
+    """Latest commit of the target branch, which can have newer rules than `base`."""
+
+
+def find(commits: Commits, base: str, head: str) -> Change:
+    """Return the change between the merge base with `base` and `head`, or the work tree if `head` is empty. Raises
+    UsageError."""
+    tip = _find_commit(commits, head or "HEAD", "--head" if head else "the current commit")
+    name = base or _default_branch(commits)
+    target = _find_commit(commits, name, "--base")
+    merge_bases = commits.merge_bases(target, tip)
+    if not merge_bases:
+        hint = (
+            "The checkout has no full history. Run `git fetch --unshallow`, or add `fetch-depth: 0` to actions/checkout."
+            if commits.shallow
+            else "Set the target branch with --base BRANCH."
+        )
+        raise UsageError(f"{name} and {head or 'the current commit'} have no common history.", hint)
+    if len(merge_bases) > 1:  # one merge base can contain a finding that is fixed in another
+        return Change(target, tip if head else "", f"{name} at {target[:12]} (there are several merge bases)", target)
+    return Change(merge_bases[0], tip if head else "", f"{name} at {merge_bases[0][:12]}", target)
+
+
+def _find_commit(commits: Commits, name: str, option: str) -> str:
+    try:
+        commit = commits.resolve(name)
+    except Unreadable as error:
+        raise UsageError(f"{option} {name}: {error.reason}", error.hint) from None
+    if not commit:
+        fetch = f"Check the name, or run `git fetch origin {name.removeprefix('origin/')}`."
+        raise UsageError(
+            f"{option} {name}: there is no such commit in this clone",
+            "Create a first commit." if name == "HEAD" else fetch,
+        )
+    return commit
+
+
+def _default_branch(commits: Commits) -> str:
+    """Return the target branch of the pull request in CI, else the default branch. Raises UsageError."""
+    requested = ci_environment.find_base_branch()
+    default = "" if commits.single_branch else git_info(commits.root).branch or ""
+    for name in [requested] if requested else [default, *_DEFAULT_BRANCHES]:
+        for ref in (f"refs/remotes/origin/{name}", f"refs/heads/{name}"):
+            if name and commits.resolve(ref):
+                return ref.removeprefix("refs/remotes/").removeprefix("refs/heads/")
+    if requested:  # the comparison with another branch would be wrong
+        hint = "Add `fetch-depth: 0` to actions/checkout. In other CI systems, run `git fetch origin`."
+        raise UsageError(f"The target branch `{requested}` is not in this clone.", hint)
+    raise UsageError(
+        "Cannot determine the target branch: there is no branch `main` or `master`.", "Set it with --base BRANCH."
+    )
+
+
+def check(commits: Commits, change: Change, subfolder: Path, workspace: Path, evaluator: Evaluator) -> Report:
+    """Return the report after the change, with its comparison. Raises Unreadable, ConfigurationError and PolicyError.
+
+    `subfolder` is the evaluated folder, relative to the root of the repository. `workspace` is an empty folder for
+    copies of both sides.
+    """
+    copies = [workspace / name / commits.root.name for name in ("before", "after", "goal")]
+    for copy in copies:
+        copy.mkdir(parents=True)
+    new = (
+        trees.write_commit(commits, change.head, copies[1]) if change.head else trees.copy_work_tree(commits, copies[1])
+    )
+    old = trees.write_commit(commits, change.base, copies[0], new)
+    sides = _CheckedSides(
+        Side(old.folder, old.folder / subfolder), Side(new.folder, new.folder / subfolder), Moves(old, new)
+    )
+    for side in (sides.old, sides.new):
+        side.root.mkdir(parents=True, exist_ok=True)
+    report = _compare_sides(change, sides, evaluator)
+    if change.target == change.base or not _has_new_rules(commits, change, sides, old):
+        return report
+    target = trees.write_commit(commits, change.target, copies[2], old)
+    (target.folder / subfolder).mkdir(parents=True, exist_ok=True)
+    return _stricter(
+        report, _compare_by_target_rules(change, sides, Side(target.folder, target.folder / subfolder), evaluator)
+    )
+
+
+class _CheckedSides(Struct, frozen=True):
+    old: Side
+    new: Side
+    moves: Moves
+
+
+def _has_new_rules(commits: Commits, change: Change, sides: _CheckedSides, old: trees.Tree) -> bool:
+    """Return whether the target branch has other rules than the base of the change."""
+    target_files = commits.files(change.target)
+    paths = [path.as_posix() for path in rules.read_rules(sides.old).paths]
+    return any(
+        old.files.get(path) != target_files.get(path)
+        for path in old.files.keys() | target_files.keys()
+        if path.rpartition("/")[2] in NAMES or any(is_within(path, rule_path) for rule_path in paths)
+    )
+
+
+def _compare_by_target_rules(change: Change, sides: _CheckedSides, target: Side, evaluator: Evaluator) -> Report | None:
+    """Compare both sides with the rules of the target branch. Rules that the change itself edits stay edited. Return
+    None if the rules of the target branch are invalid."""
+    target_rules = rules.read_rules(target)
+    if target_rules.error is not None:
+        return None
+    paths = list(dict.fromkeys([*target_rules.paths, *rules.read_rules(sides.old).paths]))
+    edited = set(rules.changed_files(paths, sides.old.top, sides.new.top))
+    edited_copy = target.top.parent / "edited"
+    rules.copy_paths(edited, sides.new.top, edited_copy)
+    rules.copy_paths(paths, target.top, sides.old.top)
+    rules.copy_paths(paths, target.top, sides.new.top)
+    rules.copy_paths(edited, edited_copy, sides.new.top)
+    try:
+        return _compare_sides(change, sides, evaluator)
+    except (ConfigurationError, PolicyError):
+        return None
+
+
+def _stricter(report: Report, other: Report | None) -> Report:
+    """Return the report with the more serious exit code. If both are equal, return the second one, which uses newer
+    rules."""
+    if other is None or report.comparison is None or other.comparison is None:
+        return report
+    order = (0, 3, 1)
+    return max((other, report), key=lambda candidate: order.index(candidate.comparison.exit_code))  # type: ignore[union-attr]
+
+
+def _compare_sides(change: Change, sides: _CheckedSides, evaluator: Evaluator) -> Report:
+    """Evaluate both sides with the rules of the older one, and list what edited rules would change."""
+    old, new = sides.old, sides.new
+    before, after = rules.read_rules(old), rules.read_rules(new)
+    paths = list(dict.fromkeys([*before.paths, *after.paths]))
+    edited = rules.changed_files(paths, old.top, new.top)
+    note, library = _load_deciding_policies(before, after, evaluator)
+    rules_copy = old.top.parent / "rules"
+    if edited:
+        rules.copy_paths(paths, new.top, rules_copy)
+        source, target = (new, old) if note else (old, new)
+        rules.copy_paths(paths, source.top, target.top)
+    configuration, old_evaluation, new_evaluation = _evaluate_sides(sides, evaluator, library, same_rules=not edited)
+    subfolder = configuration.root.relative_to(old.top)
+    comparison = _compare_evaluations(old_evaluation, new_evaluation, change, sides, subfolder)
+    if not edited:
+        return replace(new_evaluation.report, comparison=comparison)
+    owners = rules.find_owners(edited, configuration, old.top)
+    rules.copy_paths(paths, rules_copy, new.top)
+    own_evaluation = _evaluate_by_own_rules(new, evaluator) if not note else new_evaluation
+    own_report = own_evaluation.report if isinstance(own_evaluation, Evaluation) else own_evaluation
+    have_owners = all(owners.get(path) for path in edited)
+    only_sources = rules.differ_only_in_sources(before.configuration, rules.read_rules(new).configuration, edited)
+    if isinstance(own_evaluation, Evaluation) and comparison.exit_code == UNKNOWN and have_owners and only_sources:
+        own_comparison = _compare_evaluations(old_evaluation, own_evaluation, change, sides, subfolder)
+        if not own_comparison.exit_code:  # the new sources provide the missing evidence
+            new_evaluation, comparison = own_evaluation, own_comparison
+    report = new_evaluation.report
+    setting_changes = settings.describe_changes(edited, owners, report, own_report, note)
+    edits = lines.Edits(sides.moves.files, old.top, new.top, new.top / subfolder, report)
+    setting_changes = [
+        replace(setting, line=lines.first_line(edits.in_file(setting.file))) for setting in setting_changes
+    ]
+    code = 1 if any(map(weakens, setting_changes)) else comparison.exit_code
+    causes = settings.without_applied_fixes(comparison.causes, before.configuration, after.configuration)
+    return replace(report, comparison=replace(comparison, causes=causes, settings=setting_changes, exit_code=code))
+
+
+def _evaluate_sides(
+    sides: _CheckedSides, evaluator: Evaluator, library: Library, *, same_rules: bool
+) -> tuple[Configuration, Evaluation, Evaluation]:
+    """Return the older configuration and both evaluations. Evidence that the change cannot affect is reused."""
+    evaluator.cache.begin()
+    with files.track_opened_files() as opened:
+        old = _load_configuration(sides.old)
+        old_evaluation = evaluator.evaluate(old, library)
+    subfolder = old[0].root.relative_to(sides.old.top)
+
+    def may_be_affected(inodes: set[int], sources: Iterable[SourceLine]) -> bool:
+        return sides.moves.may_affect_evidence(inodes, sources, subfolder)
+
+    if same_rules and not may_be_affected(opened, old_evaluation.evidence.sources.values()):
+        return old[0], old_evaluation, old_evaluation.in_folder(sides.new.root)
+    evaluator.cache.touched = may_be_affected
+    new = _keep_production(old, _load_configuration(sides.new))
+    return old[0], old_evaluation, evaluator.evaluate(new, library, old_evaluation)
+
+
+def _compare_evaluations(
+    before: Evaluation, after: Evaluation, change: Change, sides: _CheckedSides, subfolder: Path
+) -> Comparison:
+    """Return the differences between both sides, each with the line that causes it. `subfolder` is the folder of the
+    configuration, relative to the root of the repository."""
+    moves = sides.moves
+    renamed = moves.renamed_ids(
+        name for name, container_type in before.evidence.containers.items() if container_type == "repository"
+    )
+    changes = Changes(before.evidence, after.evidence, renamed)
+    sources = after.report.sources.values()
+    read_files = {
+        (source.collector, (subfolder / source.uri).as_posix())
+        for source in sources
+        if source.kind == "file" and source.sha256
+    }
+    comparison = compare(
+        Sides(
+            before.report,
+            after.report,
+            change.since,
+            renamed=renamed,
+            changes=changes,
+            explain_source=lambda source: moves.explain_dropped(source, subfolder, read_files),
+            find_path=lambda path: moves.find_path(path, subfolder),
+        )
+    )
+    edits = lines.Edits(moves.files, sides.old.top, sides.new.top, sides.new.top / subfolder, after.report)
+    unread = unread_changes.find(before.report, after.report, moves, subfolder)
+    comparison = replace(comparison, unread=unread, of_change=True)
+    return add_locations(comparison, after.report, edits.in_source)
+
+
+def _load_deciding_policies(before: Rules, after: Rules, evaluator: Evaluator) -> tuple[str, Library]:
+    """Return the policies of the older side. If its rules are invalid, return those of the newer side, and the reason.
+    Raises ConfigurationError or PolicyError if both are invalid."""
+    try:
+        return "", _load_policies(before, evaluator)
+    except (ConfigurationError, PolicyError) as error:
+        try:
+            return str(error), _load_policies(after, evaluator)
+        except (ConfigurationError, PolicyError):
+            raise error from None
+
+
+def _load_policies(side_rules: Rules, evaluator: Evaluator) -> Library:
+    if side_rules.error is not None:
+        raise side_rules.error
+    return evaluator.library(side_rules.configuration or Configuration(None, Path(), Scope(), Resolved()))
+
+
+def _evaluate_by_own_rules(new: Side, evaluator: Evaluator) -> Evaluation | str:
+    """Evaluate the newer side with its own rules. Return the error if they are invalid."""
+    try:
+        own_rules = rules.read_rules(new)
+        library = _load_policies(own_rules, evaluator)
+        return evaluator.evaluate(_load_configuration(new), library)
+    except (ConfigurationError, PolicyError) as error:
+        return str(error)
+
+
+def _load_configuration(side: Side) -> LoadedConfiguration:
+    """Return the configuration of one side, or the sources that are found there if `auditor.yaml` names none."""
+    configuration = rules.read_rules(side).configuration
+    return with_detected_sources(configuration) if configuration is not None else assume(side.root)
+
+
+def _keep_production(old: LoadedConfiguration, new: LoadedConfiguration) -> LoadedConfiguration:
+    """Return the new configuration. If a side has no `auditor.yaml`, add the old production scope to it."""
+    if old[0].path is not None and new[0].path is not None:
+        return new
+    return replace(new[0], scope=merge_production(old[0].scope, new[0].scope)), new[1]

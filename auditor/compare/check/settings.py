@@ -1,0 +1,133 @@
+"""Find the controls that edited rules would disable or relax after the merge."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Container, Iterator, Mapping
+from pathlib import Path
+
+from msgspec.structs import replace
+
+from auditor.compare.causes.controls import changed_parameters, raises_fail_on
+from auditor.config import Configuration
+from auditor.config.paths import configured_paths, recorded_settings
+from auditor.model.cause import Cause
+from auditor.model.comparison import SettingChange
+from auditor.model.record import prefixes
+from auditor.model.report import Report, Result
+from auditor.policy.selection import matches_any
+
+
+def describe_changes(
+    edited: Mapping[Path, str],
+    owners: Mapping[Path, list[str]],
+    old_report: Report,
+    new_report: Report | str,
+    note: str,
+) -> list[SettingChange]:
+    """Return an entry for each edited file with rules.
+
+    - `edited`: path -> `changed`, `added` or `removed`
+    - `old_report`: report according to the previous rules
+    - `new_report`: report according to the new rules, or why they are invalid
+    - `note`: why the previous rules are invalid, "" if they are valid
+    """
+    disabled = [] if isinstance(new_report, str) else list(_disabled_controls(old_report, new_report))
+    entries = []
+    for number, (path, change) in enumerate(edited.items()):
+        description = (
+            f"{change}, but the new version is invalid: {new_report}" if isinstance(new_report, str) else change
+        )
+        if note:
+            description = f"{change}. The new version already applies, because the previous one is invalid: {note}"
+        entries.append(
+            SettingChange(
+                file=path.as_posix(),
+                change=description,
+                owners=owners.get(path, []),
+                switches_off=disabled if not number else [],
+                breaks=isinstance(new_report, str),
+            )
+        )
+    return entries
+
+
+def without_applied_fixes(causes: list[Cause], old: Configuration | None, new: Configuration | None) -> list[Cause]:
+    """Return the causes. If the change already corrects the path of a moved source, its fix says so."""
+    if old is None or new is None or old.source is None or new.source is None:
+        return causes
+    before, after = (configured_paths(recorded_settings(source)) for _, source in (old.source, new.source))
+    remaining = {entry.path for entry in after}
+    corrected = {entry.line for entry in before if entry.path not in remaining}
+    fix = (
+        f"The change already corrects `{new.source[1].uri}`. The new path applies after the merge, or at once if "
+        "CODEOWNERS has an owner for this file and only `sources` changes."
+    )
+    return [replace(cause, fix=fix) if cause.fix and cause.line in corrected else cause for cause in causes]
+
+
+def _disabled_controls(old_report: Report, new_report: Report) -> Iterator[str]:
+    """Yield the controls and results that the new rules would no longer evaluate or enforce."""
+    for name, control in old_report.controls.items():
+        new_control = new_report.controls.get(name)
+        if control.assessed and (new_control is None or not set(control.assessed) <= set(new_control.assessed)):
+            yield f"{name}: no longer evaluated"
+        elif new_control is not None and control.enforced and not new_control.enforced:
+            yield f"{name}: no longer affects the exit code"
+        elif new_control is not None:
+            for key, before, after in changed_parameters(control, new_control):
+                yield f"{name}: `{key}` changes from {json.dumps(before)} to {json.dumps(after)}"
+    baselines = [
+        {(finding.control, finding.subject) for finding in side.known if finding.state == "known"}
+        for side in (old_report, new_report)
+    ]
+    yield from (f"{control} {subject}: in the baseline" for control, subject in sorted(baselines[1] - baselines[0]))
+    if raises_fail_on(old_report, new_report):
+        yield f"`fail_on` changes from {old_report.fail_on} to {new_report.fail_on}"
+    evaluated = {name for name, control in new_report.controls.items() if control.assessed}
+    if accepted_unknown := sorted(
+        control
+        for control in evaluated
+        if _is_unknown_accepted(control, new_report) and not _is_unknown_accepted(control, old_report)
+    ):
+        others = f" and {len(accepted_unknown) - 1} more" if accepted_unknown[1:] else ""
+        yield f"`allow_unknown` accepts unknown results of {accepted_unknown[0]}{others}"
+    new_results = {result.key: result for result in new_report.results}
+    known_controls = {
+        result.control for result in old_report.results if result.status not in {"unknown", "not_applicable"}
+    }
+    for result in old_report.results:
+        if result.control in evaluated and result.status != "not_applicable":
+            keys = ((result.control, result.aspect, prefix) for prefix in prefixes(result.subject))
+            candidates = [new_results[key] for key in keys if key in new_results]
+            new_result = next(
+                (
+                    candidate
+                    for candidate in candidates
+                    if candidate.subject == result.subject or candidate.status == "unknown"
+                ),
+                None,
+            )
+            if reason := _explain_relaxation(result, new_result, old_report, new_report, known_controls):
+                yield f"{result.control} {result.subject}: {reason}"
+
+
+def _explain_relaxation(
+    old: Result, new: Result | None, old_report: Report, new_report: Report, known_controls: Container[str]
+) -> str:
+    """Return how the new rules relax a result. Empty if they do not.
+
+    `known_controls` have known results. For other controls, accepting unknown results changes nothing.
+    """
+    if new is None:
+        return "no longer evaluated"
+    if old.status in {"fail", "unknown", "error"} and new.status not in {"fail", "unknown", "error"}:
+        return {"waived": "waived", "pass": "passes"}.get(new.status, "not applicable")
+    accepted = _is_unknown_accepted(old.control, new_report) and not _is_unknown_accepted(old.control, old_report)
+    if old.status == "unknown" and old.control in known_controls and accepted:
+        return "accepted by `allow_unknown`"
+    return ""
+
+
+def _is_unknown_accepted(control: str, report: Report) -> bool:
+    return matches_any(control, report.allow_unknown)

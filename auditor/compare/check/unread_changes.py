@@ -1,0 +1,81 @@
+"""Changed files that affect releases, but that `auditor` cannot evaluate. A comparison without differences would
+otherwise look as if they were harmless."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path, PurePosixPath
+
+from auditor.compare.check.renames import Moves
+from auditor.discovery.base import NOT_LIVE
+from auditor.model.evidence import Unsupported
+from auditor.model.report import Report
+
+MIGRATIONS = "database migration"
+UNKNOWN_JOB = "a job with unknown effects"
+_FOLDERS = frozenset({"migration", "migrations", "migrate", "changelog", "changelogs", "changesets"})
+_SUFFIXES = frozenset(
+    (
+        *(".sql", ".py", ".rb", ".cs", ".fs", ".vb", ".js", ".mjs", ".cjs", ".ts", ".mts", ".java", ".kt", ".kts"),
+        *(".groovy", ".scala", ".clj", ".go", ".rs", ".php", ".ex", ".exs", ".pl", ".hs", ".swift", ".dart", ".xml"),
+    )
+)
+
+
+def find(before: Report, after: Report, moves: Moves, subfolder: Path) -> list[Unsupported]:
+    """Return the changed files of products that are not supported, changed pipelines that may deploy in an unknown way,
+    and new migrations that were not read. `subfolder`: folder of the configuration, relative to the root of the repository."""
+    files_by_product: dict[str, set[str]] = {}
+    for product, path in (*_unsupported_files(before, subfolder), *_unsupported_files(after, subfolder)):
+        if moves.old.files.get(path) != moves.new.files.get(path):
+            files_by_product.setdefault(product, set()).add(path)
+    for path in _files_with_unknown_jobs(after, subfolder):
+        if moves.old.files.get(path) != moves.new.files.get(path):
+            files_by_product.setdefault(UNKNOWN_JOB, set()).add(path)
+    listed = {path for paths in files_by_product.values() for path in paths}
+    for path in _unread_migrations(after, moves, subfolder):
+        if path not in listed:
+            files_by_product.setdefault(MIGRATIONS, set()).add(path)
+    return [Unsupported(product=product, files=sorted(paths)) for product, paths in files_by_product.items()]
+
+
+def _unsupported_files(report: Report, subfolder: Path) -> Iterator[tuple[str, str]]:
+    """Yield the product and the path of each file that is not supported. Paths are relative to the root of the
+    repository."""
+    for entry in report.unsupported:
+        for file in entry.files:
+            yield entry.product, _normalize(subfolder / file)
+
+
+def _files_with_unknown_jobs(report: Report, subfolder: Path) -> Iterator[str]:
+    """Yield the files with a job whose deployments are unknown, such as the call of a workflow that was not read."""
+    for gap in report.gaps:
+        if gap.kind == "job.touches" and gap.source in report.sources:
+            yield _normalize(subfolder / report.sources[gap.source].uri)
+
+
+def _unread_migrations(report: Report, moves: Moves, subfolder: Path) -> Iterator[str]:
+    """Yield the new files in folders for migrations that no collector read."""
+    read = {_normalize(subfolder / source.uri) for source in report.sources.values() if source.sha256}
+    for path in sorted(moves.new.files.keys() - moves.old.files.keys() - set(moves.files.values()) - read):
+        file = PurePosixPath(path)
+        folders = {folder.lower() for folder in file.parts[:-1]}
+        if (
+            not folders.isdisjoint(_FOLDERS)
+            and folders.isdisjoint(NOT_LIVE)
+            and file.suffix.lower() in _SUFFIXES
+            and not file.stem.startswith("_")
+            and file.is_relative_to(subfolder.as_posix())
+        ):
+            yield path
+
+
+def _normalize(path: Path) -> str:
+    """Return a path without `..`."""
+    parts: list[str] = []
+    for part in path.as_posix().split("/"):
+        if part == ".." and parts:
+            parts.pop()
+        elif part not in {".", ""}:
+            parts.append(part)
+    return "/".join(parts)

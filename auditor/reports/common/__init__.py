@@ -1,0 +1,1 @@
+"""Texts, views and helpers that several report formats share."""

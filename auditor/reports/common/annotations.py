@@ -1,0 +1,185 @@
+"""The regressions of a change as annotations, one for each line. Used in the log of a workflow and in a check run."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from auditor.model.comparison import FAILING, REGRESSIONS, Comparison, Difference, FewerPeople, SettingChange
+from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.place import At
+from auditor.model.record import Record
+from auditor.model.report import Report, Result
+from auditor.reports.common import changes, services
+from auditor.reports.common.fallback_locations import FileLocation, FileLocator
+from auditor.reports.common.shared import LEVELS, fixes, headline, short_reasons, shorten
+from auditor.reports.common.words import escape_workflow_commands, one_line, plural, sentences, shorten_list, split_code
+
+Level = Literal["error", "warning", "notice"]
+ORDER: tuple[Level, ...] = ("error", "warning", "notice")
+LONGEST = 1_000
+"""Maximum number of characters of a line in an annotation."""
+_LEVELS: dict[str, Level] = {"error": "error", "warning": "warning", "note": "notice"}
+_MOST_NAMES = 5
+"""Maximum number of resources or disabled checks that an annotation lists."""
+_MOST_FIX_LINES = 15
+"""Maximum number of lines of a fix."""
+
+
+class Annotation(Record, frozen=True, kw_only=True):
+    """An annotation on one line of a file."""
+
+    level: Level
+    path: str
+    """Path from the root of the repository. Empty if the annotation belongs to no file."""
+    line: int
+    column: int = 0
+    title: str
+    text: str
+    """Message, which can have several lines."""
+
+
+def annotate(report: Report, comparison: Comparison) -> list[Annotation]:
+    """Return the annotations, worst first; changes to the audit configuration come before findings."""
+    locator = FileLocator(report)
+    annotations = [
+        _annotate_setting(setting) for setting in comparison.settings if setting.breaks or setting.switches_off
+    ]
+    locations: dict[tuple[str, int], list[Annotation]] = {}
+    fewer = {entry.service: entry for entry in comparison.fewer_people}
+    for group in changes.group_differences(report, comparison):
+        difference, result = group[0]
+        if difference.change not in REGRESSIONS:
+            continue
+        entry = fewer.pop(difference.subject, None) if difference.control == PEOPLE_CONTROL else None
+        location = _locate(locator, difference, result)
+        path, at = (location.path, location.at) if location else ("", At(source=""))
+        annotation = Annotation(
+            level=_level(report, difference),
+            path=path,
+            line=max(at.line, 1),
+            column=max(at.column, 0),
+            title=difference.control,
+            text=_describe(
+                report,
+                difference,
+                result,
+                [member.subject for member, _ in group],
+                location.real_location if location else "",
+                _describe_fewer(report, entry) if entry is not None else "",
+            ),
+        )
+        locations.setdefault((annotation.path, annotation.line), []).append(annotation)
+    for entry in fewer.values():
+        annotation = _annotate_fewer(report, locator, entry)
+        locations.setdefault((annotation.path, annotation.line), []).append(annotation)
+    annotations += [_join(group) for group in locations.values()]
+    return sorted(annotations, key=lambda annotation: ORDER.index(annotation.level))
+
+
+def _join(group: list[Annotation]) -> Annotation:
+    """Join the annotations of one line, the worst first. A finding that several controls have is written once."""
+    group = sorted(group, key=lambda annotation: ORDER.index(annotation.level))
+    worst = group[0]
+    if len(group) == 1:
+        return worst
+    title = f"{worst.title} and {len(group) - 1} more"
+    texts, messages = [worst.text], {worst.text.split("\n")[1]}
+    for annotation in group[1:]:
+        risk, message, *rest = annotation.text.split("\n")
+        texts.append("\n".join([f"{annotation.title}: {risk}", *([] if message in messages else [message]), *rest]))
+        messages.add(message)
+    return Annotation(
+        level=worst.level,
+        path=worst.path,
+        line=worst.line,
+        column=worst.column,
+        title=title,
+        text="\n\n".join(texts),
+    )
+
+
+def _locate(locator: FileLocator, difference: Difference, result: Result | None) -> FileLocation | None:
+    """Return the line that the change edits; else that of the finding or of a changed fact; else a file that can have
+    the annotation."""
+    reduced = changes.with_new_findings(result, difference) if result is not None else None
+    locations = [finding.at for finding in reduced.findings[:1]] if reduced is not None else []
+    for at in (difference.at, *locations, *(fact.at for fact in difference.facts)):
+        if at is not None and (inside := locator.in_repository(at)):
+            return inside
+    return locator.locate(reduced) if reduced is not None else locator.fallback()
+
+
+def _level(report: Report, difference: Difference) -> Level:
+    """Return `notice` for advice, the level of the severity for a new finding, and `warning` for any other
+    regression."""
+    control = report.controls.get(difference.control)
+    if control is None or not control.enforced:
+        return "notice"
+    return _LEVELS[LEVELS[control.severity]] if difference.change in FAILING else "warning"
+
+
+def _describe(
+    report: Report,
+    difference: Difference,
+    result: Result | None,
+    subjects: list[str],
+    real_location: str,
+    own_message: str,
+) -> str:
+    """Return one line each for the risk, the first finding, its resources, its location and the changed fact, followed
+    by the fix. `real_location` is the location of the evidence if the annotation is at another one.
+    `own_message` replaces the finding, unless it is empty."""
+    name = changes.NAMES[difference.change].capitalize()
+    risk, message = name, difference.why
+    if result is not None:
+        failed = difference.change in FAILING
+        risk = headline(report, result) if failed else f"{name}: {headline(report, result)}"
+        new = changes.with_new_findings(result, difference).findings
+        message = new[0].message if new else " ".join(short_reasons(report, result))
+        message = sentences([message, f"And {plural(len(new) - 1, 'more finding')}."]) if len(new) > 1 else message
+    label = "Resource" if len(subjects) == 1 else "Resources"
+    lines = [sentences([risk]), own_message or message, f"{label}: {shorten_list(subjects, _MOST_NAMES)}"]
+    lines += [f"Location: {real_location}"] if real_location else []
+    lines += [f"Cause: {changes.describe_fact(fact, ': ')}" for fact in difference.facts[:1]]
+    lines = [shorten(one_line(line), LONGEST) for line in lines]
+    if result is not None and result.status == "fail":
+        lines += _fix_lines(fixes(report, result)[0])
+    return escape_workflow_commands("\n".join(lines))
+
+
+def _fix_lines(fix: str) -> list[str]:
+    """Return the lines of a fix, with text to paste."""
+    lines = [shorten(line, LONGEST) for _, text in split_code(f"How to fix it: {fix}") for line in text.split("\n")]
+    return [*lines[:_MOST_FIX_LINES], "…"] if len(lines) > _MOST_FIX_LINES else lines
+
+
+def _describe_fewer(report: Report, entry: FewerPeople) -> str:
+    return f"{one_line(entry.service)}: {services.describe_fewer(report, entry)}"
+
+
+def _annotate_fewer(report: Report, locator: FileLocator, entry: FewerPeople) -> Annotation:
+    """Return a notice for a service that needs fewer people, but has no new finding."""
+    location = locator.in_repository(entry.at) or locator.fallback()
+    lines = ["Fewer people are needed to change production. This is no regression.", _describe_fewer(report, entry)]
+    return Annotation(
+        level="notice",
+        path=location.path if location else "",
+        line=max(location.at.line, 1) if location else 1,
+        title=PEOPLE_CONTROL,
+        text=escape_workflow_commands("\n".join(shorten(line, LONGEST) for line in lines)),
+    )
+
+
+def _annotate_setting(setting: SettingChange) -> Annotation:
+    """Return an annotation with the checks that a change to the audit configuration disables."""
+    lines = [changes.describe_setting(setting)]
+    lines += [f"Disables: {one_line(switched)}" for switched in setting.switches_off[:_MOST_NAMES]]
+    remaining = len(setting.switches_off) - _MOST_NAMES
+    lines += [f"and {remaining} more"] if remaining > 0 else []
+    return Annotation(
+        level="error" if changes.weakens(setting) else "warning",
+        path=setting.file,
+        line=max(setting.line, 1),
+        title="Audit configuration changed",
+        text=escape_workflow_commands("\n".join(shorten(line, LONGEST) for line in lines)),
+    )

@@ -1,0 +1,312 @@
+"""Texts and groups for a comparison with an older report. All formats share them."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Mapping
+
+from msgspec.structs import replace
+
+from auditor.model.comparison import (
+    FAILING,
+    SHOWN_WITH_FINDINGS,
+    Change,
+    Comparison,
+    Difference,
+    FactChange,
+    SettingChange,
+)
+from auditor.model.control import SEVERITIES, Key
+from auditor.model.report import Report, Result
+from auditor.readers.text.times import seconds_between
+from auditor.reports.common import no_production, repeated, services
+from auditor.reports.common.causes import changes_rules
+from auditor.reports.common.shared import (
+    Cause,
+    control_headline,
+    explain_gap,
+    name_severities,
+    short_reasons,
+    unknown_reasons,
+)
+from auditor.reports.common.shared import headline as headline_of
+from auditor.reports.common.words import format_time, one_line, plural, sentences, shorten_list
+
+Group = list[tuple[Difference, Result | None]]
+"""Differences that have everything in common but the resource, with their current results."""
+
+_MOST_UNREAD = 5
+
+NAMES: dict[Change, str] = {
+    "newly failing": "new finding",
+    "worse": "worse finding",
+    "newly unknown": "new unknown result",
+    "no longer judged": "resource no longer evaluated",
+    "newly not assessed": "control no longer evaluated",
+    "fails otherwise": "finding with another reason",
+    "out of period": "unfixed finding outside the audit period",
+    "fixed": "fixed finding",
+    "gone": "removed resource",
+    "waived": "newly waived finding",
+    "now known": "result no longer unknown",
+}
+"""The name of each change in all texts."""
+
+
+def headline(comparison: Comparison) -> str:
+    """Return `2 new findings, 1 fixed finding. Unchanged: 14 findings.`"""
+    return " ".join(f"{text}." for text in headlines(comparison) if text)
+
+
+def headlines(comparison: Comparison) -> tuple[str, str]:
+    """Return what changed, and which findings and unknown results did not change. The second text is empty if there are
+    none."""
+    differences = count_differences(comparison.differences)
+    if comparison.fewer_people:
+        differences.append(services.count_fewer(comparison.fewer_people))
+    if not comparison.of_change and (rules := sum(map(changes_rules, comparison.causes))):
+        differences.append(plural(rules, "change of the rules", "changes of the rules"))
+    broken = [one_line(setting.file) for setting in comparison.settings if setting.breaks]
+    if broken:
+        differences.insert(0, f"{', '.join(broken)} can no longer be loaded")
+    unchanged = comparison.unchanged
+    unknown = unchanged.get("unknown", 0) + unchanged.get("error", 0)
+    unchanged_texts = [plural(unchanged["fail"], "finding")] if unchanged.get("fail") else []
+    unchanged_texts += [plural(unknown, "unknown result")] if unknown else []
+    if comparison.unread:
+        differences.append(f"cannot evaluate {_unread_files(comparison)}")
+        differences[0] = differences[0][:1].upper() + differences[0][1:]
+    changed_text = ", ".join(differences) or ("No results changed" if comparison.settings else "No differences")
+    return changed_text, f"Unchanged: {' and '.join(unchanged_texts)}" if unchanged_texts else ""
+
+
+def count_differences(differences: Iterable[Difference]) -> list[str]:
+    """Return `2 new findings`, `1 fixed finding`."""
+    counted = {(one.change, one.control if one.change == "newly not assessed" else one.key) for one in differences}
+    counts: Counter[str] = Counter(change for change, _ in counted)
+    return [_count_text(counts[change], name) for change, name in NAMES.items() if counts[change]]
+
+
+def _unread_files(comparison: Comparison) -> str:
+    """Return the changed files that cannot be evaluated: `helmfile.yaml (helmfile) and 2 more`."""
+    files = [f"{one_line(file)} ({entry.product})" for entry in comparison.unread for file in entry.files]
+    return shorten_list(files, _MOST_UNREAD)
+
+
+def _count_text(number: int, name: str) -> str:
+    """Return `1 new finding`, `2 resources no longer evaluated`."""
+    noun = next(word for word in ("finding", "result", "resource", "control") if word in name)
+    return f"{number:,} {name if number == 1 else name.replace(noun, f'{noun}s', 1)}"
+
+
+def outcome(comparison: Comparison) -> str:
+    """Return what the exit code means, as the rest of a sentence."""
+    return {
+        0: "no regression",
+        3: "at least one result is newly unknown, or a resource is no longer evaluated",
+    }.get(comparison.exit_code, "at least one finding is new or worse, or the change weakens the audit")
+
+
+def basis(report: Report, comparison: Comparison) -> str:
+    """Return what is compared, and what affects the exit code."""
+    old = comparison.old
+    times = f" of {format_time(old.as_of)}" if old.as_of != report.as_of else ""
+    level = (
+        "All severities affect"
+        if report.fail_on == "low"
+        else f"Only severity {name_severities(report.fail_on)} affects"
+    )
+    text = f"Compared with {one_line(old.name)}{times}. {level} the exit code.{_other_evidence(report)}"
+    return sentences([text, no_production.sentence(report)])
+
+
+def _other_evidence(report: Report) -> str:
+    """Return where the evidence of live systems comes from: ` Evidence that is not in files here is from evidence.json,
+    which is 17 hours old.`"""
+    world = report.world
+    if world is None:
+        return ""
+    if world.unread:
+        return f" Evidence that is not in files here is unknown: {sentences([one_line(world.unread)])}"
+    return f" Evidence that is not in files here is from {one_line(world.name)}{_age(world.as_of, report.as_of)}."
+
+
+def _age(as_of: str, now: str) -> str:
+    """Return `, which is 17 hours old`."""
+    try:
+        hours = seconds_between(as_of, now) // 3600
+    except ValueError:
+        return ""
+    if hours < 1:
+        return ", which is less than an hour old"
+    return f", which is {plural(hours, 'hour') if hours < 48 else plural(hours // 24, 'day')} old"
+
+
+def describe_setting(setting_change: SettingChange) -> str:
+    """Return a change to the audit configuration, and its code owners: `Changed. This audit used the version before the
+    change. Owned by @acme/security.`"""
+    owners = (
+        f"Owned by {', '.join(one_line(owner) for owner in setting_change.owners)}."
+        if setting_change.owners
+        else "CODEOWNERS has no owner for it."
+    )
+    change = sentences([one_line(setting_change.change)])
+    return f"{change[:1].upper()}{change[1:]} This audit used the version before the change. {owners}"
+
+
+def weakens(setting_change: SettingChange) -> bool:
+    """Return whether the change prevents audits, or disables checks without approval of a code owner."""
+    return setting_change.breaks or (bool(setting_change.switches_off) and not setting_change.owners)
+
+
+def describe_fact(fact_change: FactChange, before_name: str = "   ") -> str:
+    """Return `gate.required changed from 2 to 1   my-org/shop#prod/approve`. `before_name` is the text before the
+    ID."""
+    if not fact_change.field:
+        return f"{fact_change.kind} {one_line(fact_change.id)} was {'added' if fact_change.after else 'removed'}"
+    values = f"from {one_line(fact_change.before)} to {one_line(fact_change.after)}"
+    return f"{fact_change.kind}.{fact_change.field} changed {values}{before_name}{one_line(fact_change.id)}"
+
+
+def results_by_key(report: Report, differences: Iterable[Difference] | None = None) -> dict[Key, Result]:
+    """Return the results of the report by control, aspect and subject. With `differences`, only those of their
+    resources."""
+    subjects = None if differences is None else {difference.subject for difference in differences}
+    return {result.key: result for result in report.results if subjects is None or result.subject in subjects}
+
+
+def group_differences(report: Report, comparison: Comparison) -> list[Group]:
+    """Return all differences in the groups of `group_alike`."""
+    return group_alike(report, comparison.differences, results_by_key(report))
+
+
+def group_alike(report: Report, differences: Iterable[Difference], current: Mapping[Key, Result]) -> list[Group]:
+    """Return the differences with their current results, grouped if only the resource differs. New and worse findings
+    come first, by severity."""
+    groups: dict[object, Group] = {}
+    for difference in sorted(differences, key=lambda difference: _severity_order(report, difference)):
+        result = current.get(difference.key)
+        findings = (
+            tuple((finding.message, finding.at, finding.whole_fix) for finding in result.findings)
+            if result is not None
+            else ()
+        )
+        reasons = tuple((reason.gap, reason.text) for reason in result.reasons) if result is not None else ()
+        groups.setdefault(
+            (
+                difference.control,
+                difference.aspect,
+                difference.change,
+                findings,
+                reasons,
+                result.about if result is not None else "",
+            ),
+            [],
+        ).append((difference, result))
+    return list(groups.values())
+
+
+def group_repeated(report: Report, differences: Iterable[Difference], current: Mapping[Key, Result]) -> list[Group]:
+    """Return the groups of `group_alike`. Groups that repeat in many repositories become one, for formats for people."""
+    groups = group_alike(report, differences, current)
+    numbers: dict[Key, int] = {}
+    by_change: dict[tuple[Change, str], list[Result]] = {}
+    for number, group in enumerate(groups):
+        for difference, result in group:
+            if result is not None:
+                numbers[result.key] = number
+                by_change.setdefault((difference.change, difference.why), []).append(
+                    with_new_findings(result, difference)
+                )
+    first_of: dict[int, int] = {}
+    for results in by_change.values():
+        for same in repeated.group(report, results):
+            for result in same:
+                first_of.setdefault(numbers[result.key], numbers[same[0].key])
+    merged: dict[int, Group] = {}
+    for number, group in enumerate(groups):
+        merged.setdefault(first_of.get(number, number), []).extend(group)
+    return list(merged.values())
+
+
+def is_widespread(report: Report, group: Group) -> bool:
+    """Return whether a group is in so many repositories that only examples are shown."""
+    return repeated.is_widespread(report, [result for _, result in group if result is not None])
+
+
+def _severity_order(report: Report, difference: Difference) -> int:
+    """Return a sort key that puts new and worse findings first, by severity."""
+    control = report.controls.get(difference.control)
+    return -SEVERITIES.index(control.severity) - 1 if difference.change in FAILING and control is not None else 0
+
+
+def merge_unknown(report: Report, groups: list[Group]) -> list[list[Group]]:
+    """Return the groups in lists. New unknown results with the same reason are in one list, because one fix resolves
+    them."""
+    merged: dict[object, list[Group]] = {}
+    for number, group in enumerate(groups):
+        difference, result = group[0]
+        is_separate = result is None or difference.change != "newly unknown" or difference.why
+        key = (
+            None
+            if is_separate or result is None
+            else tuple((cause.reason, cause.hint) for cause in causes(report, result))
+        )
+        merged.setdefault(key or number, []).append(group)
+    return list(merged.values())
+
+
+def causes(report: Report, result: Result) -> list[Cause]:
+    """Return the gaps that prevent a result, each reason once; if there are none, all its reasons."""
+    gaps = [explain_gap(report, reason.gap) for reason in result.reasons if reason.gap is not None]
+    return list({(cause.reason, cause.hint): cause for cause in gaps or unknown_reasons(report, result)}.values())
+
+
+def count_by_control(groups: list[Group]) -> dict[str, int]:
+    """Return the number of results by control."""
+    return Counter(difference.control for group in groups for difference, _ in group)
+
+
+def title(report: Report, difference: Difference, result: Result | None) -> str:
+    """Return the risk of a new finding, and the title of the control for any other change."""
+    if result is not None:
+        return headline_of(report, with_new_findings(result, difference))
+    return control_headline(report.controls[difference.control], difference.after or "unknown")
+
+
+def with_new_findings(result: Result, difference: Difference) -> Result:
+    """Return a result with only its new findings."""
+    return (
+        replace(result, findings=[result.findings[number] for number in difference.found])
+        if difference.found
+        else result
+    )
+
+
+def differences_by_key(comparison: Comparison) -> dict[Key, Difference]:
+    """Return the differences by control, aspect and subject."""
+    return {difference.key: difference for difference in comparison.differences}
+
+
+def since_previous_run(report: Report) -> Comparison | None:
+    """Return the comparison with the previous run. Returns None if there is none, or if the report itself is a
+    comparison."""
+    return report.comparison if report.comparison is not None and not report.comparison.decides else None
+
+
+def without_previous_run(report: Report) -> Report:
+    """Return the report without the comparison with the previous run."""
+    return report if since_previous_run(report) is None else replace(report, comparison=None)
+
+
+def previous_run(comparison: Comparison) -> str:
+    """Return `run 28 of 2026-11-29`."""
+    return f"{one_line(comparison.old.name)} of {one_line(comparison.old.as_of[:10])}"
+
+
+def describe_change(report: Report, difference: Difference, result: Result | None) -> str:
+    """Return the first new finding, or why the result is unknown, on one line; "" for other changes."""
+    if difference.why or result is None or difference.change not in SHOWN_WITH_FINDINGS:
+        return difference.why
+    findings = with_new_findings(result, difference).findings
+    return findings[0].message if findings else " ".join(short_reasons(report, result))

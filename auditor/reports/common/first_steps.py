@@ -1,0 +1,93 @@
+"""The first report of a repository that contains workflows, but no `auditor.yaml`.
+
+Such a repository usually fails many controls. Formats for people therefore show the most urgent ones in full and
+summarize the others.
+"""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from auditor.model.report import AskedControl, Report
+from auditor.reports.common import view
+from auditor.reports.common.words import plural, sentences
+
+LAST_STEP = 3
+_COLLECTORS = frozenset({"github", "github_actions", "helm", "repository"})
+"""Sources that such a repository can have. Charts are allowed if none of them is deployed to production."""
+
+
+def shorten(report: Report) -> Report:
+    """Return the report with the step up to which controls are shown in full: the first one with a finding. Reports of
+    other repositories are not changed."""
+    if not _is_first_report(report):
+        return report
+    steps = [
+        report.controls[result.control].step
+        for result in report.results
+        if result.status in ("fail", "error") and result.enforced
+    ]
+    step = min(steps, default=1)
+    return replace(report, shown_step=step) if step < LAST_STEP else report
+
+
+def _is_first_report(report: Report) -> bool:
+    """Return whether the report covers only workflows, and neither an `auditor.yaml` nor options select controls."""
+    names = {source.collector for source in report.sources.values()}
+    deploys_charts = any(
+        control.population.count
+        and any(kind.partition(".")[0] == "chart" for kind in control.reads.get("population", ()))
+        for control in report.controls.values()
+    )
+    return (
+        "github_actions" in names
+        and names <= _COLLECTORS
+        and "cluster" not in report.containers.values()
+        and not deploys_charts
+        and not report.only
+        and not view.configuration_path(report)
+    )
+
+
+def is_later(report: Report, control: AskedControl) -> bool:
+    """Return whether the report only counts the findings and unknown results of a control."""
+    return 0 < report.shown_step < control.step
+
+
+def split(report: Report) -> tuple[Report, Report]:
+    """Return the report without the findings and unknown results that are less urgent, and a report with only these."""
+    later = [
+        result
+        for result in report.results
+        if result.status in ("fail", "error", "unknown") and is_later(report, report.controls[result.control])
+    ]
+    if not later:
+        return report, replace(report, results=[])
+    keys = {result.key for result in later}
+    urgent = [result for result in report.results if result.key not in keys]
+    return replace(report, results=urgent), replace(report, results=later)
+
+
+def summarize_later(report: Report) -> str:
+    """Return how many controls are not shown: `9 more controls fail (11 findings). 5 have an unknown result.` Returns an
+    empty string if there are none."""
+    if not report.shown_step:
+        return ""
+    later = [
+        control
+        for control in view.evaluated_controls(report)
+        if control.enforced and is_later(report, control.definition)
+    ]
+    failed = [control for control in later if control.status in ("fail", "error")]
+    findings = sum(control.counts.get("fail", 0) + control.counts.get("error", 0) for control in failed)
+    unknown = sum(control.status == "unknown" for control in later)
+    critical = sum(control.definition.severity == "critical" for control in failed)
+    return sentences(
+        [
+            f"{plural(len(failed), 'more control fails', 'more controls fail')} ({plural(findings, 'finding')})"
+            + (f", including {plural(critical, 'critical control')}" if critical else "")
+            if failed
+            else "",
+            f"{plural(unknown, 'more control has', 'more controls have')} an unknown result" if unknown else "",
+        ]
+    )

@@ -1,0 +1,41 @@
+"""The register as CSV, with one row for each change. Each `*_origin` column states how a value is known.
+
+The file contains only the changes that have been read. The other formats also state whether they are complete.
+"""
+
+from __future__ import annotations
+
+from auditor.model.register import Origin, Register, Row
+from auditor.reports.common.register import wording
+from auditor.reports.common.register.values import Values, values_of
+from auditor.reports.common.words import encode_text
+from auditor.reports.csv import table
+
+COLUMNS = (
+    "id", "repository", "branch", "commit", "page", "merged_at", "status", "sampled", "origin",
+    *(f"{name}{suffix}" for name in Values._fields for suffix in ("", "_origin")),
+    *(f"{name}{suffix}" for name in wording.TESTS for suffix in ("", "_detail", "_origin")),
+    "contradictions",
+)  # fmt: skip
+
+
+def render(register: Register) -> bytes:
+    """Return the table with a header row, in UTF-8."""
+    contradictions = wording.contradictions_by_row(register)
+    rows = ([*_cells(row), " ".join(contradictions.get(row.id, []))] for row in register.rows)
+    return encode_text(table([COLUMNS, *rows]))
+
+
+def _cells(row: Row) -> list[str]:
+    cells = [row.id, row.repository, row.branch, row.commit, row.page, row.merged_at, row.status]
+    cells += ["true" if row.sampled else "false", str(row.origin)]
+    for value in values_of(row):
+        cells += [value.text.replace("\n", "; "), _origin(value.origin)]
+    for name in wording.TESTS:
+        result = wording.result_of(row, name)
+        cells += [result.status, wording.explain_result(result), _origin(result.origin)]
+    return cells
+
+
+def _origin(origin: Origin | None) -> str:
+    return "" if origin is None else str(origin)

@@ -1,0 +1,100 @@
+"""The register as one HTML file. It loads nothing and can be read and printed without JavaScript. With JavaScript, the
+changes can be searched and filtered."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from importlib.resources import files
+from typing import NamedTuple
+
+from markupsafe import Markup
+
+from auditor.model.register import Origin, Register, Row
+from auditor.reports.common.register import summary, wording
+from auditor.reports.common.register.values import Values, minute, values_by_origin, values_of
+from auditor.reports.common.shared import web_url
+from auditor.reports.common.words import ORIGIN_SIGNS, encode_text, one_line, plural
+from auditor.reports.html import templates
+from auditor.reports.html.pages import mark_code
+
+MAX_NAMES = 12
+"""Maximum number of changes that are named for one reason. The register states the reason for each change."""
+MAX_TABLE_ROWS = 300
+"""With more changes, a browser lays out only the visible ones. The page looks the same."""
+
+
+class Entry(NamedTuple):
+    """A change with what the page shows about it."""
+
+    row: Row
+    values: Values
+    origins: dict[Origin, list[str]]
+    filters: list[str]
+    """The filters that match the change."""
+
+
+def render(register: Register) -> bytes:
+    """Return the page in UTF-8."""
+    style, script = (files(__package__).joinpath(name).read_text(encoding="utf-8") for name in ("page.css", "page.js"))
+    style = style.replace('"RUNNING"', templates.css_string(one_line(wording.heading(register))))
+    entries = [_entry(row) for row in register.rows]
+    sources = sorted({origin.source for entry in entries for origin in entry.origins if origin.how == "reconstructed"})
+    environment = templates.environment(__package__)
+    environment.filters.update(code=mark_code, minute=minute, plural=plural, url=web_url)
+    page = environment.get_template("page.html.j2").render(
+        register=register,
+        style=Markup(style),  # noqa: S704 - ours, and a quoted text
+        script=Markup(script),  # noqa: S704 - ours
+        policy=templates.content_security_policy(style, script),
+        summary=summary,
+        wording=wording,
+        entries=entries,
+        anchors={row.id: f"change-{number}" for number, row in enumerate(register.rows, 1)},
+        several_repositories=len({row.repository for row in register.rows}) > 1,
+        source_numbers={source: number for number, source in enumerate(sources, 1)},
+        contradictions=wording.contradictions_by_row(register),
+        matches=Counter(name for entry in entries for name in entry.filters),
+        filters=list(_filters()),
+        readings=_readings,
+        ORIGIN_SIGNS=ORIGIN_SIGNS,
+        MAX_NAMES=MAX_NAMES,
+        MAX_TABLE_ROWS=MAX_TABLE_ROWS,
+    )
+    return encode_text(page)
+
+
+def _entry(row: Row) -> Entry:
+    values = values_of(row)
+    statuses = {test.letter: wording.result_of(row, name).status for name, test in wording.TESTS.items()}
+    conditions = {
+        "deviation": row.status in wording.DEVIATIONS,
+        "unknown": any(summary.unknown_values(row)),
+        "passed": row.status == "pass",
+        "sample": row.sampled,
+        row.origin.how: True,
+        **{f"{letter}-deviation": status in wording.DEVIATIONS for letter, status in statuses.items()},
+        **{f"{letter}-{status}": True for letter, status in statuses.items()},
+    }
+    return Entry(row, values, values_by_origin(row, values), [name for name, applies in conditions.items() if applies])
+
+
+def _filters() -> Iterator[tuple[str, str]]:
+    """Yield the name and the label of each filter."""
+    yield "deviation", "With a deviation, also waived"
+    yield from ((f"{test.letter}-deviation", f"{test.failure} ({test.letter})") for test in wording.TESTS.values())
+    yield "unknown", "With an unknown result"
+    yield from ((f"{test.letter}-unknown", test.question) for test in wording.TESTS.values())
+    yield "F-pending", "Not deployed yet"
+    yield "passed", "Passed"
+    yield "sample", "In the sample"
+    yield "observed", "Observed"
+    yield "reconstructed", "Reconstructed"
+
+
+def _readings(entry: Entry) -> dict[tuple[str, str], list[str]]:
+    """Return the names of the values of a change for each way and date of reading."""
+    readings: dict[tuple[str, str], list[str]] = {}
+    for origin, names in entry.origins.items():
+        readings.setdefault((origin.how, origin.on), []).extend(names)
+    return readings

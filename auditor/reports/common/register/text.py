@@ -1,0 +1,80 @@
+"""A summary of the register for the terminal."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from rich.text import Text
+
+from auditor.model.register import Register
+from auditor.reports.common.register import summary, wording
+from auditor.reports.common.words import ORIGIN_SIGNS, encode_text, one_line, plural, shorten_list
+from auditor.reports.text.lines import EMPTY, Line, lay_out
+
+WIDTH = 100
+MAX_ENTRIES = 12
+"""Maximum number of entries in a section. The other formats contain all."""
+_LABEL_WIDTH = 17
+
+
+def render(register: Register) -> bytes:
+    """Return the summary in UTF-8."""
+    return encode_text("".join(f"{line.plain}\n" for line in lay_out(_lines(register), WIDTH)))
+
+
+def _lines(register: Register) -> Iterator[Line]:
+    yield Line(Text(wording.TITLE))
+    yield EMPTY
+    for label, statement in summary.facts(register):
+        yield Line(Text(label.ljust(_LABEL_WIDTH) + one_line(statement)), hang=_LABEL_WIDTH)
+    yield from _section(
+        "Deviations",
+        [
+            f"{wording.STATUS_SIGNS[result.status]} {row.id} ({row.merged_at[:10]}) {test.failure}: "
+            f"{wording.explain_result(result)}"
+            for row, test, result in sorted(summary.deviations(register), key=lambda entry: entry.result.status)
+        ],
+    )
+    yield from _section(
+        "Contradictions",
+        [f"{wording.STATUS_SIGNS['fail']} {entry.row} {entry.message}" for entry in register.contradictions],
+    )
+    yield from _section("Sources that do not match or could not be compared", list(_mismatches(register)))
+    yield from _section("Unknown", list(_unknowns(register)))
+    if register.sample is not None:
+        sampled = shorten_list([row.id for row in register.rows if row.sampled], 40)
+        yield from _section("Sample", [summary.describe_sample(register), sampled])
+    yield EMPTY
+    for how, meaning in wording.ORIGIN_MEANINGS.items():
+        yield Line(Text(f"{ORIGIN_SIGNS[how]} {how}: {meaning}"), hang=2)
+    yield Line(Text("To list every change, add `--format html=register.html` or `--format xlsx=register.xlsx`."))
+
+
+def _unknowns(register: Register) -> Iterator[str]:
+    """Yield each reason once, with all topics that it makes unknown for the same changes."""
+    topics: dict[tuple[str, tuple[str, ...]], list[str]] = {}
+    for unknown in summary.unknowns(register):
+        topics.setdefault((unknown.reason, tuple(row.id for row in unknown.rows)), []).append(unknown.topic)
+    for (reason, rows), (first, *others) in topics.items():
+        names = ", ".join([first, *(topic.removeprefix("Unknown ") for topic in others)])
+        yield f"? {names}, {plural(len(rows), 'change')}: {reason}"
+
+
+def _mismatches(register: Register) -> Iterator[str]:
+    for branch in register.completeness:
+        if not summary.sources_agree(branch) and (branch.changes or branch.mismatches or branch.unread):
+            yield summary.describe_counts(branch)
+            for mismatch in branch.mismatches:
+                yield f"{wording.STATUS_SIGNS['fail']} {mismatch.when[:10]} {mismatch.message}"
+            yield from (f"? {reason}" for reason in branch.unread)
+
+
+def _section(title: str, entries: Sequence[str]) -> Iterator[Line]:
+    if not entries:
+        return
+    yield EMPTY
+    yield Line(Text(title))
+    for entry in entries[:MAX_ENTRIES]:
+        yield Line(Text(one_line(entry)), indent=2, hang=2)
+    if len(entries) > MAX_ENTRIES:
+        yield Line(Text(f"and {len(entries) - MAX_ENTRIES:,} more"), indent=2)

@@ -1,0 +1,120 @@
+"""Names and symbols that all formats of the register share."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from auditor.model.register import Origin, Register, Row, TestName, TestResult, TestStatus
+from auditor.reports.common.words import ORIGIN_SIGNS, SIGNS, sentences
+
+TITLE = "Register of changes to production"
+
+
+class Criterion(NamedTuple):
+    """One of the six tests of a change."""
+
+    letter: str
+    title: str
+    condition: str
+    """When the test passes."""
+    failure: str
+    """Name of the changes that fail it."""
+
+    @property
+    def heading(self) -> str:
+        return f"{self.letter} {self.title}"
+
+    @property
+    def question(self) -> str:
+        """Return the name of the changes for which the result is unknown."""
+        return f"Unknown whether {self.title.lower()} ({self.letter})"
+
+
+TESTS: dict[TestName, Criterion] = {
+    "requested": Criterion("A", "Requested", "The change names a ticket, or it is a standard change.", "Not requested"),
+    "approved": Criterion(
+        "B",
+        "Approved by another person",
+        "A person with write access who did not contribute to the change approved it before the merge.",
+        "Not approved by another person",
+    ),
+    "approved_as_merged": Criterion(
+        "C", "Approved as merged", "The approval is for the version that was merged.", "Not approved as merged"
+    ),
+    "tested": Criterion(
+        "D",
+        "Tested",
+        "The required checks had passed at the merge. If none is required, all reported checks count.",
+        "Not tested",
+    ),
+    "under_rule": Criterion(
+        "E",
+        "Under the branch rule",
+        "A branch rule that requires a pull request was active at the merge, even if the change bypassed it. Tests B "
+        "and D show what a bypass skipped.",
+        "Not under the branch rule",
+    ),
+    "deployed_with_approval": Criterion(
+        "F",
+        "Deployed with approval",
+        "A person who did not contribute to the change approved its deployment to production.",
+        "Deployed without a valid approval",
+    ),
+}
+STATUS_NAMES: dict[TestStatus, str] = {
+    "pass": "passed",
+    "fail": "deviation",
+    "waived": "waived deviation",
+    "unknown": "unknown",
+    "pending": "not deployed yet",
+    "not_applicable": "not applicable",
+}
+STATUS_SIGNS: dict[TestStatus, str] = {
+    "pass": SIGNS["pass"],
+    "fail": SIGNS["fail"],
+    "waived": SIGNS["waived"],
+    "unknown": SIGNS["unknown"],
+    "pending": "…",
+    "not_applicable": SIGNS["not_applicable"],
+}
+DEVIATIONS = ("fail", "waived")
+ORIGIN_MEANINGS = {
+    "observed": "read within 7 days of the event, after the register was started",
+    "reconstructed": "read later, from what the source still had",
+}
+ASSESSOR_COLUMNS = ("Conclusion", "Reference", "Initials, date")
+"""Columns that are left empty for the assessor."""
+NO_RESULT = TestResult(status="unknown", detail="The register contains no result for this test.")
+
+
+def result_of(row: Row, test: TestName) -> TestResult:
+    """Return the result of a test. A missing result is unknown."""
+    return row.tests.get(test, NO_RESULT)
+
+
+def explain_result(result: TestResult) -> str:
+    """Return what a test found, with its waiver."""
+    return sentences([result.detail, f"Waiver: {result.waiver}" if result.waiver else ""])
+
+
+def describe_origin(origin: Origin) -> str:
+    """Return how a value is known, after its symbol."""
+    return f"{ORIGIN_SIGNS[origin.how]} {origin}"
+
+
+def short_name(row: Row) -> str:
+    """Return the name of a change within its repository: `#12`, or the beginning of the commit of a push."""
+    return f"#{row.number}" if row.number else row.commit[:12]
+
+
+def heading(register: Register) -> str:
+    """Return the title of the register with its organization and period."""
+    return f"{register.organization}: register of changes, {register.start} to {register.end}"
+
+
+def contradictions_by_row(register: Register) -> dict[str, list[str]]:
+    """Return the messages of the contradictions for the ID of each change."""
+    messages: dict[str, list[str]] = {}
+    for contradiction in register.contradictions:
+        messages.setdefault(contradiction.row, []).append(contradiction.message)
+    return messages

@@ -1,0 +1,142 @@
+"""Results that repeat in many repositories. Text, Markdown and HTML show the first one, with the number of the others.
+
+Two results are the same if their messages, fixes and reasons differ only in the names of their resources. Findings at
+one location, such as a line of a shared workflow, can also differ in other names. The results and their counts do not
+change.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterable, Sequence
+
+from auditor.model.report import Reason, Report, Result
+from auditor.readers.text.regex import compile_lazily
+from auditor.reports.common.words import one_line, plural, shorten_list
+
+MANY = 10
+"""Number of repositories, or of resources outside of repositories, from which results are grouped."""
+MANY_IN_SMALL_REPORT = 100
+"""The same number for a report with fewer than `MANY` repositories and clusters."""
+EXAMPLES = 3
+"""Number of other resources that are named."""
+SEE_ALL = "To list all results, use `--format csv`."
+
+_WORD = compile_lazily(r"[\w-]+")
+_CODE = compile_lazily(r"`[^`]*`")
+
+
+def is_widespread(report: Report, results: Sequence[Result]) -> bool:
+    """Return whether the results are in so many places that they are grouped. Each repository is one place."""
+    least = MANY if len(report.containers) >= MANY else MANY_IN_SMALL_REPORT
+    if len(results) < least:
+        return False
+    places = {r.container if report.containers.get(r.container) == "repository" else r.subject for r in results}
+    return len(places) >= least
+
+
+def group(report: Report, results: Sequence[Result]) -> list[list[Result]]:
+    """Return the results in groups, in the order of their first results. A result that does not repeat is alone."""
+    if not is_widespread(report, results):
+        return [[result] for result in results]
+    patterns = Patterns(report)
+    return _group(report, results, [patterns.of_location, patterns.of_result])
+
+
+def group_by(report: Report, results: Sequence[Result], key: Callable[[Result], Hashable]) -> list[list[Result]]:
+    """Return groups like `group`, of results with the same key."""
+    return _group(report, results, [key] if is_widespread(report, results) else [])
+
+
+def _group(
+    report: Report, results: Sequence[Result], keys: Iterable[Callable[[Result], Hashable]]
+) -> list[list[Result]]:
+    """Group the results by the first key, and the remaining ones by the next. The key None groups nothing."""
+    groups: dict[int, list[Result]] = {}
+    remaining = list(range(len(results)))
+    for key in keys:
+        by_key: dict[Hashable, list[int]] = {}
+        for number in remaining:
+            by_key.setdefault(key(results[number]), []).append(number)
+        remaining = by_key.pop(None, [])
+        for numbers in by_key.values():
+            if is_widespread(report, same := [results[number] for number in numbers]):
+                groups[numbers[0]] = same
+            else:
+                remaining += numbers
+        remaining.sort()
+    groups |= {number: [results[number]] for number in remaining}
+    return [groups[number] for number in sorted(groups)]
+
+
+class Patterns:
+    """Keys that are equal for repeated results."""
+
+    def __init__(self, report: Report) -> None:
+        self._report = report
+        self._gaps: dict[int, tuple[str, str]] = {}
+
+    def of_result(self, result: Result) -> Hashable:
+        """Return the messages, fixes and reasons without the names of the resource."""
+        names = _names(result.subject, result.container)
+        findings = frozenset((_mask(f.message, names), f.risk, _mask(f.fix, names)) for f in result.findings)
+        return _outcome(result), findings, self.of_reasons(result)
+
+    def of_location(self, result: Result) -> Hashable:
+        """Return the locations of the findings, and their messages without any names. Returns None if there is no
+        finding, or if it points to `auditor.yaml`, which only declares what is audited."""
+        sources = [self._report.sources.get(finding.at.source) for finding in result.findings]
+        if not sources or any(source is None or source.kind in {"configuration", "default"} for source in sources):
+            return None
+        names = _names(result.subject, result.container)
+        findings = frozenset((f.at, f.risk, _mask(_CODE.sub("`", f.message), names)) for f in result.findings)
+        return _outcome(result), findings, self.of_reasons(result)
+
+    def of_reasons(self, result: Result) -> Hashable:
+        """Return the reasons and their hints without the names of the resource."""
+        return frozenset(self.of_reason(result, reason) for reason in result.reasons)
+
+    def of_reason(self, result: Result, reason: Reason) -> tuple[str, str]:
+        """Return one reason and its hint without the names of the resource."""
+        if reason.gap is None:
+            return _mask(reason.text, _names(result.subject, result.container)), ""
+        if reason.gap not in self._gaps:
+            gap = self._report.gaps[reason.gap]
+            names = _names(gap.path)
+            self._gaps[reason.gap] = _mask(gap.reason, names), _mask(gap.hint, names)
+        return self._gaps[reason.gap]
+
+
+def _outcome(result: Result) -> Hashable:
+    return result.control, result.aspect, result.status, result.enforced, result.waiver
+
+
+def _names(*identities: str) -> set[str]:
+    """Return the words in IDs. Numbers are omitted, because a message can contain the same number as a value."""
+    return {word for word in _WORD.findall(" ".join(identities)) if not word.isdigit()}
+
+
+def _mask(text: str, names: set[str]) -> str:
+    return _WORD.sub(lambda word: "\0" if word[0] in names else word[0], text)
+
+
+def without_names(text: str, resource: str) -> str:
+    """Return a key that is equal for texts that differ only in the names of their resources."""
+    return _mask(text, _names(resource))
+
+
+def describe(report: Report, same: Sequence[Result], quote: Callable[[str], str] = one_line) -> str:
+    """Return the sentence for the first result of a group: `The same finding affects 99 other resources (100
+    repositories in total): a, b, c and 96 more.` `quote` escapes the name of a resource."""
+    first, others = same[0], [result.subject for result in same[1:]]
+    what = "finding" if first.findings else "reason"
+    locations = {finding.at for finding in first.findings}
+    if Patterns(report).of_location(first) and all({f.at for f in other.findings} == locations for other in same):
+        what = "finding at this location" if len(locations) == 1 else "finding at these locations"
+    count = len({result.container for result in same if report.containers.get(result.container) == "repository"})
+    total = f" ({count:,} repositories in total)" if count > 1 else ""
+    return f"The same {what} affects {plural(len(others), 'other resource')}{total}: {examples(others, quote)}."
+
+
+def examples(names: Sequence[str], quote: Callable[[str], str] = one_line) -> str:
+    """Return the first names and the number of the others."""
+    return shorten_list([*map(quote, names[:EXAMPLES]), *names[EXAMPLES:]], EXAMPLES)

@@ -1,0 +1,88 @@
+"""Locations in SARIF. Files of the repository have a relative URI below %SRCROOT%. Other sources have their own
+address."""
+
+from __future__ import annotations
+
+import re
+from urllib.parse import quote
+
+import sarif_om
+
+from auditor.model.place import At
+from auditor.model.report import Finding, Report, Result
+from auditor.readers.text.redact import MARK
+from auditor.reports.common.shared import repository_path
+from auditor.reports.common.words import encode_text
+
+ROOT = "%SRCROOT%"
+
+_SAFE = "/!$&'()*+,;=@~-._"
+
+
+def relative_uri(path: str) -> str:
+    """Return a path as a relative URI reference."""
+    return quote(encode_text(path), safe=_SAFE)
+
+
+def artifact_location(report: Report, identity: str) -> sarif_om.ArtifactLocation | None:
+    """Return the location of a source: a path below the root, or the absolute URI of a response or of a file in another
+    repository. Returns None if it has no address."""
+    source = report.sources.get(identity)
+    if source is not None and source.kind == "file" and source.page:
+        return sarif_om.ArtifactLocation(uri=quote(encode_text(source.page), safe=_SAFE + ":%"))
+    path = repository_path(report, source)
+    if path:
+        return sarif_om.ArtifactLocation(uri=relative_uri(path), uri_base_id=ROOT)
+    if source is not None and re.match(r"https?://", source.uri):
+        return sarif_om.ArtifactLocation(uri=quote(encode_text(source.uri), safe=_SAFE + ":?#[]%"))
+    return None
+
+
+def below_root(path: str, at: At, finding: Finding | None = None) -> sarif_om.PhysicalLocation:
+    """Return one line in a file of the repository. Without a line number, it is the first line."""
+    return sarif_om.PhysicalLocation(
+        artifact_location=sarif_om.ArtifactLocation(uri=relative_uri(path), uri_base_id=ROOT),
+        region=region(at, finding),
+    )
+
+
+def quoted_line(finding: Finding) -> str:
+    """Return the text of the line that a finding points to. Returns an empty string if the excerpt does not contain
+    it."""
+    index = finding.at.line - finding.excerpt_start
+    return finding.excerpt[index] if finding.at.line > 0 and 0 <= index < len(finding.excerpt) else ""
+
+
+def region(at: At, finding: Finding | None = None) -> sarif_om.Region:
+    """Return one line, from the column of the finding to its end. If the excerpt does not contain the line, the region
+    has one character."""
+    start = max(at.line, 1)
+    column = max(at.column, 1) if at.line > 0 else 1
+    quoted = quoted_line(finding).rstrip() if finding else ""
+    end = len(quoted) + 1 if MARK not in quoted else 0
+    return sarif_om.Region(start_line=start, start_column=column, end_line=start, end_column=max(end, column + 1))
+
+
+def physical_location(report: Report, at: At, finding: Finding | None = None) -> sarif_om.PhysicalLocation | None:
+    """Return a location with its excerpt. Returns None if the source has no address."""
+    location = artifact_location(report, at.source)
+    if location is None:
+        return None
+    context = None
+    if finding and finding.excerpt and finding.excerpt_start > 0:
+        snippet = sarif_om.ArtifactContent(text="\n".join(finding.excerpt))
+        last_line = finding.excerpt_start + len(finding.excerpt) - 1
+        context = sarif_om.Region(start_line=finding.excerpt_start, end_line=last_line, snippet=snippet)
+        if not finding.excerpt_start <= at.line <= last_line:
+            context = None
+    return sarif_om.PhysicalLocation(
+        artifact_location=location, region=region(at, finding) if at.line > 0 else None, context_region=context
+    )
+
+
+def logical_location(report: Report, result: Result) -> sarif_om.LogicalLocation:
+    """Return the resource. Its kind is the type of its container."""
+    name = re.split(r"[/#@|]", result.subject)[-1] or result.subject
+    return sarif_om.LogicalLocation(
+        name=name, fully_qualified_name=result.subject, kind=report.containers.get(result.container, "organization")
+    )

@@ -1,0 +1,181 @@
+"""Texts and groups for the number of people that a change to production needs. All formats share them."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from msgspec import Struct
+
+from auditor.model.comparison import FewerPeople
+from auditor.model.control import PEOPLE_CONTROL, Status
+from auditor.model.facts.services import MOST_PEOPLE, UNREAD_FILES, ProductionPath, ProvenFix, Service
+from auditor.model.report import Report, Result
+from auditor.reports.common.shared import FAILED, Cause, evidence_location
+from auditor.reports.common.words import one_line, plural, shorten_list
+
+TITLE = "People needed to change production"
+NOT_MODELED = (
+    "Not modeled: changes of the rules themselves, by administrators of GitHub, the CI server or the identity provider."
+)
+NO_PATH = (
+    f"No group of up to {MOST_PEOPLE} people can change this service on an evaluated path. Check that the branch rules "
+    "and each approval gate have enough approvers."
+)
+MOST_GROUPS = 5
+"""Maximum number of groups in the overview of a text or Markdown report."""
+MOST_ADMINISTRATORS = 20
+"""Maximum number of administrators of one system that are named."""
+_PATH_TYPES = {
+    "job": "Through `{}`",
+    "job file": "Through the pipeline file of `{}`",
+    "CI server": "Through the CI server `{}`, without Git",
+    "cluster": "Directly in the cluster `{}`",
+}
+_ENTRIES = {"review": "after a pull request", "bypass": "with a bypass", "push": "after a direct push", "": ""}
+
+
+class Row(Struct, frozen=True):
+    """A service with its result."""
+
+    name: str
+    service: Service
+    result: Result
+    number: str
+    """Number of people as text, such as `at least 2 people`."""
+
+
+def minimum(report: Report) -> int:
+    """Return the number of people that the control requires."""
+    control = report.controls.get(PEOPLE_CONTROL)
+    value = control.values.get("minimum") if control is not None else None
+    return value if isinstance(value, int) else 2
+
+
+def rows(report: Report) -> list[Row]:
+    """Return the services by number: those with too few people, then the unknown ones, then the others."""
+    required = minimum(report)
+    found = [
+        Row(result.subject, service, result, describe_number(service, required))
+        for result in (report.results if report.services else ())
+        if (service := service_of(report, result)) is not None
+    ]
+
+    def order(row: Row) -> tuple[int, int, bool, int, str, str]:
+        least, most = row.service.least, row.service.most
+        if 0 < most < required:
+            return 0, most, False, 0, row.result.status, row.name
+        return (1 if row.result.status != "pass" else 2), least, not most, most, row.result.status, row.name
+
+    return sorted(found, key=order)
+
+
+def groups(found: list[Row]) -> list[list[Row]]:
+    """Return the rows in groups with the same number and status, in their order."""
+    grouped: dict[tuple[str, Status], list[Row]] = {}
+    for row in found:
+        grouped.setdefault((row.number, row.result.status), []).append(row)
+    return list(grouped.values())
+
+
+def overview(report: Report) -> list[Row]:
+    """Return the rows for a short report. The first report of a repository has none if all numbers are unknown."""
+    found = rows(report)
+    return [] if report.shown_step and all(row.result.status == "unknown" for row in found) else found
+
+
+def service_of(report: Report, result: Result) -> Service | None:
+    """Return the service that a result counts the people of. None for the results of other controls."""
+    return report.services.get(result.subject) if result.control == PEOPLE_CONTROL else None
+
+
+def proof(report: Report, result: Result) -> ProductionPath | None:
+    """Return the path that proves a finding. None for other results."""
+    service = service_of(report, result)
+    return service.paths[0] if service is not None and service.paths and result.status in FAILED else None
+
+
+def unread(report: Report) -> dict[str, list[Cause]]:
+    """Return why the exact number of a service is unknown, and what to do, by service."""
+    causes: dict[str, dict[Cause, None]] = {}
+    for gap in report.gaps:
+        if gap.kind in {"service", "service.exact"}:
+            causes.setdefault(gap.path, {})[Cause(reason=one_line(gap.reason), hint=one_line(gap.hint))] = None
+    return {name: list(found) for name, found in causes.items()}
+
+
+def describe_number(service: Service, required: int) -> str:
+    """Return `1 person is enough`, `at least 2 people` or `1 or 2 people`."""
+    if 0 < service.most < required:
+        return f"{describe_people(service.most)} {'is' if service.most == 1 else 'are'} enough"
+    if service.least >= required:
+        return f"at least {describe_people(service.least)}"
+    return describe_interval(service.least, service.most)
+
+
+def describe_people(number: int) -> str:
+    """Return `1 person`, `2 people`."""
+    return plural(number, "person", "people")
+
+
+def describe_interval(least: int, most: int) -> str:
+    """Return `2 people`, `1 or 2 people`, `between 1 and 3 people` or `1 or more people`. `most` is 0 if no number is
+    proven to be enough."""
+    if least == most:
+        return describe_people(most)
+    if not most:
+        return f"{least} or more people"
+    return f"{least} or {most} people" if most == least + 1 else f"between {least} and {most} people"
+
+
+def describe_path(path: ProductionPath) -> str:
+    """Return the title of a path: "Through `main/deploy`, with a bypass"."""
+    if path.name == UNREAD_FILES:
+        return "Through a file that was not read (not proven)"
+    parts = [_PATH_TYPES[path.type].format(one_line(path.name)), _ENTRIES[path.entry]]
+    return ", ".join(filter(None, parts)) + ("" if path.most else " (not proven)")
+
+
+def describe_fixes(service: Service) -> list[tuple[ProvenFix, str]]:
+    """Return each fix with its text. A fix that changes the number of people states the new one."""
+    described, before = [], (service.least, service.most)
+    for fix in service.fixes:
+        after = fix.least, fix.most
+        effect = f" Then a change needs {describe_interval(*after)}." if after != before else ""
+        described.append((fix, one_line(fix.text) + effect))
+        before = after
+    return described
+
+
+def describe_not_evaluated(found: list[Row]) -> str:
+    """Return the paths that no configured source covers, as a sentence. Empty if there are none."""
+    counts = Counter(one_line(text) for row in found for text in row.service.not_evaluated)
+    texts = [text if count == len(found) else f"{text} ({plural(count, 'service')})" for text, count in counts.items()]
+    return f"Not evaluated: {'; '.join(texts)}." if texts else ""
+
+
+def describe_administrators(found: list[Row]) -> list[str]:
+    """Return a sentence for each system that names and counts its administrators."""
+    people: dict[str, set[str]] = {}
+    unread: set[str] = set()
+    for row in found:
+        for entry in row.service.administrators:
+            people.setdefault(entry.system, set()).update(entry.people)
+            if not entry.people:
+                unread.add(entry.system)
+    return [
+        f"{one_line(system)} has {'at least ' if system in unread else ''}{plural(len(names), 'administrator')}: "
+        f"{shorten_list(sorted(map(one_line, names)), MOST_ADMINISTRATORS)}."
+        if names
+        else f"The administrators of {one_line(system)} were not read."
+        for system, names in people.items()
+    ]
+
+
+def count_fewer(entries: list[FewerPeople]) -> str:
+    """Return `1 service needs fewer people`. Empty if there is none."""
+    return f"{plural(len(entries), 'service needs', 'services need')} fewer people" if entries else ""
+
+
+def describe_fewer(report: Report, entry: FewerPeople) -> str:
+    """Return "from 2 people to 1: `main/deploy` now starts on a push, without a gate (main.yaml:41)"."""
+    return f"{one_line(entry.text)} ({evidence_location(report, entry.at)})"

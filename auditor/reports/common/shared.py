@@ -1,0 +1,328 @@
+"""What all formats share: the order of results, headlines, locations and reasons. For escaping, see `words`."""
+
+from __future__ import annotations
+
+import json
+import posixpath
+import re
+from collections.abc import Collection
+from urllib.parse import quote
+
+from auditor.model.control import SEVERITIES, Aspect, Severity, Status
+from auditor.model.place import At, SourceLine
+from auditor.model.record import Record
+from auditor.model.report import DRIFT_PREFIX, NOT_OBSERVED, AskedControl, Finding, Report, Result, WaiverLine
+from auditor.readers.text.regex import compile_lazily
+from auditor.reports.common import locations
+from auditor.reports.common.words import ALL_STATUSES, KNOWN, encode_text, one_line, sentences, tally
+
+WHOLE_CONTROL = "*"
+"""Subject of a result that applies to the whole control."""
+
+NO_REASON = "The report contains no reason."
+"""Shown for an unknown result or an error without a reason."""
+
+FAILED = frozenset({"fail", "waived", KNOWN})
+"""The statuses of a result that does not meet its control."""
+
+LEVELS = {"critical": "error", "high": "error", "medium": "warning", "low": "note"}
+"""The level of annotations and alerts by severity."""
+
+_AT_OR_ABOVE = {
+    "critical": "critical",
+    "high": "high or critical",
+    "medium": "medium, high or critical",
+    "low": "low or higher",
+}
+"""Lowest severity that fails the run -> all severities that do."""
+
+Rank = tuple[bool, int, int, int, str, bool, str, str, str]
+"""The sort key of a result."""
+
+_SAFE_IN_URL = "/:?&=#%@+,;~.-_"
+"""Characters that are not escaped in a URL."""
+_PLAIN_YAML = compile_lazily(r"[A-Za-z0-9./_](?:[^\s:#\x00-\x1f]|:(?=\S)|(?<=\S)#| (?=[^\s#]))*", re.ASCII)
+"""Text that YAML reads as it is."""
+_SCHEME = compile_lazily(r"[A-Za-z][A-Za-z0-9+.-]*:")
+
+
+class Cause(Record, frozen=True, kw_only=True):
+    """The reason why a result is unknown."""
+
+    reason: str
+    missing: str = ""
+    """Evidence that could not be read. Empty if the reason is no gap."""
+    hint: str = ""
+    """What to do. Empty if there is no hint."""
+    location: str = ""
+    """Where the problem is. Empty if it is not known."""
+
+    @property
+    def text(self) -> str:
+        """Return the reason with the missing evidence."""
+        return f"{self.missing} is unknown: {self.reason}" if self.missing else self.reason
+
+
+def shorten(text: str, limit: int) -> str:
+    """Return at most `limit` characters, with an ellipsis if the text is longer."""
+    return text if len(text) <= limit else text[: limit - 1].rstrip() + "…"
+
+
+def name_severities(fail_on: str) -> str:
+    """Return the severities that affect the exit code: `high or critical`."""
+    return _AT_OR_ABOVE.get(fail_on, one_line(fail_on))
+
+
+def severity(report: Report, result: Result) -> Severity:
+    return report.controls[result.control].severity
+
+
+def rank(report: Report, result: Result) -> Rank:
+    """Return a sort key for results, worst first. Enforced results come before advice. They are then sorted by status,
+    severity, prerequisite and name. Within a control, drift comes first."""
+    weight = -SEVERITIES.index(severity(report, result))
+    return (
+        not result.enforced,
+        ALL_STATUSES.index(result.status),
+        weight,
+        report.controls[result.control].prerequisite or len(report.prerequisites) + 1,
+        result.control,
+        not (result.aspect == "implementation" and has_drift(result)),
+        result.aspect,
+        result.container,
+        result.subject,
+    )
+
+
+def rank_in_control(result: Result) -> tuple[bool, int, bool, str, str, str]:
+    """Return a faster key with the order of `rank`, for the results of one control."""
+    return (
+        not result.enforced,
+        ALL_STATUSES.index(result.status),
+        not (result.aspect == "implementation" and has_drift(result)),
+        result.aspect,
+        result.container,
+        result.subject,
+    )
+
+
+def has_drift(result: Result) -> bool:
+    """Return whether the manifests and the cluster have different results for the resource."""
+    return result.about.startswith((DRIFT_PREFIX, "as written: "))  # older versions wrote the second text
+
+
+def worst_first(report: Report, statuses: Collection[str] = ALL_STATUSES) -> list[Result]:
+    """Return the results with these statuses, sorted by `rank`."""
+    return sorted((r for r in report.results if r.status in statuses), key=lambda result: rank(report, result))
+
+
+def headline(report: Report, result: Result) -> str:
+    """Return the risk of a failed result, and the title of the control for any other."""
+    own_risk = next((finding.risk for finding in result.findings if finding.risk), "")
+    if own_risk and result.status in FAILED:
+        return one_line(own_risk)
+    return control_headline(report.controls[result.control], result.status)
+
+
+def control_headline(control: AskedControl, status: Status) -> str:
+    """Return the risk of a failed control, and its title for any other status."""
+    if status not in FAILED:
+        return one_line(control.title)
+    return one_line(control.risk) or f"Not met: {one_line(control.title)}"
+
+
+def resource_label(result: Result) -> str:
+    """Return the resource of a result for lists without details. It is marked if it was not seen in a running
+    cluster."""
+    return f"{one_line(result.subject)} ({NOT_OBSERVED})" if is_unobserved(result) else one_line(result.subject)
+
+
+def is_unobserved(result: Result) -> bool:
+    """Return whether only files refer to the resource, and it was not seen in a running cluster."""
+    return result.about.endswith(NOT_OBSERVED)
+
+
+def waiver_subject(result: Result) -> str:
+    """Return the subject as `auditor.yaml` accepts it in a waiver, in quotes only if YAML needs them."""
+    subject = result.subject
+    plain = subject.isprintable() and _PLAIN_YAML.fullmatch(subject)
+    return subject if plain else json.dumps(subject, ensure_ascii=not subject.isprintable())
+
+
+def specific_fixes(result: Result) -> list[str]:
+    """Return the fixes of the findings of a result, without duplicates."""
+    return list(dict.fromkeys(finding.whole_fix for finding in result.findings if finding.fix))
+
+
+def fixes(report: Report, result: Result) -> list[str]:
+    """Return how to fix a result. The fix of the control is added if a finding has none of its own."""
+    specific = specific_fixes(result)
+    return (
+        specific
+        if specific and all(finding.fix for finding in result.findings)
+        else [*specific, report.controls[result.control].fix]
+    )
+
+
+def repository_path(report: Report, source: SourceLine | None) -> str:
+    """Return the path of a source from the root of the repository. Returns an empty string if the source is no file in
+    it."""
+    if (
+        source is None or source.kind not in {"file", "configuration"} or not source.sha256 or source.page
+    ):  # a file with a page belongs to another repository
+        return ""
+    uri = source.uri.replace("\\", "/")
+    if _SCHEME.match(uri) or uri.startswith("/"):
+        return ""
+    path = posixpath.normpath(posixpath.join(report.checkout.path if report.checkout else "", uri))
+    return "" if path in {".", ".."} or path.startswith(("../", "/")) else path
+
+
+def location(report: Report, finding: Finding) -> str:
+    """Return where people can see a finding: `file:line`, a page, or a command such as `kubectl get`."""
+    return evidence_location(report, finding.at, finding.object_id)
+
+
+def evidence_location(report: Report, at: At, object_id: str = "") -> str:
+    """Return where people can see evidence, like `location`. Without a page and a command, return the recorded
+    response."""
+    source = report.sources.get(at.source)
+    if source is not None and source.uri == ".":
+        return "repository root"
+    if source is None or source.kind != "live":
+        return recorded_location(report, at)
+    return page_url(report, at) or one_line(locations.live_location(source, object_id)) or recorded_location(report, at)
+
+
+def is_live(report: Report, at: At) -> bool:
+    """Return whether the evidence is a recorded response of a server, not a file."""
+    return at.source in report.sources and report.sources[at.source].kind == "live"
+
+
+def recorded_location(report: Report, at: At) -> str:
+    """Return `file:line`, also for recorded responses. For a source that the report does not list, return its ID."""
+    source = report.sources.get(at.source)
+    uri = one_line(source.uri if source else at.source)
+    return f"{uri}:{at.line}" if at.line else uri
+
+
+def page_url(report: Report, at: At) -> str:
+    """Return the URL of a location: the line of a file at its commit, or the page of a setting. Returns an empty string
+    if there is none."""
+    source = report.sources.get(at.source)
+    if source is None or not (page := web_url(source.page)):
+        return ""
+    return f"{page}#L{at.line}" if at.line and source.kind == "file" else page
+
+
+def web_url(page: str) -> str:
+    """Return an escaped HTTP or HTTPS URL. Returns an empty string for anything else, which must not become a link."""
+    return escape_url(page) if page.startswith(("https://", "http://")) else ""
+
+
+def escape_url(page: str) -> str:
+    """Return a URL in which every character is escaped that could end it. URLs can come from untrusted data."""
+    return quote(encode_text(page), safe=_SAFE_IN_URL)
+
+
+def unknown_reasons(report: Report, result: Result) -> list[Cause]:
+    """Return the causes of an unknown result or an error. If the report contains none, return `NO_REASON`."""
+    causes = []
+    for reason in result.reasons:
+        if reason.gap is not None:
+            causes.append(explain_gap(report, reason.gap))
+        elif reason.text:
+            causes.append(Cause(reason=one_line(reason.text)))
+    if not causes and result.status in ("unknown", "error"):
+        causes.append(Cause(reason=NO_REASON))
+    return list(dict.fromkeys(causes))
+
+
+def plain_reasons(report: Report, result: Result) -> list[Cause]:
+    """Return the reasons of an unknown result without the names of the missing fields."""
+    causes = unknown_reasons(report, result)
+    return list(dict.fromkeys(Cause(reason=c.reason, hint=c.hint, location=c.location) for c in causes))
+
+
+def explain_gap(report: Report, index: int) -> Cause:
+    """Return which evidence is missing, why, and what to do."""
+    gap = report.gaps[index]
+    where = evidence_location(report, At(source=gap.source, line=gap.line)) if gap.source else ""
+    return Cause(
+        reason=one_line(gap.reason),
+        missing=f"{one_line(gap.kind)} of {one_line(gap.path)}",
+        hint=one_line(gap.hint),
+        location=where,
+    )
+
+
+def sentence(cause: Cause) -> str:
+    """Return the reason and what to do, on one line."""
+    return sentences([cause.text, cause.hint])
+
+
+def reasons(report: Report, result: Result) -> list[str]:
+    """Return each reason on one line."""
+    return [sentence(cause) for cause in unknown_reasons(report, result)]
+
+
+def short_reasons(report: Report, result: Result) -> list[str]:
+    """Return each reason on one line without the missing evidence, for texts that already name the resource."""
+    return list(dict.fromkeys(sentences([cause.reason, cause.hint]) for cause in unknown_reasons(report, result)))
+
+
+def waiver_of(report: Report, result: Result) -> WaiverLine | None:
+    """Return the waiver of a result, or None."""
+    return None if result.waiver is None else report.waivers[result.waiver]
+
+
+def describe_waiver(report: Report, result: Result) -> str:
+    """Return the waiver of a result on one line. Returns an empty string if there is none."""
+    covering = waiver_of(report, result)
+    if covering is None:
+        return ""
+    changes = f"for changes by {', '.join(covering.authors)}, " if covering.authors else ""
+    approved = f"approved by {covering.approved_by} according to auditor.yaml"
+    return one_line(
+        f"{covering.reason} ({changes}requested by {covering.requested_by}, {approved}, expires {covering.expires}; {covering.state})"
+    )
+
+
+def waived_resources(line: WaiverLine) -> str:
+    """Return the resources that a waiver covers: `my-org/pay@*`, `changes by renovate[bot]`."""
+    resources = line.subject or ", ".join(line.subjects)
+    by = f"by {', '.join(line.authors)}" if line.authors else ""
+    return one_line(f"{resources or 'changes'} {by}")
+
+
+def unevaluated_aspects(report: Report) -> list[tuple[str, Aspect, str]]:
+    """Return the control, aspect and reason of each aspect that was not evaluated."""
+    return [
+        (name, aspect, one_line(control.reason.get(aspect, "")) or "requires a data source")
+        for name, control in sorted(report.controls.items())
+        for aspect in control.aspects
+        if aspect not in control.assessed
+    ]
+
+
+def count_evaluated(report: Report) -> tuple[int, int]:
+    """Return the number of evaluated controls, and the number of all controls."""
+    return sum(bool(control.assessed) for control in report.controls.values()), len(report.controls)
+
+
+def verdict(report: Report) -> str:
+    """Return the exit code in a word."""
+    if report.exit_code == 4 and report.no_production is not None:
+        return "no production environment found"
+    return {0: "passed", 1: "failed", 3: "unknown", 4: "nothing to evaluate"}.get(report.exit_code, "error")
+
+
+def summary_line(report: Report) -> str:
+    """Return `Failed: 12 failed, 4 passed. 40 of 52 controls evaluated.`"""
+    return f"{verdict(report).capitalize()}: {tally(report.summary)}. {coverage(report)}."
+
+
+def coverage(report: Report) -> str:
+    """Return `40 of 52 controls evaluated`."""
+    evaluated, total_count = count_evaluated(report)
+    return f"{evaluated} of {total_count} controls evaluated"

@@ -1,0 +1,429 @@
+"""What all formats show of a report: the verdict, and controls by prerequisite and family, worst first.
+
+Statuses and counts come from the report.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from itertools import groupby
+from operator import attrgetter
+
+import msgspec
+
+from auditor.model.control import FAMILIES, SEVERITIES, Aspect, Status, family_order
+from auditor.model.record import ORGANIZATION, Record
+from auditor.model.report import INCONCLUSIVE, AskedControl, Finding, Report, Result, needs_unconfigured_source
+from auditor.readers.text.times import days_before
+from auditor.reports.common import shared
+from auditor.reports.common.words import ALL_STATUSES, KNOWN, one_line, plural, shorten_list, worst_status
+
+_Outcomes = dict[str, dict[tuple[Status, bool], int]]
+"""Control -> status and whether it is enforced -> number of results."""
+
+
+class Section(Record, frozen=True, kw_only=True):
+    """A control family."""
+
+    key: str
+    number: int | None = None
+    """Number of the prerequisite (1 to 5). None for other families."""
+    title: str
+    status: Status | None
+    """Worst status of the enforced results. None if no enforced control was evaluated."""
+    assessed: int
+    """Number of evaluated controls."""
+    controls: int
+    """Number of all controls."""
+    counts: dict[str, int]
+    """Status -> number of results."""
+    without_production: bool = False
+    """Whether `status` is None because no production environment was found."""
+
+    @property
+    def numbered(self) -> bool:
+        """Return whether the family is a prerequisite."""
+        return self.number is not None
+
+
+class EvaluatedControl(Record, frozen=True, kw_only=True):
+    """A control with its results."""
+
+    id: str
+    definition: AskedControl
+    section: str
+    """Key of its section."""
+    status: Status
+    """Worst status of the enforced results, or of all results if none is enforced."""
+    enforced: bool
+    counts: dict[str, int]
+    """Status -> number of results."""
+    results: list[Result]
+    """Results, worst first."""
+
+
+class UnevaluatedControls(Record, frozen=True, kw_only=True):
+    """Controls that were not evaluated for the same reason."""
+
+    reason: str
+    controls: list[tuple[str, Aspect]]
+    """ID and aspect of each control."""
+
+
+def count_statuses(results: Iterable[Result]) -> dict[str, int]:
+    """Return the number of results by status, worst first, without zeros."""
+    counts = Counter(result.status for result in results)
+    return {status: counts[status] for status in ALL_STATUSES if counts[status]}
+
+
+def section_of(report: Report, control: AskedControl) -> str:
+    """Return the key of the section that contains a control: its prerequisite or its family."""
+    number = str(control.prerequisite or "")
+    return number if number in report.prerequisites else control.family
+
+
+def _count_outcomes(report: Report) -> _Outcomes:
+    """Return the number of results of each control that has any."""
+    outcomes: _Outcomes = {}
+    counts = Counter(map(attrgetter("control", "status", "enforced"), report.results))
+    for (name, status, enforced), number in counts.items():
+        outcomes.setdefault(name, {})[status, enforced] = number
+    return outcomes
+
+
+def _by_status(counts: Iterable[tuple[tuple[Status, bool], int]]) -> dict[str, int]:
+    """Return the number of results by status, like `count_statuses`."""
+    totals: Counter[Status] = Counter()
+    for (status, _), number in counts:
+        totals[status] += number
+    return {status: totals[status] for status in ALL_STATUSES if totals[status]}
+
+
+def sections(report: Report) -> list[Section]:
+    """Return the sections in their order: the prerequisites, the other built-in families, and the user's families by
+    name."""
+    return _sections(report, _count_outcomes(report))
+
+
+def _sections(report: Report, outcomes: _Outcomes) -> list[Section]:
+    members: dict[str, list[str]] = {}
+    for name, control in report.controls.items():
+        members.setdefault(section_of(report, control), []).append(name)
+    missing = report.no_production
+    incomplete = {key for key, names in members.items() if missing and not set(missing.controls).isdisjoint(names)}
+    all_sections = [
+        Section(
+            key=number,
+            number=int(number) if number.isdigit() else None,
+            title=one_line(p.title),
+            status=p.status,
+            assessed=p.assessed,
+            controls=p.controls,
+            counts=p.counts,
+            without_production=number in incomplete and p.status is None,
+        )
+        for number, p in sorted(report.prerequisites.items())
+    ]
+    for family in sorted(members.keys() - report.prerequisites.keys(), key=family_order):
+        counts = [entry for name in members[family] for entry in outcomes.get(name, {}).items()]
+        status = worst_status(status for (status, enforced), _ in counts if enforced)
+        hidden = family in incomplete and status in INCONCLUSIVE
+        all_sections.append(
+            Section(
+                key=family,
+                title=family_title(family),
+                status=None if hidden else status,
+                assessed=sum(bool(report.controls[name].assessed) for name in members[family]),
+                controls=len(members[family]),
+                counts=_by_status(counts),
+                without_production=hidden,
+            )
+        )
+    return all_sections
+
+
+def family_title(family: str) -> str:
+    """Return the title of a control family. For a user's family, it is derived from the name."""
+    return FAMILIES.get(family, one_line(family).replace("_", " ").capitalize())
+
+
+def evaluated_controls(report: Report) -> list[EvaluatedControl]:
+    """Return every control with a result, worst first. Enforced controls come before advice. They are then sorted by
+    status, severity, section and ID."""
+    by_control: dict[str, list[Result]] = {}
+    for result in report.results:
+        by_control.setdefault(result.control, []).append(result)
+    outcomes = _count_outcomes(report)
+    order = {section.key: number for number, section in enumerate(_sections(report, outcomes))}
+    evaluated = []
+    for name, results in by_control.items():
+        control = report.controls[name]
+        enforced = any(is_enforced for _, is_enforced in outcomes[name])
+        status = worst_status(status for status, is_enforced in outcomes[name] if is_enforced == enforced)
+        assert status
+        results.sort(key=shared.rank_in_control)
+        evaluated.append(
+            EvaluatedControl(
+                id=name,
+                definition=control,
+                section=section_of(report, control),
+                status=status,
+                enforced=enforced,
+                counts=_by_status(outcomes[name].items()),
+                results=results,
+            )
+        )
+    return sorted(
+        evaluated,
+        key=lambda s: (
+            not s.enforced,
+            ALL_STATUSES.index(s.status),
+            -SEVERITIES.index(s.definition.severity),
+            order.get(s.section, 99),
+            s.id,
+        ),
+    )
+
+
+def headline(report: Report, results: Sequence[Result]) -> str:
+    """Return the headline that all these results share. If they have different ones, return the headline of the
+    control. The results must have the same control and status."""
+    common = {shared.headline(report, result) for result in results}
+    first = results[0]
+    return common.pop() if len(common) == 1 else shared.control_headline(report.controls[first.control], first.status)
+
+
+def fix_first(controls: Sequence[EvaluatedControl], most: int) -> list[EvaluatedControl]:
+    """Return the controls to fix first. Controls of the same severity are sorted by `step`, and each resource is listed once before a
+    second control for it. Files come before the cluster that they configure, and lines in files before whole files and
+    repositories."""
+    chosen: list[EvaluatedControl] = []
+    for _, group in groupby(
+        controls, key=lambda control: (control.enforced, control.status, control.definition.severity)
+    ):
+        same_severity = sorted(group, key=lambda control: (control.definition.step, _extent(control)))
+        by_subject: dict[str, EvaluatedControl] = {}
+        for control in same_severity:
+            result = control.results[0]
+            chosen_control = by_subject.setdefault(result.subject, control)
+            if chosen_control.results[0].aspect != "design" and result.aspect == "design":
+                by_subject[result.subject] = control
+        chosen += by_subject.values()
+        chosen += [control for control in same_severity if by_subject[control.results[0].subject] is not control]
+    return chosen[:most]
+
+
+def _extent(control: EvaluatedControl) -> int:
+    """Return how much the first finding is about: 0 for a line, 1 for a file, 2 for a repository or live system."""
+    findings = control.results[0].findings
+    line = findings[0].at.line if findings else 0
+    return 0 if line > 1 else 2 - line
+
+
+def merge_duplicates(results: Sequence[Result]) -> list[Result]:
+    """Return the results of a control in their order. If the manifests and the cluster have the same findings for a
+    resource, they become one result with both locations."""
+    merged: dict[object, Result] = {}
+    for result in results:
+        messages = tuple((finding.message, finding.whole_fix) for finding in result.findings)
+        key = (
+            result.subject,
+            result.status,
+            result.enforced,
+            result.waiver,
+            result.about,
+            messages,
+            tuple(result.reasons),
+        )
+        duplicate = merged.get(key)
+        if duplicate is None:
+            merged[key] = result
+            continue
+        locations = {finding.at for finding in duplicate.findings}
+        further = [finding for finding in result.findings if finding.at not in locations]
+        merged[key] = msgspec.structs.replace(duplicate, findings=[*duplicate.findings, *further])
+    return list(merged.values())
+
+
+def findings_by_location(result: Result) -> list[list[Finding]]:
+    """Return the findings of a result, grouped by location."""
+    return [list(group) for _, group in groupby(result.findings, key=lambda finding: finding.at)]
+
+
+def framework_title(report: Report, key: str) -> str:
+    """Return the short title of a framework with its edition, or its ID if the report does not describe it."""
+    description = report.frameworks.get(key)
+    return one_line(f"{description.short} ({description.edition})" if description else key)
+
+
+def group_not_evaluated(report: Report) -> list[UnevaluatedControls]:
+    """Return the controls that were not evaluated, grouped by reason. The most frequent reason comes first."""
+    groups: dict[str, list[tuple[str, Aspect]]] = {}
+    for name, aspect, reason in shared.unevaluated_aspects(report):
+        groups.setdefault(reason, []).append((name, aspect))
+    return sorted(
+        (UnevaluatedControls(reason=reason, controls=aspects) for reason, aspects in groups.items()),
+        key=lambda u: (-len(u.controls), u.reason),
+    )
+
+
+def describe_containers(report: Report) -> str:
+    """Return `2 repositories and 1 cluster`."""
+    container_types = Counter(report.containers.values())
+    names = {"repository": "repositories", "cluster": "clusters"}
+    return (
+        " and ".join(
+            plural(container_types[container_type], container_type, many)
+            for container_type, many in names.items()
+            if container_types[container_type]
+        )
+        or "no repository, no cluster"
+    )
+
+
+def configuration_path(report: Report) -> str:
+    """Return the path of the configuration file from the root of its repository. Returns an empty string if there is
+    none."""
+    declared = next(
+        (source for source in report.sources.values() if source.kind == "configuration" and source.sha256), None
+    )
+    return one_line(shared.repository_path(report, declared) or declared.uri) if declared else ""
+
+
+def production(report: Report) -> str:
+    """Return what counts as production: `namespaces prod, shop; environments prod`."""
+    scope = report.scope.production
+    parts = [
+        f"{label} {_format_names(names)}"
+        for label, all_names in (("namespaces", scope.namespaces), ("environments", scope.environments))
+        if (names := [name for name in all_names if "$(" not in name])  # the output of a command is no name
+    ]
+    if by_secret := report.namespaces_by_secret:
+        noun = "namespace" if len(by_secret) == 1 else "namespaces"
+        parts.append(f"also {noun} {_format_names(by_secret)}, because a job deploys there with a production secret")
+    return "; ".join(parts) or "not defined"
+
+
+def other_namespaces(report: Report) -> str:
+    """Return the namespaces that receive deployments but are not production. Returns an empty string if there are
+    none."""
+    return _format_names(report.other_namespaces)
+
+
+def describe_unsupported(report: Report) -> str:
+    """Return the products that were detected but cannot be evaluated: `GitHub Actions (ci.yml and 2 more)`."""
+    return ", ".join(
+        f"{one_line(product.product)} ({_format_names(product.files, 1)})" for product in report.unsupported
+    )
+
+
+def _format_names(names: list[str], most: int = 8) -> str:
+    return shorten_list([one_line(name) for name in names], most)
+
+
+def audited_name(report: Report) -> str:
+    """Return the name of the organization. If it is not configured and there is only one repository, return the name of
+    the repository."""
+    repositories = [
+        container for container, container_type in report.containers.items() if container_type == "repository"
+    ]
+    return one_line(
+        repositories[0] if report.organization == ORGANIZATION and len(repositories) == 1 else report.organization
+    )
+
+
+def verdict(report: Report) -> tuple[str, str]:
+    """Return the verdict in one word, such as `Failed`, and a sentence with the number of controls."""
+    with_results = [
+        (report.controls[name], status)
+        for name, outcomes in _count_outcomes(report).items()
+        if (status := worst_status(s for s, enforced in outcomes if enforced)) not in (None, "not_applicable")
+    ]
+    if report.exit_code == 4 and report.no_production is not None:
+        return "Not evaluated", "It is unknown what belongs to production, so nothing there could be evaluated."
+    if all(control.of_the_audit for control, _ in with_results):
+        return "Not evaluated", "No control found a resource that it could evaluate."
+    evaluated, _ = shared.count_evaluated(report)
+    counts = Counter(status for _, status in with_results)
+    if failed := counts["fail"]:
+        severe = sum(status == "fail" and control.severity == "critical" for control, status in with_results)
+        of_them = f", {severe} of them critical" if severe and failed > 1 else ""
+        rest = _other_controls(counts["unknown"], counts["error"])
+        return "Failed", f"{failed} of {plural(evaluated, 'evaluated control')} {_verb(failed, 'fail')}{of_them}.{rest}"
+    if counts["error"]:
+        return "Error", f"{plural(counts['error'], 'control')} could not be evaluated."
+    if unknown := counts["unknown"]:
+        have = "has" if unknown == 1 else "have"
+        rest = "No control has new findings." if counts[KNOWN] else "No control fails."
+        sentence = f"{unknown} of {plural(evaluated, 'evaluated control')} {have} an unknown result. {rest}"
+        return "Unknown", sentence
+    notes = [
+        f" {plural(counts[status], 'control')} {'has' if counts[status] == 1 else 'have'} {label}."
+        for status, label in ((KNOWN, "only existing findings"), ("waived", "only waived findings"))
+        if counts[status]
+    ]
+    return "Passed", f"No new finding in {plural(evaluated, 'evaluated control')}.{''.join(notes)}"
+
+
+def _verb(number: int, verb: str) -> str:
+    return f"{verb}s" if number == 1 else verb
+
+
+def _other_controls(unknown: int, errors: int) -> str:
+    """Return how many other controls have an unknown result or an error: ` 4 others have an unknown result.`"""
+    sentence = f" {plural(unknown, 'other')} {'has' if unknown == 1 else 'have'} an unknown result." if unknown else ""
+    return sentence + (f" {plural(errors, 'other')} could not be evaluated." if errors else "")
+
+
+def count_critical(report: Report) -> int:
+    """Return the number of enforced critical findings."""
+    return sum(
+        r.status == "fail" and r.enforced and report.controls[r.control].severity == "critical" for r in report.results
+    )
+
+
+def explain_exit_code(report: Report) -> str:
+    """Return the meaning of the exit code, as the rest of a sentence."""
+    level = f"severity {shared.name_severities(report.fail_on)}"
+    return {
+        0: f"no finding with {level}, and {_explain_unknown(report)}",
+        1: f"at least one finding with {level}",
+        2: "a control could not be evaluated",
+        3: f"no finding with {level}, but at least one unknown result",
+        4: _explain_nothing(report),
+    }.get(report.exit_code, "not defined")
+
+
+def _explain_nothing(report: Report) -> str:
+    """Return why nothing was evaluated, as a clause."""
+    if report.no_production is not None:
+        return "no production environment was found"
+    if any(needs_unconfigured_source(result, report.gaps) for result in report.results):
+        return "all results need a source that is not configured"
+    return "there was nothing to evaluate"
+
+
+def _explain_unknown(report: Report) -> str:
+    """Return why unknown results do not affect the exit code, as a clause."""
+    results = [result for result in report.results if result.status == "unknown" and result.enforced]
+    unconfigured = sum(needs_unconfigured_source(result, report.gaps) for result in results)
+    if not results:
+        return "no unknown result"
+    if unconfigured == len(results):
+        return "unknown results need a source that is not configured"
+    other = ", or need a source that is not configured" if unconfigured else ""
+    return f"unknown results are accepted or less severe{other}"
+
+
+def shorter_periods(report: Report) -> list[str]:
+    """Return a sentence for each evaluated control that covers only the end of the audit period."""
+    period = report.period
+    return [
+        f"{name} covers only {start[:10]} to {period.end[:10]}, because GitHub deletes older records."
+        for name, control in report.controls.items()
+        if period is not None
+        and control.assessed
+        and control.max_days is not None
+        and (start := days_before(period.end, control.max_days)) > period.start
+    ]

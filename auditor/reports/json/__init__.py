@@ -1,0 +1,195 @@
+"""The report as JSON: the interface for other programs, and the source of every other format.
+
+The encoding is canonical: UTF-8, sorted keys, two spaces, one final line feed, and all fields except empty ones of
+`OPTIONAL`. The same report gives the same bytes, and
+`render(decode(render(report).encode()))` is `render(report)`.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import Any
+
+import msgspec
+
+from auditor.errors import EvidenceError
+from auditor.evidence.chunks import hash_pieces
+from auditor.model.record import ORGANIZATION
+from auditor.model.report import REPORT_VERSION, Report
+from auditor.reports.common.words import COMMAND
+from auditor.reports.json import sharing as json_sharing
+
+suffix = ".json"
+
+OPTIONAL = frozenset({"comparison", "history", "imported", "known", "no_production", "services", "shown_step", "world"})
+"""Fields that are left out if they are empty."""
+MAX_BYTES = 2 * 1024**3
+"""Maximum size of a report that can be read. A report of 10,000 services has about 500 MB."""
+BATCH = 200
+"""Number of entries of a long list that are encoded at a time."""
+
+_SURROGATES = re.compile("[\ud800-\udfff]")
+
+
+def render(report: Report) -> str:
+    """Return the report as JSON."""
+    return "".join(pieces(report))
+
+
+def sha256(report: Report) -> str:
+    """Return the hash of the report as a file."""
+    return hash_pieces(piece.encode() for piece in pieces(report))
+
+
+def pieces(report: Report) -> Iterator[str]:
+    """Yield the report as JSON in pieces, because the text of a large report needs much more memory than the report."""
+    names = [name for name in sorted(Report.__struct_fields__) if name not in OPTIONAL or getattr(report, name)]
+    for number, name in enumerate(names):
+        value = getattr(report, name)
+        yield f'{"," if number else "{"}\n  "{name}": '
+        if not isinstance(value, list | dict) or len(value) <= BATCH:
+            yield _encode(value)
+            continue
+        opening, closing = "[]" if isinstance(value, list) else "{}"
+        entries = value if isinstance(value, list) else sorted(value.items())
+        for start in range(0, len(entries), BATCH):
+            batch = entries[start : start + BATCH]
+            body = _encode(batch if isinstance(value, list) else dict(batch))
+            yield ("," if start else opening) + body[1:-4]  # without the brackets; the closing one is on its own line
+        yield "\n  " + closing
+    yield "\n}\n"
+
+
+def _encode(value: Any) -> str:
+    """Return a value as JSON, indented for the first level."""
+    return encode_value(value).replace("\n", "\n  ")
+
+
+def encode_value(value: Any) -> str:
+    """Return a value as JSON with sorted keys. Lone surrogates become U+FFFD, and the bracket of log commands becomes
+    an equivalent escape sequence."""
+    try:
+        data = msgspec.json.encode(value, order="sorted")
+    except UnicodeEncodeError:
+        data = msgspec.json.encode(_replace_surrogates(msgspec.to_builtins(value, order="sorted")), order="sorted")
+    text = msgspec.json.format(data, indent=2).decode()
+    return COMMAND.sub(r"\1\\u005b", text) if "##" in text else text
+
+
+def _replace_surrogates(value: Any) -> Any:
+    """Return a value in which each lone surrogate is U+FFFD."""
+    if isinstance(value, str):
+        return _SURROGATES.sub("\ufffd", value)
+    if isinstance(value, list):
+        return [_replace_surrogates(item) for item in value]
+    if isinstance(value, dict):
+        return {_replace_surrogates(key): _replace_surrogates(item) for key, item in value.items()}
+    return value
+
+
+def decode(data: bytes, beside: Report | None = None) -> Report:
+    """Read a report. Raises EvidenceError with the location for unknown fields, wrong types, invalid references and
+    wrong counts. To save memory, it shares equal parts with the report `beside`."""
+    if len(data) > MAX_BYTES:
+        raise EvidenceError(f"the report has {len(data):,} bytes, more than the limit of {MAX_BYTES:,}")
+    _check_version(data)
+    try:
+        report = json_sharing.decode(data, beside)
+    except msgspec.ValidationError as error:
+        raise EvidenceError(
+            f"not a report of this version of `auditor`: {_with_path_first(str(error))}",
+            "Use the version that wrote the report, or run the audit again.",
+        ) from None
+    for trouble in _inconsistencies(report):
+        raise EvidenceError(f"the report is inconsistent: {trouble}", "It may have been edited. Run the audit again.")
+    return report
+
+
+class _VersionHeader(msgspec.Struct):
+    schema_version: str = ""
+
+
+def _check_version(data: bytes) -> None:
+    """Raise EvidenceError if this is not a report, or a report of another version. Otherwise, the first unknown field
+    would cause a less helpful error."""
+    try:
+        version = msgspec.json.decode(data, type=_VersionHeader).schema_version
+    except msgspec.ValidationError as error:
+        raise EvidenceError(f"not a report: {_with_path_first(str(error))}") from None
+    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
+        raise EvidenceError(
+            f"invalid JSON: {error}",
+            "To write a report, run `auditor audit --format json=report.json`.",
+        ) from None
+    if version != REPORT_VERSION:
+        raise EvidenceError(
+            f"schema_version is {version or 'missing'}, but this version of `auditor` supports only {REPORT_VERSION}",
+            "Use the version of `auditor` that wrote the report.",
+        )
+
+
+def _with_path_first(message: str) -> str:
+    """Return the error message of msgspec with the path at the beginning."""
+    problem, _, path = message.partition(" - at ")
+    return f"{path.strip('`').removeprefix('$').removeprefix('.')}: {problem}" if path else problem
+
+
+def _inconsistencies(report: Report) -> list[str]:
+    """Return all invalid references, duplicate results and wrong counts in a report."""
+    problems: list[str] = []
+    keys: set[tuple[str, str, str]] = set()
+    for number, result in enumerate(report.results):
+        where = f"results[{number}]"
+        if result.key in keys:
+            problems.append(f"{where}: {result.control}, {result.aspect}, {result.subject} has a second status")
+        keys.add(result.key)
+        if result.control not in report.controls:
+            problems.append(f"{where}.control: there is no control {result.control}")
+        if result.container != ORGANIZATION and result.container not in report.containers:
+            problems.append(f"{where}.container: there is no container {result.container}")
+        if result.waiver is not None and not 0 <= result.waiver < len(report.waivers):
+            problems.append(f"{where}.waiver: there is no waiver {result.waiver}")
+        problems += [
+            f"{where}.findings: there is no source {finding.at.source}"
+            for finding in result.findings
+            if finding.at.source not in report.sources
+        ]
+        problems += [
+            f"{where}.reasons: there is no gap {reason.gap}"
+            for reason in result.reasons
+            if reason.gap is not None and not 0 <= reason.gap < len(report.gaps)
+        ]
+    problems += [
+        f"gaps[{number}].source: there is no source {gap.source}"
+        for number, gap in enumerate(report.gaps)
+        if gap.source and gap.source not in report.sources
+    ]
+    for number, waiver in enumerate(report.waivers):
+        if waiver.at is not None and waiver.at.source not in report.sources:
+            problems.append(f"waivers[{number}].at: there is no source {waiver.at.source}")
+    problems += [
+        f"services: {name} refers to source {source}, which does not exist"
+        for name, service in report.services.items()
+        for source in sorted({step.at.source for path in service.paths for step in path.steps} - report.sources.keys())
+    ]
+    existing = [entry for entry in report.known if entry.state == "known"]
+    failed = {result.key for result in report.results if result.status == "fail"}
+    problems += [
+        f"known: {entry.control}, {entry.aspect}, {entry.subject} did not fail"
+        for entry in existing
+        if entry.key not in failed
+    ]
+    if report.summary.get("known", 0) != len(existing):
+        problems.append(f"summary.known is {report.summary.get('known', 0)}, but {len(existing)} results are known")
+    return problems + _wrong_counts(report)
+
+
+def _wrong_counts(report: Report) -> list[str]:
+    """Return the counts of the summary that differ from the results."""
+    problems = []
+    for status in ("pass", "fail", "unknown", "not_applicable", "waived", "error"):
+        count = sum(result.status == status for result in report.results)
+        if report.summary.get(status, 0) != count:
+            problems.append(f"summary.{status} is {report.summary.get(status, 0)}, but {count} results are {status}")
+    return problems

@@ -1,0 +1,339 @@
+"""Markdown for job summaries and comments on pull requests. The verdict, findings and unknown results are visible;
+other sections are folded. For comparisons, see `markdown_changes`.
+
+A summary on GitHub can have 65,535 bytes. At most 65,000 are written. The worst results come first, and every
+section shows how many entries are left out.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from itertools import groupby
+from textwrap import indent
+
+from auditor.model.control import Status
+from auditor.model.report import Report, Result
+from auditor.reports.common import changes, first_steps, no_production, repeated, view
+from auditor.reports.common.shared import (
+    describe_waiver,
+    fixes,
+    headline,
+    reasons,
+    severity,
+    short_reasons,
+    shorten,
+    verdict,
+    worst_first,
+)
+from auditor.reports.common.words import (
+    ASPECT_NAMES,
+    KNOWN,
+    STATUS_NAMES,
+    format_count,
+    format_time,
+    sentences,
+    shorten_list,
+    tally,
+)
+from auditor.reports.markdown import changes as markdown_changes
+from auditor.reports.markdown import services as markdown_services
+from auditor.reports.markdown.page import (
+    LONGEST,
+    MOST_NAMES,
+    Section,
+    fit_sections,
+    how_to_fix,
+    linked_location,
+)
+from auditor.reports.markdown.text import code, link, table, text
+
+suffix = ".md"
+
+_MOST_FINDINGS = 10
+"""Maximum number of findings of one resource."""
+SIGNS: dict[Status, str] = {
+    "fail": "❌",
+    "error": "💥",
+    "unknown": "❓",
+    KNOWN: "📌",
+    "waived": "🔶",
+    "pass": "✅",
+    "not_applicable": "➖",
+}
+_VERDICTS = {0: "✅", 1: "❌", 3: "❓", 4: "➖"}
+"""Exit code -> sign."""
+
+
+def render(report: Report) -> str:
+    """Return the page, with at most 65,000 bytes."""
+    if (new := changes.since_previous_run(report)) is not None:
+        head = "\n\n".join(
+            filter(None, [_head(report), _family_table(report), markdown_services.overview(report, SIGNS)])
+        )
+        return fit_sections(head, [*markdown_changes.since_previous_run(report, new), *_sections(report)])
+    if report.comparison is not None:
+        sections = [replace(section, folded=True) for section in _sections(report)] if report.comparison.whole else []
+        return markdown_changes.page(report, report.comparison, sections)
+    parts = [
+        _head(report),
+        *([] if report.shown_step else [_family_table(report)]),
+        markdown_services.overview(report, SIGNS),
+    ]
+    return fit_sections("\n\n".join(filter(None, parts)), _sections(report))
+
+
+def _sections(report: Report) -> list[Section]:
+    """Return the sections that have entries."""
+    urgent, later = first_steps.split(report)
+    sections = [
+        Section(
+            "Failed",
+            _failures(urgent, enforced=True),
+            count=sum(result.status == "fail" and result.enforced for result in urgent.results),
+        ),
+        Section(
+            "Unknown",
+            _format_unknown_results(urgent),
+            count=sum(result.status in {"unknown", "error"} for result in urgent.results),
+        ),
+        Section(
+            "Later: less urgent findings and unknown results",
+            [*_failures(later, enforced=True), *_format_unknown_results(later)],
+            folded=True,
+            count=sum(result.enforced or result.status != "fail" for result in later.results),
+        ),
+        Section("Existing findings", _existing_entries(report), folded=True, count=report.summary.get(KNOWN, 0)),
+        Section("Waived", _waived_entries(report), folded=True, count=report.summary.get("waived", 0)),
+        Section(
+            "Advice: does not affect the exit code",
+            _failures(report, enforced=False),
+            folded=True,
+            count=_count_advice(report),
+        ),
+        Section("Imported findings: do not affect the exit code", _imported_entries(report), folded=True),
+        Section("Shorter periods", [f"- {text(sentence)}" for sentence in view.shorter_periods(report)]),
+        Section("Not evaluated", _not_evaluated_entries(report), folded=True),
+        Section(
+            "Assumed, because auditor.yaml does not declare it",
+            [
+                f"- {text(assumption.what)}: {code(assumption.value)} ({code(assumption.line)})"
+                for assumption in report.assumed
+            ],
+            folded=True,
+        ),
+        Section("Evidence", _evidence(report), folded=True),
+    ]
+    return [section for section in sections if section.entries]
+
+
+def _count_advice(report: Report) -> int:
+    """Return the number of failed results that do not affect the exit code. Duplicates count once."""
+    results = sorted((r for r in report.results if r.status == "fail" and not r.enforced), key=lambda r: r.control)
+    return sum(len(view.merge_duplicates(list(same))) for _, same in groupby(results, lambda r: r.control))
+
+
+def _head(report: Report) -> str:
+    """Return the verdict, the scope and the number of results."""
+    configuration = view.configuration_path(report)
+    settings = f"with {code(configuration)}" if configuration else "without `auditor.yaml`"
+    results = tally(report.summary, view.count_critical(report))
+    lines = [
+        *_no_production(report),
+        f"## auditor: {_VERDICTS.get(report.exit_code, '💥')} {verdict(report)}\n",
+        f"{text(view.verdict(report)[1])} Results: {results}.\n",
+        (
+            f"{text(view.audited_name(report))}: {view.describe_containers(report)}, evaluated as of "
+            f"{text(format_time(report.as_of))} {settings}.\n"
+        ),
+        f"- Production: {text(view.production(report))}",
+    ]
+    other_namespaces = text(view.other_namespaces(report))
+    lines += [f"- Not production, but receives deployments: {other_namespaces}"] if other_namespaces else []
+    lines += [f"- Not supported: {text(view.describe_unsupported(report))}"] if report.unsupported else []
+    return "\n".join(lines)
+
+
+def _no_production(report: Report) -> list[str]:
+    """Return what to add to `auditor.yaml` if no production environment was found."""
+    if report.no_production is None:
+        return []
+    sentence = text(no_production.sentence(report))
+    return [f"**{sentence}** {text(no_production.label(report))}\n", f"```yaml\n{no_production.example(report)}\n```\n"]
+
+
+def _family_table(report: Report) -> str:
+    """Return a table with a row for each control family."""
+    return table(
+        ["", "Control family", "Status", "Failed", "Unknown", "Waived", "Passed", "Evaluated"],
+        [_family_row(section) for section in view.sections(report)],
+    )
+
+
+def _family_row(section: view.Section) -> list[str]:
+    """Return the row of a control family."""
+    status = (
+        f"{SIGNS[section.status]} {STATUS_NAMES[section.status]}"
+        if section.status
+        else "advice"
+        if any(section.counts.values()) and not section.without_production
+        else "not evaluated"
+    )
+    share = f"{section.assessed} of {section.controls}" if section.controls else ""
+    counts = section.counts
+    unknown = counts.get("unknown", 0) + counts.get("error", 0)
+    existing = format_count(counts[KNOWN], KNOWN) if counts.get(KNOWN) else ""
+    numbers = (
+        ", ".join(filter(None, [str(counts.get("fail") or ""), existing])),
+        unknown,
+        counts.get("waived"),
+        counts.get("pass"),
+    )
+    return [str(section.number or ""), text(section.title), status, *(str(count or "") for count in numbers), share]
+
+
+def _failures(report: Report, *, enforced: bool) -> list[str]:
+    """Return the failed results, grouped by control. The first entry of each control also contains the risk and the
+    general fix."""
+    groups: dict[str, list[Result]] = {}
+    for result in worst_first(report, {"fail"}):
+        if result.enforced == enforced:
+            groups.setdefault(result.control, []).append(result)
+    entries: list[str] = []
+    for name, of_control in groups.items():
+        merged = view.merge_duplicates(of_control)
+        repeats = repeated.group(report, merged)
+        results = [same[0] for same in repeats]
+        general = report.controls[name].fix
+        own_fixes = {result.identity: [fix for fix in fixes(report, result) if fix != general] for result in results}
+        risk = view.headline(report, merged)
+        head = f"**{severity(report, results[0]).capitalize()}: {text(risk)}** {code(name)}"
+        if any(general in fixes(report, result) for result in results):
+            head += f"  \n{how_to_fix(general)}"
+        shown: set[str] = set()
+        for number, result in enumerate(results):
+            new_fixes = [fix for fix in own_fixes[result.identity] if fix not in shown]
+            shown.update(new_fixes)
+            failure = _failure(report, result, risk) + _others(report, repeats[number])
+            entry = "\n\n".join([failure, *(indent(how_to_fix(fix), "  ") for fix in new_fixes)])
+            entries.append(entry if number else f"{chr(10) if entries else ''}{head}\n\n{entry}")
+    return entries
+
+
+def _others(report: Report, same: list[Result]) -> str:
+    """Return a nested entry with the other resources of a repeated result. Returns an empty string if there are none."""
+    return f"\n  - {repeated.describe(report, same, code)} {repeated.SEE_ALL}" if len(same) > 1 else ""
+
+
+def _failure(report: Report, result: Result, risk: str) -> str:
+    """Return a resource with its first finding, and its other findings below. `risk` is the headline of the control."""
+    findings = result.findings[:_MOST_FINDINGS]
+    own_risk = headline(report, result)
+    messages = [
+        (
+            f"{text(shorten(finding.message, LONGEST))} "
+            if finding is findings[0] or finding.message != findings[0].message
+            else ""
+        )
+        + linked_location(report, finding.at, finding.object_id)
+        for finding in findings
+    ]
+    remaining = len(result.findings) - len(messages)
+    resource = link(code(result.subject), result.page)
+    messages[:1] = [f"{text(own_risk)}. {message}" if own_risk != risk else message for message in messages[:1]]
+    details = [text(result.about)] * bool(result.about) + messages[1:]
+    lines = [f"- {resource}" + (f": {messages[0]}" if messages else ""), *(f"  - {detail}" for detail in details)]
+    lines += markdown_services.steps(report, result)
+    return "\n".join([*lines, *([f"  - and {remaining} more"] if remaining else [])])
+
+
+def _format_unknown_results(report: Report) -> list[str]:
+    """Return the unknown results, grouped by reason, with their controls and resources."""
+    groups: dict[str, dict[str, list[str]]] = {}
+    shortened: set[str] = set()
+    results = worst_first(report, {"unknown", "error"})
+    for same in repeated.group_by(report, results, repeated.Patterns(report).of_reasons):
+        reasons_ = short_reasons(report, same[0])
+        reason = text(shorten(" ".join(reasons_), LONGEST))
+        if len(same) > 1:
+            if any(short_reasons(report, result) != reasons_ for result in same):
+                reason += " The same applies to the other resources."
+            reason += f" {repeated.SEE_ALL}"
+            shortened.add(reason)
+        for result in same:
+            control = f"{SIGNS[result.status]} {code(result.control)}" + ("" if result.enforced else " (advice)")
+            groups.setdefault(reason, {}).setdefault(control, []).append(code(result.subject))
+    entries = []
+    for reason, controls in groups.items():
+        most = repeated.EXAMPLES if reason in shortened else MOST_NAMES
+        lines = [f"{control} {shorten_list(subjects, most)}" for control, subjects in controls.items()]
+        entries.append(
+            f"- {lines[0]}: {reason}"
+            if len(lines) == 1
+            else "\n".join([f"- {reason}", *(f"  - {line}" for line in lines)])
+        )
+    return entries
+
+
+def _existing_entries(report: Report) -> list[str]:
+    entries = []
+    for same in repeated.group(report, worst_first(report, {KNOWN})):
+        messages = [*reasons(report, same[0]), *(finding.message for finding in same[0].findings)]
+        entries.append(_accepted_entry(report, same, sentences(messages)))
+    return entries
+
+
+def _waived_entries(report: Report) -> list[str]:
+    groups = repeated.group(report, worst_first(report, {"waived"}))
+    return [_accepted_entry(report, same, describe_waiver(report, same[0])) for same in groups]
+
+
+def _accepted_entry(report: Report, same: list[Result], description: str) -> str:
+    """Return the entry of an existing or waived finding."""
+    first = same[0]
+    return (
+        f"- {code(first.control)} {code(first.subject)}: {text(shorten(description, LONGEST))}{_others(report, same)}"
+    )
+
+
+def _imported_entries(report: Report) -> list[str]:
+    """Return the findings of other tools."""
+    return [
+        " ".join(
+            filter(
+                None,
+                [
+                    f"- {text(run.tool)}, {finding.level}:",
+                    code(finding.rule),
+                    code(finding.location),
+                    text(shorten(finding.message, LONGEST)),
+                ],
+            )
+        )
+        for run in report.imported
+        for finding in run.findings
+    ]
+
+
+def _not_evaluated_entries(report: Report) -> list[str]:
+    """Return the controls that were not evaluated, by reason."""
+    return [
+        (
+            f"- {text(shorten(group.reason, LONGEST))}: "
+            f"{', '.join(f'{code(name)} ({ASPECT_NAMES[aspect]})' for name, aspect in group.controls)}"
+        )
+        for group in view.group_not_evaluated(report)
+    ]
+
+
+def _evidence(report: Report) -> list[str]:
+    """Return the versions and hashes that identify the run."""
+    tool, engine = report.tool, report.engine
+    return [
+        (
+            f"- {text(tool.get('name', 'auditor'))} {text(tool.get('version', ''))}, engine "
+            f"{text(engine.get('name', ''))} {text(engine.get('version', ''))}"
+        ),
+        f"- Evidence: {code(report.evidence_sha256)}",
+        f"- Policies: {code(report.policies_sha256)}",
+        f"- Configuration: {code(report.configuration_sha256)}",
+    ]

@@ -1,0 +1,209 @@
+"""The Markdown page of a comparison. Regressions have their location, cause and fix. Fixed findings are on one line,
+and other differences are folded."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from textwrap import indent
+
+from msgspec.structs import replace
+
+from auditor.model.comparison import REGRESSIONS, Comparison, Difference, FactChange, SettingChange
+from auditor.model.control import Key
+from auditor.model.report import Report, Result
+from auditor.reports.common import causes, changes
+from auditor.reports.common.shared import fixes, short_reasons, shorten, web_url
+from auditor.reports.common.words import plural, sentences, shorten_list
+from auditor.reports.markdown import services as markdown_services
+from auditor.reports.markdown.page import (
+    LONGEST,
+    MOST_NAMES,
+    Section,
+    fit_sections,
+    how_to_fix,
+    linked_location,
+)
+from auditor.reports.markdown.text import code, link, text
+
+SIGNS = {0: "✅", 1: "❌", 3: "❓"}
+"""Exit code of the comparison -> sign."""
+_MOST_FIXED = 5
+"""Maximum number of fixed findings that are listed."""
+_MOST_DISABLED = 20
+"""Maximum number of disabled checks that are listed for a changed setting."""
+_MOST_RESULTS = 20
+"""Maximum number of results that are listed for a cause."""
+_MOST_FINDINGS = 10
+"""Maximum number of findings of a regression."""
+
+
+def page(report: Report, comparison: Comparison, audit_sections: list[Section]) -> str:
+    """Return the page. `audit_sections` are the sections of an audit, which follow if all results were requested."""
+    current = changes.results_by_key(report)
+    entries, ungrouped = causes.split(comparison)
+    regressions = []
+    for entry in entries:
+        wrong = [] if entry.is_summarized else _regressions(report, entry.differences, current)
+        regressions += [_cause(entry), *wrong] if wrong or entry.cause.fix else []
+    regressions += _regressions(report, ungrouped.differences, current)
+    rest = [
+        entry
+        for entry in entries
+        if not entry.cause.fix
+        and (entry.is_summarized or not any(difference.change in REGRESSIONS for difference in entry.differences))
+    ]
+    fixed = [difference for difference in comparison.differences if difference.change == "fixed"]
+    listed = [*(one for entry in entries if not entry.cause.fix for one in entry.differences), *ungrouped.differences]
+    others = [difference for difference in listed if difference.change not in REGRESSIONS | {"fixed"}]
+    sections = [
+        Section("Fewer people are needed to change production", markdown_services.fewer_people(report, comparison)),
+        Section(
+            "Regressions",
+            [f"\n{regression}" if number else regression for number, regression in enumerate(regressions)],
+        ),
+        Section("Changed rules and other causes", [f"- {_cause(entry)}" for entry in rest]),
+        Section("Changes to the audit configuration", [_setting(setting) for setting in comparison.settings]),
+        Section("Other differences", [_line(difference) for difference in others], folded=True),
+        *audit_sections,
+    ]
+    return fit_sections(
+        _head(report, comparison, fixed),
+        [section for section in sections if section.entries],
+    )
+
+
+def since_previous_run(report: Report, comparison: Comparison) -> list[Section]:
+    """Return a section with the differences from the previous run by cause, for the page of an audit."""
+    current = changes.results_by_key(report)
+
+    def line(difference: Difference) -> str:
+        reason = changes.describe_change(report, difference, current.get(difference.key))
+        return _line(replace(difference, why=shorten(reason, LONGEST)))
+
+    entries, others = causes.split(comparison)
+    lines = markdown_services.fewer_people(report, comparison)
+    for entry in entries:
+        listed = [] if entry.is_summarized else entry.differences
+        more = [f"  - and {len(listed) - _MOST_RESULTS} more"] if len(listed) > _MOST_RESULTS else []
+        lines.append("\n".join([f"- {_cause(entry)}", *(f"  {line(one)}" for one in listed[:_MOST_RESULTS]), *more]))
+    lines += map(line, others.differences)
+    return [Section(f"New since {text(changes.previous_run(comparison))}", lines)] if lines else []
+
+
+def _cause(entry: causes.Explained) -> str:
+    """Return a cause with its link, its effect and its fix, on one line."""
+    cause = entry.cause
+    label = "" if cause.kind == "unknown" else f"**{causes.label(cause)}:** "
+    url = web_url(causes.url(cause))
+    page = f" ({link('commit' if cause.commit else 'details', url)})" if url else ""
+    counts = ", ".join(changes.count_differences(entry.differences)) or "No result changed"
+    fix = f" Fix: {text(shorten(cause.fix, LONGEST))}" if cause.fix else ""
+    return f"{label}{text(shorten(causes.describe(cause), LONGEST))}{page}. {counts}.{fix}"
+
+
+def _regressions(report: Report, differences: list[Difference], current: Mapping[Key, Result]) -> list[str]:
+    """Return the regressions among these differences, with all details."""
+    wrong = changes.group_repeated(report, (one for one in differences if one.change in REGRESSIONS), current)
+    return [
+        _regression(report, merged[0]) if len(merged) == 1 else _format_unknown_results(report, merged)
+        for merged in changes.merge_unknown(report, wrong)
+    ]
+
+
+def _head(report: Report, comparison: Comparison, fixed: list[Difference]) -> str:
+    """Return the number of differences, what is compared, and the fixed findings."""
+    sign = "➖" if comparison.unread and not comparison.exit_code else SIGNS.get(comparison.exit_code, "❌")
+    lines = [
+        f"## auditor: {sign} {text(changes.headline(comparison))}",
+        text(changes.basis(report, comparison)),
+    ]
+    if fixed:
+        resources = ", ".join(
+            f"{code(difference.control)} {code(shorten(difference.subject, LONGEST))}"
+            for difference in fixed[:_MOST_FIXED]
+        )
+        others = f" and {len(fixed) - _MOST_FIXED} more" if len(fixed) > _MOST_FIXED else ""
+        lines.append(f"✅ Fixed: {resources}{others}.")
+    return "\n\n".join(lines)
+
+
+def _regression(report: Report, group: list[tuple[Difference, Result | None]]) -> str:
+    """Return a regression with all affected resources."""
+    difference, result = group[0]
+    control = report.controls.get(difference.control)
+    title = (
+        f"**{control.severity.capitalize()}: {text(changes.title(report, difference, result))}** "
+        if control is not None
+        else ""
+    )
+    advice = ", advice" if control is not None and not control.enforced else ""
+    subjects = shorten_list([code(shorten(member.subject, LONGEST)) for member, _ in group], MOST_NAMES)
+    lines = [
+        f"{title}{code(difference.control)} ({changes.NAMES[difference.change]}{advice})\n",
+        *_finding_lines(report, difference, result),
+        *(markdown_services.steps(report, result) if result is not None else []),
+        f"  - {'Resource' if len(group) == 1 else 'Resources'}: {subjects}",
+        *(f"  - Cause: {_fact(fact)}" for fact in difference.facts),
+    ]
+    if result is not None and result.status == "fail":
+        lines += ["\n" + indent(how_to_fix(fix), "  ") for fix in fixes(report, result)]
+    return "\n".join(lines)
+
+
+def _format_unknown_results(report: Report, groups: list[changes.Group]) -> str:
+    """Return new unknown results of several controls that have the same reason."""
+    difference, result = groups[0][0]
+    controls = changes.count_by_control(groups)
+    severity = report.controls[difference.control].severity.capitalize()
+    summary = f"{plural(sum(controls.values()), 'new unknown result')} of {plural(len(controls), 'control')}"
+    gaps = changes.causes(report, result) if result is not None else []
+    explanation = sentences(text for cause in gaps for text in (cause.reason, cause.hint))
+    location = f"{linked_location(report, difference.at)}: " if difference.at is not None else ""
+    names = [f"{code(name)} ({number})" if number > 1 else code(name) for name, number in controls.items()]
+    return f"**{severity}: {summary}**\n\n- {location}{text(shorten(explanation, LONGEST))}\n  - Controls: {', '.join(names)}"
+
+
+def _fact(fact_change: FactChange) -> str:
+    """Return `gate.required` of `my-org/shop#prod/approve` changed from `2` to `1`."""
+    name = code(shorten(fact_change.id, LONGEST))
+    if not fact_change.field:
+        return f"{fact_change.kind} {name} was {'added' if fact_change.after else 'removed'}"
+    return (
+        f"{code(f'{fact_change.kind}.{fact_change.field}')} of {name} changed from {code(fact_change.before)} "
+        f"to {code(fact_change.after)}"
+    )
+
+
+def _finding_lines(report: Report, difference: Difference, result: Result | None) -> Iterator[str]:
+    """Yield each finding with its location. The location of the first finding is the line that the change edits."""
+    if result is None:
+        yield f"- {text(difference.why or changes.NAMES[difference.change])}"
+        return
+    if result.status != "fail":
+        location = f"{linked_location(report, difference.at)}: " if difference.at is not None else ""
+        yield f"- {location}{text(shorten(' '.join(short_reasons(report, result)), LONGEST))}"
+        return
+    findings = changes.with_new_findings(result, difference).findings
+    for finding in findings[:_MOST_FINDINGS]:
+        changed = difference.at if finding is findings[0] else None
+        where = linked_location(report, changed or finding.at, "" if changed else finding.object_id)
+        yield f"- {where}: {text(shorten(finding.message, LONGEST))}"
+    if len(findings) > _MOST_FINDINGS:
+        yield f"- and {len(findings) - _MOST_FINDINGS} more"
+
+
+def _setting(setting_change: SettingChange) -> str:
+    """Return a change to the audit configuration with the checks that it disables."""
+    sign = "❌ " if changes.weakens(setting_change) else ""
+    lines = [f"- {sign}{code(setting_change.file)} {text(shorten(changes.describe_setting(setting_change), LONGEST))}"]
+    lines += [
+        f"  - Disables: {text(shorten(switched, LONGEST))}" for switched in setting_change.switches_off[:_MOST_DISABLED]
+    ]
+    remaining = len(setting_change.switches_off) - _MOST_DISABLED
+    return "\n".join([*lines, *([f"  - and {remaining} more"] if remaining > 0 else [])])
+
+
+def _line(difference: Difference) -> str:
+    reason = f": {text(difference.why)}" if difference.why else ""
+    name = changes.NAMES[difference.change]
+    return f"- {name[:1].upper()}{name[1:]}: {code(difference.control)} {code(shorten(difference.subject, LONGEST))}{reason}"

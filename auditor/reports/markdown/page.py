@@ -1,0 +1,97 @@
+"""Parts of Markdown pages: sections of limited length, locations with links, and fixes."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from auditor.model.place import At
+from auditor.model.report import Report
+from auditor.reports.common.shared import evidence_location, page_url, shorten
+from auditor.reports.common.words import plural, split_code
+from auditor.reports.markdown.text import code, code_block, link, text
+
+MOST_BYTES = 65_000
+"""Maximum size of a page in UTF-8. GitHub limits comments to 65,536 characters and summaries of check runs to 65,535
+bytes."""
+LONGEST = 1_000
+"""Maximum number of characters of one text."""
+MOST_NAMES = 20
+"""Maximum number of resources on one line."""
+_SPARE = 300
+"""Number of bytes reserved in each section for its title and the number of entries that are left out."""
+
+
+@dataclass
+class Section:
+    """A section of a page."""
+
+    title: str
+    entries: list[str] = field(default_factory=list)
+    """Markdown with one or more lines each."""
+    folded: bool = False
+    """Whether only the title is visible at first."""
+    count: int = 0
+    """Number of results, if it differs from the number of entries."""
+
+
+def fit_sections(head: str, sections: list[Section]) -> str:
+    """Return the page with at most `MOST_BYTES` bytes. The head gets at most half of them. A section gets at most two
+    thirds of the remaining space, so that findings do not displace unknown results. Every section has at least its
+    title."""
+    head = _cut_bytes(head, MOST_BYTES // 2)
+    blocks, room, missing = [head], MOST_BYTES - _count_bytes(head) - _SPARE, 0
+    for number, section in enumerate(sections):
+        following = len(sections) - number - 1
+        block, shown = _section(section, min(room - following * _SPARE, room * 2 // 3) if following else room)
+        missing += len(section.entries) - shown
+        blocks.append(block)
+        room -= _count_bytes(block) + 2
+    if missing:
+        blocks.append(
+            f"**Left out because of the size limit: {plural(missing, 'entry', 'entries')}.** The formats `html` "
+            "and `json` have all entries."
+        )
+    return "\n\n".join(blocks) + "\n"
+
+
+def _section(section: Section, room: int) -> tuple[str, int]:
+    """Return the section in at most `room` bytes (at least 300), and the number of entries that it contains."""
+    title = f"{section.title} ({section.count or len(section.entries)})"
+    lines = [f"<details><summary>{title}</summary>\n" if section.folded else f"### {title}\n"]
+    room -= _count_bytes(lines[0]) + 100  # for the number of entries that are left out, and the closing tag
+    count = 0
+    for entry in section.entries:
+        room -= _count_bytes(entry) + 1
+        if room < 0:
+            break
+        lines.append(entry)
+        count += 1
+    remaining = len(section.entries) - count
+    lines += [f"- … {remaining} more"] if remaining else []
+    lines += ["\n</details>"] if section.folded else []
+    return "\n".join(lines), count
+
+
+def _count_bytes(text: str) -> int:
+    return len(text.encode("utf-8", "replace"))
+
+
+def _cut_bytes(text: str, limit: int) -> str:
+    """Return at most `limit` bytes, with an ellipsis if the text is longer."""
+    if _count_bytes(text) <= limit:
+        return text
+    return text.encode("utf-8", "replace")[: limit - 3].decode("utf-8", "ignore").rstrip() + "…"
+
+
+def linked_location(report: Report, at: At, object_id: str = "") -> str:
+    """Return a location, with a link if it has a page."""
+    return link(code(evidence_location(report, at, object_id)), page_url(report, at))
+
+
+def how_to_fix(fix: str) -> str:
+    """Return a fix as text, with its examples as code blocks."""
+    parts = [
+        text(shorten(part, LONGEST)) if kind == "prose" else code_block(part)
+        for kind, part in split_code(shorten(fix, 2 * LONGEST))
+    ]
+    return "How to fix it:" + ("\n\n" if parts and parts[0].startswith("```") else " ") + "\n\n".join(parts)

@@ -1,0 +1,55 @@
+"""The number of people that a change to production needs, in Markdown."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from auditor.model.comparison import Comparison
+from auditor.model.control import Status
+from auditor.model.report import Report, Result
+from auditor.reports.common import services
+from auditor.reports.common.shared import shorten
+from auditor.reports.common.words import plural, shorten_list
+from auditor.reports.markdown.page import LONGEST, linked_location
+from auditor.reports.markdown.text import code, text
+
+MOST_NAMES = 5
+"""Maximum number of services in a row of the overview."""
+_LONGEST_NAME = 140
+
+
+def overview(report: Report, signs: Mapping[Status, str]) -> str:
+    """Return the services by number. The length does not depend on the number of services. Empty if there are none."""
+    rows = services.overview(report)
+    if not rows:
+        return ""
+    groups = services.groups(rows)
+    lines = [f"**{services.TITLE}** (required: {services.minimum(report)})\n"]
+    for group in groups[: services.MOST_GROUPS]:
+        names = shorten_list([code(shorten(row.name, _LONGEST_NAME)) for row in group], MOST_NAMES)
+        lines.append(f"- {signs[group[0].result.status]} {group[0].number}: {names}")
+    if others := sum(map(len, groups[services.MOST_GROUPS :])):
+        lines.append(f"- and {plural(others, 'other service')}")
+    limits = [services.describe_not_evaluated(rows), services.NOT_MODELED]
+    return "\n".join([*lines, "", text(shorten(" ".join(limits), LONGEST))])
+
+
+def steps(report: Report, result: Result) -> list[str]:
+    """Return the steps that prove a finding as entries of a nested list. Empty for other controls."""
+    path = services.proof(report, result)
+    if path is None:
+        return []
+    lines = [
+        f"  {number}. {text(shorten(step.text, LONGEST))} {linked_location(report, step.at)}"
+        for number, step in enumerate(path.steps, 1)
+    ]
+    return [*lines, *([f"  - Closed by: {', '.join(map(code, path.closed_by))}"] if path.closed_by else [])]
+
+
+def fewer_people(report: Report, comparison: Comparison) -> list[str]:
+    """Return an entry for each service that needs fewer people than before."""
+    return [
+        f"- {code(shorten(entry.service, LONGEST))}: {text(shorten(entry.text, LONGEST))} "
+        f"({linked_location(report, entry.at)}){'' if entry.regression else '. This is no regression.'}"
+        for entry in comparison.fewer_people
+    ]
