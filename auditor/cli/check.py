@@ -135,10 +135,10 @@ def _evaluation_steps(
             as_of=as_of,
             assumed=assumed,
             answers=common.response_store(),
-            collector_cache=collector_cache,
             progress=lambda step: progress(f"Reading {step}"),
-            earlier_evidence=earlier_evidence,
-            workers=workers.of_command(),
+            reader=pipeline.Reader(
+                workers=workers.of_command(), collector_cache=collector_cache, earlier_evidence=earlier_evidence
+            ),
         )
 
     def evaluate_evidence(evidence: Evidence, library: Library) -> Report:

@@ -222,9 +222,7 @@ def collect(
             assumed=assumed,
             answers=common.response_store(),
             probe=probe,
-            note=note,
-            cache=cache,
-            workers=processes,
+            reader=pipeline.Reader(workers=processes, cache=cache, note=note),
         )
 
     try:

@@ -34,6 +34,7 @@ def build(
     workers: Workers,
 ) -> Evidence:
     """Return the evidence. `assumed`: what was assumed before the collectors ran. Raises ConfigurationError."""
+    configuration = msgspec.structs.replace(configuration, scope=context.scope)
     gathered.add_sources(context.ledger, workers, len(context.places))
     gaps = [
         *_gaps_of_named_repositories(gathered.facts, gathered.gaps, tasks, context),

@@ -80,6 +80,11 @@ class Task(Struct, frozen=True):
         return self.reads_server and self.collector.collect_without_git is not None
 
     @property
+    def needs_images(self) -> bool:
+        """Return whether it needs the images in production."""
+        return "workload" in self.collector.NEEDS
+
+    @property
     def uses_changes(self) -> bool:
         """Return whether it needs the changes that other collectors read."""
         return self.collector.USES_CHANGES and "operation" in self.aspects

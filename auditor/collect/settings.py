@@ -56,8 +56,9 @@ def check_selection(chosen: Resolved, library: Library, path: Path | None = None
             )
 
 
-def check_known(configuration: Configuration, library: Library) -> None:
-    """Check that the baseline names only existing controls. Raises ConfigurationError."""
+def check_controls(configuration: Configuration, library: Library) -> None:
+    """Check that the configuration and the baseline name only existing controls. Raises ConfigurationError."""
+    check_selection(configuration.resolved, library, configuration.path)
     known = {*library.controls, *aliases(library.controls)}
     for finding in configuration.known:
         if finding.control not in known:
@@ -84,8 +85,7 @@ def reconfigure(evidence: Evidence, configuration: Configuration, library: Libra
 
     Raises ConfigurationError if other evidence would have been collected with it.
     """
-    check_selection(configuration.resolved, library, configuration.path)
-    check_known(configuration, library)
+    check_controls(configuration, library)
     configuration = msgspec.structs.replace(
         configuration, scope=baseline_evidence.with_assumptions(configuration.scope, evidence)
     )

@@ -10,6 +10,7 @@ import msgspec
 from auditor.collect import resolve
 from auditor.collect.document import repository_folders
 from auditor.collect.immutable_releases import mark_immutable_releases
+from auditor.collect.plan import Plan
 from auditor.collect.runner import EvidenceBuilder, Task
 from auditor.discovery import unsupported_ci
 from auditor.evidence.compressed import candidates
@@ -18,13 +19,6 @@ from auditor.model.evidence import KINDS, is_from_github
 from auditor.model.gap import Gap
 from auditor.model.record import prefixes
 from auditor.workers import Workers
-
-OPEN_JOBS = 64 * 1024 * 1024
-"""Bytes of jobs that stay decompressed in an audit with a cache. It reads them seven times, and does little else."""
-OPEN_SOURCES = 24 * 1024 * 1024
-"""The same for sources, which it reads four times."""
-OPEN_FACTS = 4 * 1024 * 1024
-"""The same for each other type of fact."""
 
 
 def run_collectors(tasks: Sequence[Task], context: CollectContext, gathered: EvidenceBuilder) -> None:
@@ -62,24 +56,16 @@ def resolve_called_workflows(context: CollectContext, gathered: EvidenceBuilder)
     gathered.gaps = [gap for gap in gathered.gaps if called.isdisjoint(prefixes(gap.path))]
 
 
-def connect_sources(
-    tasks: Sequence[Task],
-    needing_images: Sequence[Task],
-    context: CollectContext,
-    gathered: EvidenceBuilder,
-    *,
-    declared: bool,
-    workers: Workers,
-) -> CollectContext:
-    """Connect the facts of all sources. Run the collectors `needing_images` as soon as the images in production are
-    known, and return the context with these images. `declared`: the scope is configured and not assumed."""
+def connect_sources(plan: Plan, context: CollectContext, gathered: EvidenceBuilder, workers: Workers) -> CollectContext:
+    """Connect the facts of all sources. Run the remaining collectors as soon as the images in production are known, and
+    return the context with these images."""
     resolve_called_workflows(context, gathered)
-    resolve_charts(tasks, context, gathered)
+    resolve_charts(plan.selected, context, gathered)
     resolve_images(context, gathered)
-    if needing_images:
-        context = with_attestation_sources(with_production_images(context, gathered), tasks)
-        run_collectors(needing_images, context, gathered)
-    resolve_references(context, gathered, declared=declared, workers=workers)
+    if remaining := [task for task in plan.tasks if task.needs_images]:
+        context = with_attestation_sources(with_production_images(context, gathered), plan.selected)
+        run_collectors(remaining, context, gathered)
+    resolve_references(context, gathered, declared=plan.configuration.path is not None, workers=workers)
     return context
 
 

@@ -60,7 +60,7 @@ def read(folder, *, days=7, document=None, as_of=auditing.AS_OF):
     configuration = config.load(folder / "auditor.yaml")
     library = auditing.library()
     given = baseline_evidence.BaselineEvidence(DOCUMENT, document or demo(), as_of, days)
-    return collect.collect(configuration, library, as_of=as_of, earlier_evidence=given)
+    return collect.collect(configuration, library, as_of=as_of, reader=collect.Reader(earlier_evidence=given))
 
 
 def check(capfd, *arguments, as_of="2026-11-25T08:00:00Z"):

@@ -301,7 +301,10 @@ def test_a_check_of_a_change_takes_them_from_an_earlier_audit(tmp_path):
     def checked(as_of):
         given = baseline_evidence.BaselineEvidence("earlier.json", before, as_of, 7)
         return pipeline.collect(
-            config.load(folder / "auditor.yaml"), auditing.library(), as_of=as_of, earlier_evidence=given
+            config.load(folder / "auditor.yaml"),
+            auditing.library(),
+            as_of=as_of,
+            reader=pipeline.Reader(earlier_evidence=given),
         )
 
     now = checked(auditing.AS_OF)

@@ -5,7 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 from auditor import evidence
+from auditor.collect import Reader
 from auditor.model.evidence import Evidence
+from auditor.workers import Workers
 from tests import auditing
 
 
@@ -22,10 +24,11 @@ class Audits:
     def save(self, name: str, data: bytes) -> None:
         self.objects[name] = data
 
-    def collect(self, folder: Path, **settings: object) -> Evidence:
+    def collect(self, folder: Path, jobs: int = 0, **settings: object) -> Evidence:
         """Return the evidence that was collected with the cache."""
         notes: list[str] = []
-        collected = auditing.collect(folder, cache=self, note=notes.append, **settings)
+        reader = Reader(workers=Workers(jobs), cache=self, note=notes.append)
+        collected = auditing.collect(folder, reader=reader, **settings)
         self.note = "".join(notes)
         return collected
 

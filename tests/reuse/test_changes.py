@@ -16,7 +16,6 @@ from auditor.collect import parallel
 from auditor.collect.reuse import file_access
 from auditor.errors import ConfigurationError
 from auditor.readers import inputs
-from auditor.workers import Workers
 from tests import auditing, real
 from tests.collectors.github_actions.test_other_repositories import GATED, UNGATED, WORKFLOW, Organization, calling
 from tests.repositories import git
@@ -261,7 +260,7 @@ def test_workers_record_the_same_inputs(folder, audits, monkeypatch):
     monkeypatch.setattr(parallel, "useful_jobs", lambda *_: 2)
     monkeypatch.setattr(file_access, "watch", None)
     other = Audits()
-    other.collect(folder, workers=Workers(2))
+    other.collect(folder, jobs=2)
     assert other.objects == audits.objects
 
 

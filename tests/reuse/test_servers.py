@@ -46,7 +46,7 @@ def audit(github, tmp_path):
         (tmp_path / "audit").mkdir(exist_ok=True)
         (tmp_path / "audit/auditor.yaml").write_text(f"organization: my-org\nsources: {{{sources}}}\n")
         notes, first = [], len(github.log)
-        reused = read(cache=cache, note=notes.append)
+        reused = read(reader=collect.Reader(cache=cache, note=notes.append))
         downloads = [request.path.split("/")[3] for request in github.log[first:] if "/tarball/" in request.path]
         assert reused.split(b",") == read().split(b",")
         return "".join(notes), sorted(downloads)

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from auditor import evidence, workers
+from auditor.collect import Reader
 from auditor.runs.store import Store
 from auditor.workers import Workers, forks
 from tests import auditing, bench_organization
@@ -95,7 +96,7 @@ def test_services_that_share_people_and_a_repository(tmp_path, copies):
         keys = [{"title": "ci", "added_by": f"keeper-{name}"}]
         answers |= organization.github({"approvals": 1, "bypass": "keys"}, {"write": writers}, name=name, keys=keys)
     organization.collect(tmp_path, files, answers)
-    alone, divided = (auditing.collect(tmp_path, workers=Workers(jobs)) for jobs in (1, 4))
+    alone, divided = (auditing.collect(tmp_path, reader=Reader(workers=Workers(jobs))) for jobs in (1, 4))
     assert sorted(alone.service) == ["my-org/a", "my-org/b", "my-org/c"]
     assert copies
     assert evidence.encode(divided).split(b",") == evidence.encode(alone).split(b",")

@@ -10,7 +10,7 @@ from concurrent.futures import BrokenExecutor
 import pytest
 
 from auditor import config, evidence
-from auditor.collect import archive_workers, archives, collect, packed_folders, parallel
+from auditor.collect import Reader, archive_workers, archives, collect, packed_folders, parallel
 from auditor.policy.engine import open_engine
 from auditor.policy.engine.process import Process
 from auditor.readers.http.response_store import ResponseStore
@@ -70,7 +70,7 @@ def test_tasks_contain_only_their_own_services(tmp_path, monkeypatch):
 
     monkeypatch.setattr(Workers, "map", run_here)
     for count in (8, 40):
-        auditing.collect(bench_cluster.services(tmp_path / f"{count:02}", count), workers=Workers(2))
+        auditing.collect(bench_cluster.services(tmp_path / f"{count:02}", count), reader=Reader(workers=Workers(2)))
     few, many = sent
     assert len(few) == len(many)
     assert sum(b"s0007" in task for task in many) == 1
@@ -123,7 +123,11 @@ def test_archives_give_the_same_evidence(tmp_path, monkeypatch):
         answers = ResponseStore(tmp_path / f"responses-{jobs}", used={})
         configuration = config.load(tmp_path / "auditor.yaml")
         document = collect(
-            configuration, auditing.library(), as_of=auditing.AS_OF, answers=answers, workers=Workers(jobs)
+            configuration,
+            auditing.library(),
+            as_of=auditing.AS_OF,
+            answers=answers,
+            reader=Reader(workers=Workers(jobs)),
         )
         assert document.rollout
         assert document.job["my-org/b#release.yml/deploy/apply"]

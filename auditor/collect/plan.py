@@ -1,0 +1,32 @@
+"""The collectors that an audit runs, and those that an earlier document replaces."""
+
+from __future__ import annotations
+
+from msgspec import Struct
+
+from auditor.collect.baseline_evidence import BaselineSelection
+from auditor.collect.runner import Task
+from auditor.config import Configuration
+from auditor.model.evidence import Evidence
+
+
+class Plan(Struct, frozen=True):
+    """The collectors of one audit."""
+
+    configuration: Configuration
+    configured: list[Task]
+    """All tasks in the configuration, including those that only contain settings for archives."""
+    tasks: list[Task]
+    """The tasks that run. `Reader.read` adds those for repositories without a checkout."""
+    replaced: list[Task]
+    """The tasks that do not run, because `earlier` replaces them."""
+    earlier: BaselineSelection | None
+
+    @property
+    def selected(self) -> list[Task]:
+        """Return the tasks whose facts are in the evidence."""
+        return [*self.tasks, *self.replaced]
+
+    def complete(self, evidence: Evidence) -> Evidence:
+        """Return the evidence with the aspects and containers of the earlier document, if there is one."""
+        return evidence if self.earlier is None else self.earlier.complete(evidence)

@@ -1,0 +1,126 @@
+"""Run the collectors of an audit, and decide what is cached, reused or read in parallel."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import partial
+from typing import TYPE_CHECKING
+
+from msgspec import Struct, field
+from msgspec.structs import replace
+
+from auditor.collect import archives, parallel, steps
+from auditor.collect.baseline_evidence import BaselineEvidence
+from auditor.collect.cache import CollectorCache
+from auditor.collect.plan import Plan
+from auditor.collect.runner import EvidenceBuilder, Task, create_tasks, find_file_server
+from auditor.config import Configuration
+from auditor.evidence.collected import gaps_of_searches
+from auditor.evidence.context import CollectContext
+from auditor.evidence.reuse import RunCache
+from auditor.policy.library import Library
+from auditor.workers import Workers
+
+if TYPE_CHECKING:
+    from auditor.collect.reuse import Reuse
+
+OPEN_JOBS = 64 * 1024 * 1024
+"""Bytes of jobs that stay decompressed in an audit with a cache. It reads them seven times, and does little else."""
+OPEN_SOURCES = 24 * 1024 * 1024
+"""The same for sources, which it reads four times."""
+OPEN_FACTS = 4 * 1024 * 1024
+"""The same for each other type of fact."""
+
+
+class Reader(Struct, frozen=True, kw_only=True):
+    """Reads the sources of one or more audits. Neither the workers nor the caches change a byte of the evidence."""
+
+    workers: Workers = field(default_factory=Workers)
+    """The processes that read files (default: one for each usable processor)."""
+    cache: RunCache | None = None
+    """What an earlier audit read. It is reused for the repositories that did not change."""
+    note: Callable[[str], None] = lambda _: None
+    """Receives a message about the reused repositories."""
+    collector_cache: CollectorCache | None = None
+    """What the collectors read in a similar folder, such as the base of a change."""
+    earlier_evidence: BaselineEvidence | None = None
+    """A document that replaces all sources except files."""
+
+    def plan(self, configuration: Configuration, library: Library, only: Sequence[str], *, probe: bool) -> Plan:
+        """Select the tasks to run. Raises ConfigurationError, and UsageError if `only` or `probe` is unusable."""
+        earlier = None
+        if self.earlier_evidence is not None:
+            earlier = self.earlier_evidence.select(configuration, library)
+            configuration = self.earlier_evidence.with_scope(configuration)
+        configured = create_tasks(configuration, only, probe=probe)
+        selected = archives.without_inherited(configured, configuration.root)
+        if self.collector_cache is not None and earlier is None:  # the two folders of a change have no Git history
+            selected = [task for task in selected if not task.compares_with_git]
+        tasks = [task for task in selected if earlier is None or "design" in task.aspects]
+        return Plan(configuration, configured, tasks, [task for task in selected if task not in tasks], earlier)
+
+    def read(self, plan: Plan, context: CollectContext) -> tuple[CollectContext, EvidenceBuilder]:
+        """Run all collectors except those that need the images in production. Return the context with the final
+        scope, and the facts."""
+        reuse = self._open_reuse(context)
+        context = replace(
+            context,
+            file_server=find_file_server(plan.tasks, context.answers),
+            workers_download=bool(self.workers.scheduler) and not (context.answers.replay or context.answers.offline),
+        )
+        try:
+            gathered = self._read_sources(plan.tasks, context, reuse)
+            context = self._read_archives(plan, context, gathered, reuse)
+            steps.read_immutable_releases(context, gathered)
+            steps.close_collectors(plan.tasks)
+        finally:
+            self.workers.end_processes()
+        if reuse is not None:
+            reuse.save()
+            if summary := reuse.summary():
+                self.note(summary)
+        if plan.earlier is not None:
+            gathered.hosted_repositories |= plan.earlier.add_to(gathered, plan.replaced, plan.configuration)
+        if self.cache is not None:
+            for kind, facts in gathered.facts.items():
+                facts.keep_open(OPEN_JOBS if kind == "job" else OPEN_FACTS)
+            gathered.sources.keep_open(OPEN_SOURCES)
+        return context, gathered
+
+    def _open_reuse(self, context: CollectContext) -> Reuse | None:
+        if self.cache is None:
+            return None
+        from auditor.collect.reuse import Reuse, file_access
+
+        return Reuse(self.cache, context, self.workers) if file_access.IS_SUPPORTED else None
+
+    def _read_sources(self, tasks: list[Task], context: CollectContext, reuse: Reuse | None) -> EvidenceBuilder:
+        """Read the checkouts and the servers."""
+        independent = set(map(id, parallel.independent_tasks(tasks, context)))
+        # the order must not depend on whether other processes read the independent tasks
+        tasks = sorted((task for task in tasks if not task.needs_images), key=lambda task: id(task) not in independent)
+        if reuse is not None:
+            gathered, remaining = EvidenceBuilder(), list[Task]()
+            reuse.read(tasks, replace(context, reusable_commits=reuse.entries.old_commits), gathered)
+        elif self.collector_cache is not None:
+            gathered, remaining = self.collector_cache.read(tasks, context)
+        else:
+            gathered, remaining = parallel.read(tasks, context, self.workers)
+        steps.run_collectors(remaining, context, gathered)
+        gathered.gaps += gaps_of_searches(gathered.searches)
+        return gathered
+
+    def _read_archives(
+        self, plan: Plan, context: CollectContext, gathered: EvidenceBuilder, reuse: Reuse | None
+    ) -> CollectContext:
+        """Read the repositories without a checkout. Return the context with the production names that they use."""
+        create: Callable[..., archives.UnpackedRepositories] = archives.UnpackedRepositories
+        if reuse is not None:
+            from auditor.collect.reuse.archives import ReusedRepositories
+
+            create = partial(ReusedRepositories, reuse)
+        if not any("design" in task.aspects for task in plan.tasks):
+            context = archives.settle_scope(context, gathered, self.workers, None if reuse is None else reuse.mentions)
+        plan.tasks.extend(archives.read(context, gathered, plan.configured, self.workers, create))
+        gathered.assumed = list(dict.fromkeys(gathered.assumed))  # several parts can make the same assumption
+        return context
