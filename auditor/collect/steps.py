@@ -7,6 +7,7 @@ from functools import partial
 
 import msgspec
 
+from auditor import collectors
 from auditor.collect import resolve
 from auditor.collect.document import repository_folders
 from auditor.collect.immutable_releases import mark_immutable_releases
@@ -28,9 +29,9 @@ def run_collectors(tasks: Sequence[Task], context: CollectContext, gathered: Evi
         gathered.run(task, context)
 
 
-def close_collectors(tasks: Sequence[Task]) -> None:
-    """End the programs that collectors have started."""
-    for collector in {task.name: task.collector for task in tasks}.values():
+def close_collectors() -> None:
+    """End the programs that collectors have started, also for each other."""
+    for collector in collectors.load_all().values():
         collector.close()
 
 

@@ -40,7 +40,7 @@ def test_a_killed_engine_loses_nothing(monkeypatch):
     def kill_once(process, *parts):
         sent.append(parts)
         if len(sent) == 4:
-            os.kill(process._child.pid, signal.SIGKILL)
+            os.kill(process.server.process.pid, signal.SIGKILL)
         send(process, *parts)
 
     with open_engine("embedded").load({"a.rego": module}) as policies:

@@ -4,6 +4,7 @@ rollouts."""
 from __future__ import annotations
 
 import shutil
+import sys
 from collections.abc import Iterator
 from importlib.util import find_spec
 from typing import Literal
@@ -107,6 +108,5 @@ def render_chart(installation: ChartInstallation, context: CollectContext) -> li
 
 def close() -> None:
     """End the process that renders charts."""
-    from auditor.collectors.helm import sdk_process
-
-    sdk_process.close()
+    if sdk_process := sys.modules.get(f"{__name__}.sdk_process"):  # an audit without charts does not import it
+        sdk_process.close()

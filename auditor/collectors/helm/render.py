@@ -8,17 +8,15 @@ import importlib.util
 import json
 import re
 import shutil
-import subprocess
 import sys
 import tempfile
-import threading
-import time
 import zlib
 from pathlib import Path
 from typing import Any
 
 from msgspec import Struct
 
+from auditor import programs
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm import sdk_process, worker
 from auditor.collectors.helm.chart import ChartFiles
@@ -226,38 +224,16 @@ def _run_worker(arguments: list[str], folder: Path) -> str:
     output."""
     home = folder / "home"
     home.mkdir()
-    command = [sys.executable, "-I", str(Path(worker.__file__)), *arguments]
-    with (folder / "out").open("w+b") as out, (folder / "err").open("w+b") as err:
-        process = subprocess.Popen(
-            command,
-            stdin=subprocess.DEVNULL,
-            stdout=out,
-            stderr=err,
-            env=sdk_process.helm_environment(home),
-            cwd=home,
-            start_new_session=True,
-        )
-        started = time.monotonic()
-        timer = threading.Timer(
-            sdk_process.TIMEOUT_SECONDS, sdk_process.kill_process, [process]
-        )  # waiting with a timeout polls at intervals that are longer than a rendering
-        timer.daemon = True
-        timer.start()
-        try:
-            code = process.wait()
-        finally:
-            timer.cancel()
-            sdk_process.kill_process(process)
-        timed_out = code < 0 and time.monotonic() - started >= sdk_process.TIMEOUT_SECONDS
-        out.seek(0)
-        err.seek(0)
-        text, error_text = (
-            out.read(worker.MAX_OUTPUT).decode("utf-8", "replace"),
-            err.read(64 * 1024).decode("utf-8", "replace"),
-        )
-    if code:
-        raise _explain_exit(HelmExited(code, error_text, timed_out=timed_out), folder)
-    return text
+    command = [sys.executable, "-I", worker.__file__, *arguments]
+    limits = programs.Limits(seconds=sdk_process.TIMEOUT_SECONDS, output=worker.MAX_OUTPUT)
+    try:
+        result = programs.run(command, limits, environment=sdk_process.helm_environment(home), folder=home)
+    except (programs.TimedOut, programs.TooMuchOutput) as error:
+        ended = HelmExited(worker.EXIT_TOO_MUCH, timed_out=isinstance(error, programs.TimedOut))
+        raise _explain_exit(ended, folder) from None
+    if result.code:
+        raise _explain_exit(HelmExited(result.code, result.stderr), folder)
+    return result.stdout.decode("utf-8", "replace")
 
 
 def _explain_exit(ended: HelmExited, folder: Path) -> RenderError:

@@ -4,15 +4,14 @@ times as long as rendering."""
 from __future__ import annotations
 
 import atexit
+import contextlib
 import json
 import os
-import signal
-import subprocess
 import sys
 import tempfile
-import threading
 from pathlib import Path
 
+from auditor import programs
 from auditor.collectors.helm import worker
 
 TIMEOUT_SECONDS = 60
@@ -26,9 +25,9 @@ class HelmExited(Exception):
     - `timed_out`: whether it exceeded TIMEOUT_SECONDS.
     """
 
-    def __init__(self, code: int, stderr: str, *, timed_out: bool) -> None:
-        super().__init__(stderr)
-        self.code, self.stderr, self.timed_out = code, stderr, timed_out
+    def __init__(self, code: int, stderr: bytes | bytearray = b"", *, timed_out: bool = False) -> None:
+        self.code, self.stderr, self.timed_out = code, stderr.decode("utf-8", "replace"), timed_out
+        super().__init__(self.stderr)
 
 
 def helm_environment(home: Path) -> dict[str, str]:
@@ -51,16 +50,6 @@ def helm_environment(home: Path) -> dict[str, str]:
     }
 
 
-def kill_process(process: subprocess.Popen[bytes]) -> None:
-    """Kill a process that leads its own session, with all processes that it started."""
-    if process.poll() is None:
-        try:
-            os.killpg(process.pid, signal.SIGKILL)
-        except (OSError, AttributeError):
-            process.kill()
-        process.wait()
-
-
 class _SdkProcess:
     """A process that has loaded the SDK of `packages`. It must not be used by two threads at the same time."""
 
@@ -68,54 +57,24 @@ class _SdkProcess:
         self.packages, self.owner, self.has_rendered = packages, os.getpid(), False
         self._folder = tempfile.TemporaryDirectory(prefix="auditor-helm-")
         home = Path(self._folder.name)
-        self._stderr = (home / "err").open("w+b")
-        self._process = subprocess.Popen(
-            [sys.executable, "-I", "-S", str(Path(worker.__file__)), "sdk", str(packages)],
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            stderr=self._stderr,
-            env=helm_environment(home),
-            cwd=home,
-            start_new_session=True,
-        )
+        command = [sys.executable, "-I", "-S", worker.__file__, "sdk", str(packages)]
+        self._server = programs.Server(command, environment=helm_environment(home), folder=home)
 
     def render(self, folder: Path) -> None:
         """Process the request in FOLDER/in, and write the result to FOLDER/out. Raises HelmExited."""
-        timed_out = threading.Event()
-
-        def expire() -> None:
-            timed_out.set()
-            kill_process(self._process)
-
-        timer = threading.Timer(TIMEOUT_SECONDS, expire)
-        timer.daemon = True
-        timer.start()
-        try:
-            assert self._process.stdin is not None
-            assert self._process.stdout is not None
-            self._process.stdin.write(json.dumps(str(folder)).encode() + b"\n")
-            self._process.stdin.flush()
-            response = self._process.stdout.readline()
-        except OSError:
-            response = b""
-        finally:
-            timer.cancel()
-        self.has_rendered = True
-        if not response:
-            code = self._process.wait()
-            self._stderr.seek(0)
-            raise HelmExited(
-                code, self._stderr.read(64 * 1024).decode("utf-8", "replace"), timed_out=timed_out.is_set()
-            )
+        server, self.has_rendered = self._server, True
+        with server.time_limit(TIMEOUT_SECONDS):
+            with contextlib.suppress(OSError, ValueError):  # the process has ended
+                server.stdin.write(json.dumps(str(folder)).encode() + b"\n")
+                server.stdin.flush()
+                if server.stdout.readline() and not server.timed_out:
+                    return
+            code = server.process.wait()
+        server.close()
+        raise HelmExited(code, server.stderr, timed_out=server.timed_out)
 
     def close(self) -> None:
-        kill_process(self._process)
-        for stream in (self._process.stdin, self._process.stdout, self._stderr):
-            if stream is not None:
-                try:
-                    stream.close()
-                except OSError:  # the process did not read the last request
-                    continue
+        self._server.close()
         self._folder.cleanup()
 
 

@@ -10,18 +10,20 @@ import json
 import re
 import shutil
 import tempfile
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+import threading
+import weakref
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from auditor import programs
 from auditor.errors import AuditorError, CompileError, EngineError, EvaluationError, PolicyError
 from auditor.policy.engine import Answers, NoValue, Outcome, Policies, QueryFailure, QueryValue
 from auditor.policy.engine.builtins import ALLOWED, OPERATORS
 from auditor.policy.engine.places import one_line
-from auditor.policy.engine.process import describe_exit
 from auditor.policy.engine.queries import ControlQueries, check_loadable, control_query, document_error
-from auditor.policy.engine.run import ProcessResult, Runs, run
 from auditor.policy.engine.streaming import default_jobs, in_order
+from auditor.programs import Limits, Result, Server, describe_exit
 
 OLDEST = (1, 17, 0)
 LOAD_TIMEOUT = 30.0
@@ -72,7 +74,7 @@ class Opa:
     def capabilities(self) -> bytes:
         """Return the capabilities file for OPA. It allows only what both engines support: certain built-in functions
         and no network access."""
-        finished = run([str(self.path), "capabilities", "--current"], timeout=LOAD_TIMEOUT, memory=BASE_MEMORY)
+        finished = _run([str(self.path), "capabilities", "--current"])
         try:
             capabilities = json.loads(finished.stdout)
             builtins = [builtin for builtin in capabilities["builtins"] if _is_allowed(builtin)]
@@ -93,7 +95,8 @@ class OpaPolicies(Policies):
         check_loadable(modules, data)
         self._engine = engine
         self._queries = ControlQueries(modules)
-        self._runs = Runs()
+        self._running: weakref.WeakSet[Server] = weakref.WeakSet()
+        self._lock, self._closed = threading.Lock(), False
         self._paths = {f"m{number}.rego": path for number, path in enumerate(modules)}
         self._size = len(data) + sum(map(len, modules.values()))
         self._temporary = tempfile.TemporaryDirectory(prefix="auditor-opa-")
@@ -147,21 +150,14 @@ class OpaPolicies(Policies):
             ".",
             query,
         ]
-        size = len(document) + self._size
+        limits = Limits(seconds=timeout, memory=BASE_MEMORY + MEMORY_PER_BYTE * (len(document) + self._size))
         try:
-            finished = self._runs.run(
-                command,
-                document,
-                timeout=timeout,
-                memory=BASE_MEMORY + MEMORY_PER_BYTE * size,
-                folder=self._folder,
-                home=self._home,
-            )
+            finished = _run(command, limits, document, self._folder, self._home, self._register)
         except EngineError as error:
             return QueryFailure(error)
         return self._outcome(finished, timeout)
 
-    def _outcome(self, finished: ProcessResult, timeout: float) -> Outcome:
+    def _outcome(self, finished: Result, timeout: float) -> Outcome:
         """Return the value in the output of OPA. Everything except exit code 0 with JSON and without errors is
         Failed."""
         try:
@@ -207,10 +203,36 @@ class OpaPolicies(Policies):
             batch_answers.append(answers)
         return batch_answers
 
+    def _register(self, server: Server) -> None:
+        """Let `close` end a running OPA. Raises EngineError after `close`."""
+        with self._lock:
+            if self._closed:
+                raise EngineError("The policies are closed.")
+            self._running.add(server)
+
     def close(self) -> None:
-        self._runs.stop()
+        with self._lock:
+            self._closed = True
+            for server in self._running:
+                server.kill()
         with contextlib.suppress(OSError):
             self._temporary.cleanup()
+
+
+def _run(
+    command: list[str],
+    limits: Limits | None = None,
+    stdin: bytes = b"",
+    folder: Path = programs.ROOT,
+    home: Path = programs.ROOT,
+    on_start: Callable[[Server], None] = lambda _: None,
+) -> Result:
+    """Run OPA without the environment variables of this process. Raises EngineError."""
+    limits, environment = limits or Limits(seconds=LOAD_TIMEOUT, memory=BASE_MEMORY), programs.bare_environment(home)
+    try:
+        return programs.run(command, limits, stdin, environment=environment, folder=folder, on_start=on_start)
+    except programs.ProgramError as error:
+        raise EngineError(str(error)) from None
 
 
 def batches(documents: Iterable[Named]) -> Iterator[list[Named]]:
@@ -233,7 +255,7 @@ def open_opa() -> Opa:
     if executable is None:
         raise EngineError("OPA is not installed.", hint=_HINT)
     path = Path(executable).resolve()
-    finished = run([str(path), "version"], timeout=LOAD_TIMEOUT, memory=BASE_MEMORY)
+    finished = _run([str(path), "version"])
     number = _VERSION.search(finished.stdout.decode("utf-8", "replace"))
     if finished.code != 0 or number is None:
         raise EngineError(f"{path}: `opa version` failed ({describe_exit(finished.code)})", hint=_HINT)
@@ -258,7 +280,7 @@ def _compile_error(error: AuditorError) -> AuditorError:
     return error
 
 
-def _no_answer(finished: ProcessResult) -> EngineError:
+def _no_answer(finished: Result) -> EngineError:
     if b"out of memory" in finished.stderr or b"cannot allocate memory" in finished.stderr:
         return EngineError("OPA exceeded its memory limit.", hint="Look for a rule that combines large collections.")
     return EngineError(f"OPA failed ({describe_exit(finished.code)}).")

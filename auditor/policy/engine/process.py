@@ -2,22 +2,18 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 import os
-import signal
-import subprocess
 import sys
-import threading
 from collections.abc import Mapping
 from pathlib import Path
-from typing import Any, BinaryIO, Protocol
+from typing import Any, Protocol
 
+from auditor import programs
 from auditor.errors import EngineError
-from auditor.policy.engine.watchdog import Watchdog
 
-MAX_ANSWER = 256 * 1024 * 1024
-KEPT_STDERR = 8192
+MAX_ANSWER = programs.MAX_OUTPUT
+_HINT = "Look for a rule that combines large collections or does not terminate."
 _SCRIPT = Path(__file__).with_name("worker.py")
 
 
@@ -43,36 +39,23 @@ class Process:
     """A worker process. Only one thread can send requests, but any thread can call `kill`."""
 
     def __init__(self, library: str) -> None:
-        """Start a worker process. `library` is the folder that contains regorus. The process does not inherit
-        environment variables, because they can contain tokens."""
-        posix = os.name == "posix"
-        lifeline, self._lifeline = os.pipe() if posix else (-1, -1)
-        command = [sys.executable, "-I", "-S", str(_SCRIPT), library, str(lifeline)]
+        """Start a worker process. `library` is the folder that contains regorus."""
+        lifeline, own_end = os.pipe()
+        self._lifeline = os.fdopen(own_end, "wb")
+        is_posix = os.name == "posix"
         try:
-            self._child = subprocess.Popen(
-                command,
-                stdin=subprocess.PIPE,
-                stdout=subprocess.PIPE,
-                stderr=subprocess.PIPE,
-                env={
-                    **bare_environment(),
-                    "MIMALLOC_ARENA_RESERVE": "65536",
-                },  # in KiB; by default, it reserves a gigabyte
-                cwd=os.path.abspath(os.sep),  # noqa: PTH100
-                start_new_session=posix,
-                pass_fds=(lifeline,) if posix else (),
+            self.server = programs.Server(
+                [sys.executable, "-I", "-S", str(_SCRIPT), library, str(lifeline if is_posix else -1)],
+                # in KiB; by default, the engine reserves a gigabyte
+                environment=programs.bare_environment() | {"MIMALLOC_ARENA_RESERVE": "65536"},
+                folder=programs.ROOT,
+                descriptors=[lifeline] if is_posix else [],
             )
         except OSError as error:
+            self._lifeline.close()
             raise EngineError(f"The embedded Rego engine cannot start: {error.strerror}.") from None
         finally:
-            if posix:
-                os.close(lifeline)
-        self._stderr = bytearray()
-        self._drain = threading.Thread(target=self._keep_stderr, daemon=True)
-        self._drain.start()
-        self._expired = False
-        self._watchdog = Watchdog(self._expire)
-        self._ending = threading.Lock()
+            os.close(lifeline)
         self.alive = True
 
     def request(
@@ -81,106 +64,43 @@ class Process:
         """Return the response to a request: header and body. Raises ProcessDied after a timeout or a crash."""
         if not self.alive:
             raise ProcessDied("The embedded Rego engine is not running.")
-        self._watchdog.start(timeout)
         try:
-            self._send(json.dumps(header).encode(), payload)
-            reply, body = json.loads(self._receive()), self._receive()
+            with self.server.time_limit(timeout):
+                self._send(json.dumps(header).encode(), payload)
+                return json.loads(self._receive()), self._receive()
         except (OSError, EOFError, ValueError):
-            self.kill()
             raise ProcessDied(self._cause(timeout), hint=_HINT) from None
-        except BaseException:
-            self.kill()
-            raise
         finally:
-            self._watchdog.cancel()
-        if self._expired:
-            self.kill()  # it responded just before it was ended
-        return reply, body
+            if not self.server.alive:
+                self.kill()
 
     def kill(self) -> None:
         """End the process and its child processes. Can be called more than once."""
         self.alive = False
-        end_group(self._child, wait=False)
-        self._watchdog.close()
-        with self._ending:
-            self._child.wait()
-            for stream in (self._child.stdin, self._child.stdout):
-                if stream is not None:
-                    with contextlib.suppress(OSError, ValueError):
-                        stream.close()
-            self._drain.join(1)
-            if self._lifeline >= 0:
-                os.close(self._lifeline)
-                self._lifeline = -1
+        self.server.close()
+        self._lifeline.close()
 
     def _send(self, *parts: bytes) -> None:
-        stream = self._child.stdin
-        assert stream is not None
         for part in parts:
-            stream.write(len(part).to_bytes(8, "big"))
-            stream.write(part)
-        stream.flush()
+            self.server.stdin.write(len(part).to_bytes(8, "big"))
+            self.server.stdin.write(part)
+        self.server.stdin.flush()
 
     def _receive(self) -> bytes:
-        stream = self._child.stdout
-        assert stream is not None
-        size = int.from_bytes(_read_exactly(stream, 8), "big")
+        size = int.from_bytes(self._read_exactly(8), "big")
         if size > MAX_ANSWER:
             raise ValueError
-        return _read_exactly(stream, size)
+        return self._read_exactly(size)
 
-    def _expire(self) -> None:
-        self._expired = True
-        end_group(self._child, wait=False)
-
-    def _keep_stderr(self) -> None:
-        stream = self._child.stderr
-        assert stream is not None
-        with contextlib.suppress(OSError, ValueError), stream:
-            while chunk := os.read(stream.fileno(), 4096):
-                self._stderr += chunk
-                del self._stderr[:-KEPT_STDERR]
+    def _read_exactly(self, size: int) -> bytes:
+        data = self.server.stdout.read(size)
+        if len(data) < size:
+            raise EOFError
+        return data
 
     def _cause(self, timeout: float) -> str:
-        if self._expired:
+        if self.server.timed_out:
             return f"The embedded Rego engine did not finish within {timeout:g} seconds."
-        if b"memory allocation" in self._stderr or b"MemoryError" in self._stderr:
+        if b"memory allocation" in self.server.stderr or b"MemoryError" in self.server.stderr:
             return "The embedded Rego engine exceeded its memory limit."
-        return f"The embedded Rego engine crashed ({describe_exit(self._child.returncode)})."
-
-
-_HINT = "Look for a rule that combines large collections or does not terminate."
-
-
-def bare_environment(home: str = "") -> dict[str, str]:
-    """Return the minimal environment variables for a child process. Windows requires SYSTEMROOT to load libraries."""
-    required = {name: os.environ[name] for name in ("SYSTEMROOT",) if name in os.environ}
-    return {"PATH": os.defpath, "HOME": home or os.path.abspath(os.sep), "LC_ALL": "C", **required}  # noqa: PTH100
-
-
-def end_group(child: subprocess.Popen[bytes], *, wait: bool = True) -> None:
-    """End a child process that leads its own session, with all its child processes."""
-    if child.returncode is None:
-        with contextlib.suppress(OSError):
-            if os.name == "posix":
-                os.killpg(child.pid, signal.SIGKILL)
-            else:
-                child.kill()
-        if wait:
-            child.wait()
-
-
-def describe_exit(code: int | None) -> str:
-    """Return how a process ended, such as `signal SIGABRT` or `exit code 2`."""
-    if code is not None and code < 0:
-        with contextlib.suppress(ValueError):
-            return f"signal {signal.Signals(-code).name}"
-    return f"exit code {code}"
-
-
-def _read_exactly(stream: BinaryIO | Any, size: int) -> bytes:
-    """Read `size` bytes. Raises EOFError if there are fewer."""
-    data: bytes = stream.read(size)
-    if len(data) < size:
-        raise EOFError
-    return data
+        return f"The embedded Rego engine crashed ({programs.describe_exit(self.server.process.returncode)})."

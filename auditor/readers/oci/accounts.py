@@ -18,7 +18,6 @@ import binascii
 import contextlib
 import os
 import re
-import subprocess
 from collections.abc import Iterator, Mapping
 from functools import cached_property
 from pathlib import Path
@@ -26,6 +25,7 @@ from typing import Any
 
 import msgspec
 
+from auditor import programs
 from auditor.readers.oci.strict_json import get_text, get_value
 from auditor.readers.text import files
 
@@ -189,21 +189,18 @@ def _run_helper(program: str, name: str) -> Account:
         return Account(problem="The Docker configuration contains an invalid name for a credential helper.")
     command = f"docker-credential-{program}"
     try:
-        process = subprocess.run(
-            [command, "get"],
-            input=name.encode(),
-            capture_output=True,
-            timeout=HELPER_TIMEOUT,
-            check=False,
-            close_fds=True,
+        process = programs.run(
+            [command, "get"], programs.Limits(seconds=HELPER_TIMEOUT), name.encode(), interactive=True
         )
-    except subprocess.TimeoutExpired:
+    except programs.TimedOut:
         return Account(problem=f"{command} returned no credentials within {HELPER_TIMEOUT:.0f} seconds.")
-    except OSError:
+    except programs.TooMuchOutput:
+        return Account(problem=f"{command} returned no credentials.")
+    except programs.NotStarted:
         return Account(problem=f"{command}, the credential helper in the Docker configuration, could not be started.")
-    if process.returncode != 0:
+    if process.code != 0:
         has_none = b"credentials not found" in (process.stdout + process.stderr).lower()
-        return NO_ACCOUNT if has_none else Account(problem=f"{command} failed with exit code {process.returncode}.")
+        return NO_ACCOUNT if has_none else Account(problem=f"{command} failed with exit code {process.code}.")
     output: Any = None
     with contextlib.suppress(msgspec.DecodeError, RecursionError):
         output = msgspec.json.decode(process.stdout)

@@ -9,11 +9,11 @@ from __future__ import annotations
 import json
 import math
 import re
-import subprocess
 import sys
 import warnings
 from collections.abc import Iterable
 
+from auditor import programs
 from auditor.readers.text.regex import compile_lazily
 
 MAX_LENGTH = 500
@@ -86,14 +86,14 @@ def _run(pattern: str, texts: list[str]) -> list[list[str]]:
         return [list(dict.fromkeys(match[0] for match in re.finditer(pattern, text))) for text in texts]
     request = json.dumps([pattern, texts, MAX_SECONDS]).encode()
     try:
-        process = subprocess.run(
-            [sys.executable, "-I", "-S", "-c", _SEARCH], input=request, capture_output=True, check=False
-        )
-    except OSError as error:
-        raise SearchError(f"could not be searched, because Python did not start: {error}") from None
+        process = programs.run([sys.executable, "-I", "-S", "-c", _SEARCH], programs.Limits(), request)
+    except programs.NotStarted as error:
+        raise SearchError(f"could not be searched, because Python did not start: {error.__cause__}") from None
+    except programs.ProgramError as error:
+        raise SearchError(f"could not be searched: {error}") from None
     if process.stderr.startswith(b"Timeout"):
         raise SearchError(f"takes more than {MAX_SECONDS} seconds to search")
-    if process.returncode:
-        raise SearchError(f"could not be searched: the search ended with exit code {process.returncode}")
+    if process.code:
+        raise SearchError(f"could not be searched: the search ended with exit code {process.code}")
     matches: list[list[str]] = json.loads(process.stdout)
     return matches

@@ -10,7 +10,6 @@ import contextlib
 import functools
 import os
 import random
-import subprocess
 import sys
 import tempfile
 import time
@@ -21,11 +20,9 @@ from pathlib import Path
 import msgspec
 
 from auditor import evidence as documents
-from auditor import package_data
-from auditor.errors import EngineError
+from auditor import package_data, programs
 from auditor.model.bundle import Check
 from auditor.model.run import ResponseReference, Run, Tree
-from auditor.policy.engine.run import Runs
 from auditor.readers.http.response_store import ResponseStore
 from auditor.reports.common.words import plural
 from auditor.runs.bundle import parallel, reevaluate
@@ -52,11 +49,12 @@ Replay = Callable[[Path], ReplayResult]
 def replay_in_subprocess(folder: Path) -> ReplayResult:
     """Replay the responses in a folder in a separate process, with limits for time and memory."""
     command = [sys.executable, "-I", "-c", _REPLAY, str(folder), *filter(None, sys.path)]
+    limits = programs.Limits(seconds=TIMEOUT, memory=MEMORY)
     try:
-        process = Runs().run(command, b"", timeout=TIMEOUT, memory=MEMORY, folder=folder, home=folder)
-    except EngineError as error:
-        if isinstance(error.__context__, subprocess.TimeoutExpired):
-            return ReplayResult(error=f"the comparison did not finish within {TIMEOUT:g} seconds")
+        process = programs.run(command, limits, environment=programs.bare_environment(folder), folder=folder)
+    except programs.TimedOut:
+        return ReplayResult(error=f"the comparison did not finish within {TIMEOUT:g} seconds")
+    except programs.ProgramError as error:
         return ReplayResult(error=f"the comparison failed: {error}")
     try:
         return msgspec.json.decode(process.stdout, type=ReplayResult)

@@ -15,13 +15,13 @@ import binascii
 import hashlib
 import os
 import shlex
-import subprocess
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, cast
 
 import msgspec
 from msgspec import Struct
 
+from auditor import programs
 from auditor.errors import BundleError
 from auditor.readers.oci.trust import encode_for_signing, is_signature
 from auditor.runs.bundle import MANIFEST
@@ -130,14 +130,17 @@ def sign_with_command(command: str, public: PublicKey) -> Signer:
         raise BundleError("--sign-command: the command is empty")
 
     def sign(message: bytes) -> bytes:
+        limits = programs.Limits(seconds=COMMAND_TIMEOUT, output=MAX_SIGNATURE)
         try:
-            process = subprocess.run(words, input=message, stdout=subprocess.PIPE, timeout=COMMAND_TIMEOUT, check=False)
-        except subprocess.TimeoutExpired:
+            process = programs.run(words, limits, message, interactive=True, show_errors=True)
+        except programs.TimedOut:
             raise BundleError(f"--sign-command: {words[0]} did not finish within {COMMAND_TIMEOUT} seconds") from None
-        except OSError as error:
-            raise BundleError(f"--sign-command: cannot start {words[0]}: {error.strerror}") from None
-        if process.returncode or not process.stdout.strip() or len(process.stdout) > MAX_SIGNATURE:
-            problem = f"failed with exit code {process.returncode}" if process.returncode else "printed no signature"
+        except programs.NotStarted as error:
+            raise BundleError(f"--sign-command: cannot start {words[0]}: {error.reason}") from None
+        except programs.TooMuchOutput:
+            raise BundleError(f"--sign-command: {words[0]} printed no signature") from None
+        if process.code or not process.stdout.strip():
+            problem = f"failed with exit code {process.code}" if process.code else "printed no signature"
             raise BundleError(f"--sign-command: {words[0]} {problem}")
         try:
             return base64.b64decode(b"".join(process.stdout.split()), validate=True)

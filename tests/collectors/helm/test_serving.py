@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import signal
+import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -31,14 +32,14 @@ def started(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[int]]:
         pytest.skip("needs the extra `helm`")
     sdk_process.close()
     found: list[int] = []
-    start = sdk_process.subprocess.Popen
+    start = subprocess.Popen
 
     def popen(*arguments: object, **options: object) -> object:
         process = start(*arguments, **options)  # type: ignore[call-overload]
         found.append(process.pid)
         return process
 
-    monkeypatch.setattr(sdk_process.subprocess, "Popen", popen)
+    monkeypatch.setattr(subprocess, "Popen", popen)
     yield found
     sdk_process.close()
 
@@ -81,7 +82,7 @@ def test_a_chart_that_ends_a_used_process_is_tried_in_a_new_one(
         rendered(tmp_path / "b", endless)
     assert len(started) == 2
     rendered(tmp_path / "a", PART)
-    monkeypatch.setattr(sdk_process.threading.Timer, "start", lambda timer: timer.function())  # the time is up at once
+    monkeypatch.setattr(sdk_process, "TIMEOUT_SECONDS", 0)
     with pytest.raises(RenderError, match="took longer than"):
         rendered(tmp_path / "c", PART)
     assert len(started) == 3

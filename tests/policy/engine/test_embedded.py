@@ -156,7 +156,7 @@ def test_worker_has_no_environment(monkeypatch) -> None:
     process.request({"do": "self_test"}, timeout=10)
     names = {
         entry.partition(b"=")[0]
-        for entry in Path(f"/proc/{process._child.pid}/environ").read_bytes().split(b"\0")
+        for entry in Path(f"/proc/{process.server.process.pid}/environ").read_bytes().split(b"\0")
         if entry
     }
     process.kill()
@@ -256,7 +256,7 @@ def test_workers_die_with_their_parent(how: signal.Signals, jobs: int) -> None:
 def test_requests_to_a_dead_worker() -> None:
     """A worker that was killed from outside is Dead to the next request, and so are all after it."""
     process = open_embedded().start()
-    os.kill(process._child.pid, signal.SIGKILL)
+    os.kill(process.server.process.pid, signal.SIGKILL)
     for _ in range(2):
         with pytest.raises(ProcessDied):
             process.request({"do": "self_test"}, timeout=5)
@@ -268,7 +268,7 @@ def test_a_loaded_worker_that_died_is_replaced() -> None:
     with open_embedded().load({"t/n.rego": NAMED}) as policies:
         process = policies.take()
         policies.put_back(process)
-        os.kill(process._child.pid, signal.SIGKILL)
+        os.kill(process.server.process.pid, signal.SIGKILL)
         assert isinstance(policies.ask(["t.named"], TWO, timeout=5)["t.named"], Value)
 
 

@@ -12,8 +12,6 @@ import importlib.util
 import json
 import logging
 import os
-import signal
-import subprocess
 import sys
 import tempfile
 from collections.abc import Mapping
@@ -24,6 +22,7 @@ from urllib.parse import quote, urlsplit
 import msgspec
 from msgspec import Struct
 
+from auditor import programs
 from auditor.readers.http import address
 from auditor.readers.http.authentication import basic, bearer
 from auditor.readers.http.errors import RequestError
@@ -119,36 +118,15 @@ def _proxy_problem(credentials: Login) -> str:
 
 def _run_client(context: str, subject: str) -> Login:
     command = [sys.executable, "-P", "-m", __name__, context]
-    with subprocess.Popen(
-        command,
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.DEVNULL,
-        start_new_session=True,
-    ) as process:
-        try:
-            output, _ = process.communicate(timeout=PATIENCE)
-            return msgspec.json.decode(output, type=Login)
-        except subprocess.TimeoutExpired:
-            reason = f"{subject} provided no credentials within {PATIENCE:.0f} seconds. The login program may wait for input."
-            raise RequestError(reason, _ASKS) from None
-        except msgspec.MsgspecError:
-            raise RequestError(
-                f"{subject} provides no credentials: the Kubernetes client stopped unexpectedly."
-            ) from None
-        finally:
-            _kill_group(process)
-
-
-def _kill_group(process: subprocess.Popen[bytes]) -> None:
-    """End the process and all of its child processes."""
-    if hasattr(os, "killpg"):
-        try:
-            os.killpg(process.pid, signal.SIGKILL)
-        except (ProcessLookupError, PermissionError):
-            return
-    else:
-        process.kill()
+    try:
+        return msgspec.json.decode(programs.run(command, programs.Limits(seconds=PATIENCE)).stdout, type=Login)
+    except programs.TimedOut:
+        reason = (
+            f"{subject} provided no credentials within {PATIENCE:.0f} seconds. The login program may wait for input."
+        )
+        raise RequestError(reason, _ASKS) from None
+    except (programs.ProgramError, msgspec.MsgspecError):
+        raise RequestError(f"{subject} provides no credentials: the Kubernetes client stopped unexpectedly.") from None
 
 
 class _PluginErrors(logging.Handler):

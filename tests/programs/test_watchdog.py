@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from auditor.policy.engine.watchdog import Watchdog
+from auditor.programs.watchdog import Watchdog
 
 
 @pytest.fixture
@@ -33,7 +33,7 @@ def test_a_short_limit_applies_after_a_long_one(watchdog, expired):
 def test_the_limit_of_a_finished_request_does_not_end_the_next_one(watchdog, expired, monkeypatch):
     """The clock moves only when the test sets it, so that a slow machine cannot reach a limit."""
     now = 0
-    monkeypatch.setattr("auditor.policy.engine.watchdog.time", SimpleNamespace(monotonic=lambda: now))
+    monkeypatch.setattr("auditor.programs.watchdog.time", SimpleNamespace(monotonic=lambda: now))
     watchdog.start(0.01)
     assert not expired.wait(0.1)
     watchdog.cancel()

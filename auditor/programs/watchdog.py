@@ -16,7 +16,8 @@ class Watchdog:
         self._changed = threading.Condition()
         self._deadline = self._wakeup = math.inf
         self._closed = False
-        threading.Thread(target=self._watch, name="watchdog", daemon=True).start()
+        self._thread = threading.Thread(target=self._watch, name="watchdog", daemon=True)
+        self._thread.start()
 
     def start(self, timeout: float) -> None:
         """Set the time limit, in seconds from now."""
@@ -35,6 +36,8 @@ class Watchdog:
         with self._changed:
             self._closed = True
             self._changed.notify()
+        if self._thread is not threading.current_thread():  # a finalizer can run in any thread
+            self._thread.join(1)  # `workers` copies this process only while no other thread runs
 
     def _watch(self) -> None:
         with self._changed:
