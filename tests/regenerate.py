@@ -16,7 +16,7 @@ import msgspec
 from rich.console import Console
 
 from auditor import __version__, collect, config, package_data, schemas
-from auditor.cli.running import DEMO_AS_OF
+from auditor.api.projects import DEMO_AS_OF
 from auditor.collect import runner
 from auditor.model import Report
 from auditor.policy import catalogue, evaluation

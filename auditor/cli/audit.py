@@ -7,9 +7,10 @@ from pathlib import Path
 import click
 from msgspec.structs import replace
 
-from auditor.cli import common, importing, output, publishing, running, workers
-from auditor.cli.alerting import Alerts
-from auditor.cli.default_store import note_default_register
+from auditor.api import projects as running
+from auditor.api.alerts import Alerts
+from auditor.api.store.default_place import note_default_register
+from auditor.cli import common, importing, output, publishing, workers
 from auditor.errors import StoreError
 from auditor.model.run import Run
 
@@ -54,11 +55,11 @@ def command(
         configuration = running.override(configuration, library, options)
         runs = cache = None
         if store or configuration.store is not None:
-            from auditor.cli import storing
+            from auditor.api.store import history as storing
 
             runs = alerts.runs = storing.open_for_run(configuration, store, no_store)
         if runs is not None:
-            from auditor.cli.register_copying import copy_default_register
+            from auditor.api.register.copies import copy_default_register
             from auditor.runs.store.cache import StoreCache
 
             copy_default_register(configuration.root, runs.store, runs.store.organization)
@@ -88,7 +89,7 @@ def command(
         code = running.exit_code(report, options)
         publishing.publish(report, publish, code)
         if runs is not None and isinstance(stored, Run):
-            from auditor.cli.updating import update_after_audit
+            from auditor.api.register.updates import update_after_audit
 
             update_after_audit(runs.store, configuration)
         if runs is None and configuration.store is None and not (demo or no_store or store):

@@ -9,7 +9,8 @@ from pathlib import Path
 import click
 from msgspec.structs import replace
 
-from auditor.cli import common, output, running
+from auditor.api import projects as running
+from auditor.cli import common, output
 from auditor.collect.repositories import repository_at, shorten_subject
 from auditor.config import baseline
 from auditor.errors import UsageError

@@ -7,9 +7,11 @@ from collections.abc import Sequence
 import click
 
 from auditor import collectors
-from auditor.cli import common, output, register_copying, runs
-from auditor.cli.register_store import RegisterStore, load_configuration, open_register_store
-from auditor.cli.updating import Update
+from auditor.api.register import copies as register_copying
+from auditor.api.register.location import RegisterStore, load_configuration, open_register_store
+from auditor.api.register.updates import Update
+from auditor.api.store import lookup as runs
+from auditor.cli import common, output
 from auditor.collect.register import ChangeSources
 from auditor.collect.repositories import repository_at
 from auditor.config import Configuration

@@ -12,8 +12,9 @@ from msgspec.structs import replace
 
 from auditor import collect as pipeline
 from auditor import evidence as documents
-from auditor.cli import common, output, publishing, running, workers
-from auditor.cli.reading import read_document, refuse_other
+from auditor.api import projects as running
+from auditor.api.documents import read_document, refuse_other
+from auditor.cli import common, output, publishing, workers
 from auditor.collect import baseline_evidence, cache
 from auditor.compare.check import Evaluator
 from auditor.config import Configuration

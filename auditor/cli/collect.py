@@ -10,7 +10,8 @@ import msgspec
 
 from auditor import config
 from auditor import evidence as documents
-from auditor.cli import common, output, running, workers
+from auditor.api import projects as running
+from auditor.cli import common, output, workers
 from auditor.collect.runner import Task, create_tasks
 from auditor.errors import UsageError
 from auditor.evidence.compressed import encode

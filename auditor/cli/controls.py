@@ -23,7 +23,7 @@ from auditor.cli import common
 )
 def command(family: str | None, framework: str | None, form: str) -> int:
     """List the built-in controls and those of your own policies."""
-    from auditor.cli.running import prepare_library
+    from auditor.api.projects import prepare_library
     from auditor.policy import catalogue
 
     library = prepare_library()

@@ -10,8 +10,10 @@ from msgspec import Struct
 
 from auditor import config
 from auditor import evidence as documents
-from auditor.cli import common, evaluate, output, report, running, runs
-from auditor.cli.reading import read_document
+from auditor.api import projects as running
+from auditor.api.documents import read_document
+from auditor.api.store import lookup as runs
+from auditor.cli import common, evaluate, output, report
 from auditor.errors import EvidenceError, UsageError
 from auditor.model.comparison import Comparison
 from auditor.model.evidence import Evidence

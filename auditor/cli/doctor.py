@@ -80,7 +80,7 @@ def _engines() -> Iterator[tuple[str, str]]:
 def _sources() -> Iterator[tuple[str, str]]:
     """Check auditor.yaml and the access to its sources. Yields the controls that cannot be evaluated."""
     from auditor import config
-    from auditor.cli.running import load_policies
+    from auditor.api.projects import load_policies
     from auditor.collect import archives, runner
     from auditor.collect.defaults import with_detected_sources
     from auditor.model.evidence import can_be_in_files
@@ -139,8 +139,8 @@ def _sources() -> Iterator[tuple[str, str]]:
 def _retention_without_configuration() -> Iterator[tuple[str, str]]:
     """Yield how long the server of this clone keeps evidence, if there is a token for it."""
     from auditor import collectors
-    from auditor.cli.register_store import load_configuration
-    from auditor.cli.running import load_policies
+    from auditor.api.projects import load_policies
+    from auditor.api.register.location import load_configuration
     from auditor.collect import runner
 
     if collectors.load("github").without_credentials():
@@ -157,7 +157,7 @@ def _retention_without_configuration() -> Iterator[tuple[str, str]]:
 
 def _register_without_store(configuration: Configuration) -> Iterator[tuple[str, str]]:
     """Yield a note if audits are expected to update a register of changes, but have no store for it."""
-    from auditor.cli.default_store import default_place
+    from auditor.api.store.default_place import default_place
 
     if configuration.changes is not None or Path(default_place(configuration.root)).is_dir():
         step = "Add `store: {place: PLACE}`, or run `auditor changes` regularly."

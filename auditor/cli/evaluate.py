@@ -9,8 +9,9 @@ import msgspec
 
 from auditor import config
 from auditor import evidence as documents
-from auditor.cli import common, output, running, workers
-from auditor.cli.reading import read_document, refuse_other
+from auditor.api import projects as running
+from auditor.api.documents import read_document, refuse_other
+from auditor.cli import common, output, workers
 from auditor.collect import settings
 from auditor.errors import ConfigurationError, EvidenceError, UsageError
 from auditor.model import Evidence

@@ -13,7 +13,8 @@ from typing import TYPE_CHECKING, NamedTuple
 
 import click
 
-from auditor.cli import common, runs, terminal
+from auditor.api.store import lookup as runs
+from auditor.cli import common, terminal
 from auditor.errors import UsageError
 from auditor.model.control import PEOPLE_CONTROL
 
@@ -114,7 +115,7 @@ def _explain_control(control: str) -> str:
     """Return the explanation of a control, with examples for the CI systems of the current folder."""
     from msgspec.structs import replace
 
-    from auditor.cli.running import prepare_library
+    from auditor.api.projects import prepare_library
     from auditor.policy import catalogue
     from auditor.policy.ci_examples import select_examples
 
@@ -140,8 +141,8 @@ def _resolve_id(control: str, controls: Mapping[str, Control]) -> str:
 
 def _read_report(document: Path, store: str | None, control: str) -> tuple[Report, str, Path]:
     """Return a saved report, the ID of the control in it, and the current folder. The ID can be empty."""
+    from auditor.api.projects import load_policies
     from auditor.cli.report import read_report
-    from auditor.cli.running import load_policies
 
     report = read_report(document, store)
     if control and control not in report.controls:
@@ -157,7 +158,7 @@ def _read_report(document: Path, store: str | None, control: str) -> tuple[Repor
 def _audit(control: str, demo: bool) -> tuple[Report, str, Path]:
     """Return a new report, the ID of the control, and the folder that paths in the report are relative to. If the
     control does not exist, this is an error before the audit starts."""
-    from auditor.cli import running
+    from auditor.api import projects as running
 
     library, configuration, assumed = running.demo() if demo else running.prepare()
     control = _resolve_id(control, library.controls) if control else ""

@@ -10,7 +10,8 @@ from typing import TYPE_CHECKING, BinaryIO
 
 import click
 
-from auditor.cli import common, runs
+from auditor.api.store import lookup as runs
+from auditor.cli import common
 from auditor.errors import UsageError
 
 if TYPE_CHECKING:
@@ -241,8 +242,9 @@ def _open_store(evidence: Path | None, demo: bool, place: str | None) -> Iterato
 def _store_with_one_run(folder: str, path: Path | None) -> Store:
     """Create a run store with one run, from an evidence file or from the example organization."""
     from auditor import evidence as documents
-    from auditor.cli import evaluate, running
-    from auditor.cli.reading import read_document
+    from auditor.api import projects as running
+    from auditor.api.documents import read_document
+    from auditor.cli import evaluate
     from auditor.errors import EvidenceError
     from auditor.evidence.chunks import hash_pieces
     from auditor.reports import json

@@ -7,7 +7,8 @@ from datetime import date
 import click
 import msgspec
 
-from auditor.cli import common, runs
+from auditor.api.store import lookup as runs
+from auditor.cli import common
 from auditor.errors import UsageError
 from auditor.model.configuration import StoreSettings
 from auditor.model.history import History

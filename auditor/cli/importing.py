@@ -8,8 +8,8 @@ from typing import Any
 
 import click
 
+from auditor.api.documents import read_document
 from auditor.cli import common
-from auditor.cli.reading import read_document
 from auditor.errors import EvidenceError
 from auditor.model.report import ImportedRun
 

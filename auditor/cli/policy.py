@@ -26,7 +26,7 @@ def check() -> int:
 
     Without policies of your own, the built-in ones are checked. The exit code is 1 if there is a problem.
     """
-    from auditor.cli.running import policy_folders
+    from auditor.api.projects import policy_folders
     from auditor.policy.check import findings, notes
     from auditor.policy.library import load
     from auditor.reports.common.words import plural
@@ -96,7 +96,7 @@ def new(control: str, folder: Path, built_in: bool) -> int:
     CONTROL is the new ID in the form FAMILY.NAME, such as team.stage_named.
     """
     from auditor import package_data
-    from auditor.cli.running import policy_folders
+    from auditor.api.projects import policy_folders
     from auditor.errors import UsageError
     from auditor.policy import library
     from auditor.policy.scaffold import scaffold, scaffold_built_in
@@ -127,7 +127,7 @@ def new(control: str, folder: Path, built_in: bool) -> int:
 
 def _library() -> Library:
     """Load the built-in policies and the user's, without checking them."""
-    from auditor.cli.running import policy_folders
+    from auditor.api.projects import policy_folders
     from auditor.policy import library
 
     return library.load(policy_folders())

@@ -7,8 +7,9 @@ from pathlib import Path
 import click
 from msgspec.structs import replace
 
-from auditor.cli import common, output, runs
-from auditor.cli.reading import read_document, refuse_other
+from auditor.api.documents import read_document, refuse_other
+from auditor.api.store import lookup as runs
+from auditor.cli import common, output
 from auditor.errors import EvidenceError
 from auditor.model.control import SEVERITIES
 from auditor.model.report import Report

@@ -9,7 +9,8 @@ import click
 import msgspec
 
 from auditor import package_data
-from auditor.cli import common, runs
+from auditor.api.store import lookup as runs
+from auditor.cli import common
 from auditor.errors import UsageError
 from auditor.model.comparison import CHANGES
 from auditor.model.run import Run, RunOrigin
@@ -225,7 +226,7 @@ def check(store: str | None, max_age: str | None) -> int:
     The exit code is 1 if it is not. Use this command in a monitoring system. If a run is overdue, a notification is
     sent to AUDITOR_NOTIFY_URL.
     """
-    from auditor.cli import store_check
+    from auditor.api.notify import overdue as store_check
 
     limit = _duration("--max-age", max_age) if max_age else 0
     with store_check.reporting_errors():

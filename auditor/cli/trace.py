@@ -8,7 +8,9 @@ from typing import TYPE_CHECKING
 
 import click
 
-from auditor.cli import common, output, running, runs
+from auditor.api import projects as running
+from auditor.api.store import lookup as runs
+from auditor.cli import common, output
 from auditor.errors import UsageError
 
 if TYPE_CHECKING:

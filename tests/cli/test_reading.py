@@ -2,7 +2,7 @@
 
 import pytest
 
-from auditor.cli.reading import read_document
+from auditor.api.documents import read_document
 from auditor.errors import EvidenceError
 
 TEXT = '{"organization": "Müller"}\n'

@@ -8,8 +8,12 @@ from types import SimpleNamespace
 
 import pytest
 
-from auditor.cli import output, run_events, running, store, store_check, storing
-from auditor.cli.first_run import find_similar_store
+from auditor.api import projects as running
+from auditor.api.notify import events as run_events
+from auditor.api.notify import overdue as store_check
+from auditor.api.store import history as storing
+from auditor.api.store.first_run import find_similar_store
+from auditor.cli import output, store
 from auditor.errors import AuditorError, StoreError
 from auditor.model.configuration import StoreSettings
 from auditor.runs.store import Store

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import msgspec
 import pytest
 
-from auditor.cli import updating
+from auditor.api.register import updates as updating
 from auditor.model.register import Register
 from auditor.readers.text import times
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)

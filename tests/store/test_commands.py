@@ -7,8 +7,8 @@ import shutil
 import msgspec
 import pytest
 
+import auditor.api.store.history
 import auditor.cli.store
-import auditor.cli.storing
 import auditor.runs.store
 from auditor import package_data
 from auditor.errors import StoreError
@@ -23,7 +23,7 @@ def clock(monkeypatch):
     def set_time(time):
         monkeypatch.setattr(auditor.runs.store, "now", lambda: time)
         monkeypatch.setattr("auditor.cli.store.now", lambda: time)
-        monkeypatch.setattr("auditor.cli.storing.now", lambda: time)
+        monkeypatch.setattr("auditor.api.store.history.now", lambda: time)
 
     return set_time
 

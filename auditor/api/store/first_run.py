@@ -11,8 +11,9 @@ from pathlib import Path
 
 from msgspec import Struct
 
-from auditor.cli import common, runs
-from auditor.cli.raw_settings import read_store_place
+from auditor.api.store import lookup as runs
+from auditor.api.store.raw_settings import read_store_place
+from auditor.cli import common
 from auditor.config import Configuration
 from auditor.errors import StoreError
 from auditor.readers.git.blame import Blame

@@ -90,7 +90,7 @@ def declared_responses(organization: str) -> tuple[Path | None, list[ManagementR
 def names(store_settings: StoreSettings) -> Names:
     """Return the former names in the run store: of repositories and other resources from auditor.yaml, and of controls
     from the policies."""
-    from auditor.cli.running import prepare_library
+    from auditor.api.projects import prepare_library
     from auditor.policy.library import aliases
     from auditor.runs.history import Names
 

@@ -6,9 +6,10 @@ import contextlib
 from collections.abc import Iterator
 
 from auditor.api import notify
+from auditor.api.notify import delivery as delivering
 from auditor.api.notify.summary import AuditEvent, announce
-from auditor.cli import common, delivering
-from auditor.cli.first_run import absolute_location, find_similar_store
+from auditor.api.store.first_run import absolute_location, find_similar_store
+from auditor.cli import common
 from auditor.errors import AuditorError
 from auditor.model.record import ORGANIZATION
 from auditor.model.run import Run

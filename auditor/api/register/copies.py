@@ -8,8 +8,8 @@ from pathlib import Path
 
 import msgspec
 
+from auditor.api.store.default_place import default_place
 from auditor.cli import common
-from auditor.cli.default_store import default_place
 from auditor.errors import StoreError, UsageError
 from auditor.evidence.chunks import hash_content
 from auditor.model.readings import Reading

@@ -12,7 +12,8 @@ import msgspec
 from msgspec import Struct
 
 from auditor import evidence as documents
-from auditor.cli import common, runs
+from auditor.api.store import lookup as runs
+from auditor.cli import common
 from auditor.cli.stamping import add_timestamp
 from auditor.config import Configuration
 from auditor.errors import EvidenceError, StoreError, UsageError

@@ -7,8 +7,9 @@ from pathlib import Path
 from msgspec import Struct
 
 from auditor import config
-from auditor.cli import common, runs
-from auditor.cli.default_store import default_place
+from auditor.api.store import lookup as runs
+from auditor.api.store.default_place import default_place
+from auditor.cli import common
 from auditor.collect.defaults import assume_hosted, with_detected_sources
 from auditor.collect.repositories import repository_at
 from auditor.config import Configuration

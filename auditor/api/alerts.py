@@ -15,9 +15,9 @@ from auditor.model.record import ORGANIZATION
 from auditor.readers.text.times import now
 
 if TYPE_CHECKING:
-    from auditor.cli.delivering import Delivery
-    from auditor.cli.first_run import FirstRun
-    from auditor.cli.storing import Runs
+    from auditor.api.notify.delivery import Delivery
+    from auditor.api.store.first_run import FirstRun
+    from auditor.api.store.history import Runs
     from auditor.model.evidence import Evidence
     from auditor.model.report import Report
     from auditor.model.run import Run
@@ -46,18 +46,18 @@ class Alerts:
         self, report: Report, evidence: Evidence, saved: Run | None, configuration: config.Configuration
     ) -> None:
         """Create the notification for this run and keep it in the store, so that no later error can lose it."""
-        from auditor.cli.delivering import Delivery
+        from auditor.api.notify.delivery import Delivery
 
         assert self.runs is not None
         self._saved, self._delivery = saved, Delivery(self.runs.store)
         if saved is not None and saved.number == 1:
-            from auditor.cli.first_run import describe_first_run
+            from auditor.api.store.first_run import describe_first_run
 
             self._first = describe_first_run(self.runs.store, configuration)
         if not self._delivery.is_wanted:
             return
+        from auditor.api.notify import events as run_events
         from auditor.api.notify.summary import AuditEvent, summarize
-        from auditor.cli import run_events
 
         first = self._first
         events = [AuditEvent("new store", "first run in a new run store", first.text, first.hint)] if first else []
@@ -77,8 +77,8 @@ class Alerts:
     def _send_failure(self, error: BaseException) -> None:
         """Send the error before the store is accessed: the store may be the cause, and a scheduler waits only briefly."""
         from auditor.api import notify
+        from auditor.api.notify import delivery as delivering
         from auditor.api.notify.summary import AuditEvent, announce
-        from auditor.cli import delivering
 
         if not notify.is_configured():
             return
@@ -102,7 +102,7 @@ class Alerts:
 
     def _read_settings(self) -> tuple[str, str]:
         """Return the organization and the location of the store, even if auditor.yaml has an error elsewhere."""
-        from auditor.cli.raw_settings import read_setting, read_store_place
+        from auditor.api.store.raw_settings import read_setting, read_store_place
 
         if self.runs is not None:
             return self.runs.store.organization, self.runs.settings.place
