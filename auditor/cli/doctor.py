@@ -118,22 +118,23 @@ def _sources() -> Iterator[tuple[str, str]]:
         readable += filter(can_be_in_files, kinds)
     if configuration.store is not None and configuration.store.every:
         assessable["operation"].append("schedule")
-    missing: dict[str, set[str]] = {}
+    missing: dict[selection.Skip, set[str]] = {}
     other_systems = _unused_pipeline_sources(run)
     for control in library.controls.values():
         for aspect in control.aspects:
-            reason = selection.skip_reason(control, aspect, configuration.resolved.controls, assessable, readable)
-            if reason := _without_sources(reason, other_systems):
-                missing.setdefault(reason, set()).add(control.id)
-    for reason, controls in sorted(missing.items(), key=lambda item: -len(item[1])):
-        step = " in auditor.yaml" if re.search(r"sources\.\S+$", reason) else ""
-        step += f": {', '.join(sorted(controls))}" if re.fullmatch(r"requires sources\.\w+\.url", reason) else ""
+            skip = selection.find_skip(control, aspect, configuration.resolved.controls, assessable, readable)
+            if skip := skip and skip.without(other_systems):
+                missing.setdefault(skip, set()).add(control.id)
+    for skip, controls in sorted(missing.items(), key=lambda item: -len(item[1])):
+        needed = " or ".join(skip.missing)
+        step = " in auditor.yaml" if re.search(r"sources\.\S+$", needed) else ""
+        step += f": {', '.join(sorted(controls))}" if re.fullmatch(r"sources\.\w+\.url", needed) else ""
         subject = plural(len(controls), "control")
-        if reason.startswith("requires "):
+        if needed:
             verb = "requires" if len(controls) == 1 else "require"
-            yield "·", f"Not fully evaluated: {subject} that {verb} {reason.removeprefix('requires ')}{step}"
+            yield "·", f"Not fully evaluated: {subject} that {verb} {needed}{step}"
         else:
-            yield "·", f"Not evaluated: {subject} {reason}"
+            yield "·", f"Not evaluated: {subject} {skip.reason}"
 
 
 def _retention_without_configuration() -> Iterator[tuple[str, str]]:
@@ -171,17 +172,6 @@ def _unused_pipeline_sources(run: list[Task]) -> set[str]:
     systems = {name for name, collector in collectors.load_all().items() if collector.PIPELINES}
     configured = {task.name for task in run} & systems
     return {f"sources.{name}" for name in systems - configured} if configured else set()
-
-
-def _without_sources(reason: str, sources: set[str]) -> str:
-    """Return a reason without the alternatives that are one of these sources or its `url`; "" if no other remains.
-    An unsupported alternative remains only if it is the last one."""
-    if not reason.startswith("requires "):
-        return reason
-    alternatives = reason.removeprefix("requires ").split(" or ")
-    remaining = [name for name in alternatives if name.removesuffix(".url") not in sources]
-    remaining = [name for name in remaining if not name.endswith("not supported")] or remaining
-    return f"requires {' or '.join(remaining)}" if remaining else ""
 
 
 def _missing_paths(run: list[Task], root: Path) -> Iterator[tuple[str, str]]:

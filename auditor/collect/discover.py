@@ -8,12 +8,10 @@ from pathlib import Path
 from auditor import collectors
 from auditor.discovery.base import Discovery, File, Tree
 from auditor.model.evidence import KINDS, Assumed
-from auditor.readers.folders import walk
+from auditor.readers.folders import BeyondLimit, walk
 from auditor.readers.text.flow_style import flow_style
 
 MOST_NAMED = 5
-_BOUNDS = "more than"
-"""Start of the reason if the search stopped at its limit."""
 
 
 class DiscoveryResult:
@@ -36,7 +34,7 @@ class DiscoveryResult:
             file = File(path, root, [discovery for discovery in discoveries if discovery.owns(path)])
             for discovery in discoveries:
                 if reason:
-                    discovery.add_unlisted_folder(file, bounded=reason.startswith(_BOUNDS))
+                    discovery.add_unlisted_folder(file, bounded=isinstance(entry, BeyondLimit))
                 else:
                     discovery.see(file)
         while added := {path for discovery in discoveries for path in discovery.leads_to()} - self.tree.used:

@@ -7,10 +7,7 @@ collector is imported to read these definitions, so functions import expensive m
 
 from __future__ import annotations
 
-import importlib
-import pkgutil
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from functools import cache
 from pathlib import Path
 from typing import Any, Literal
 
@@ -26,6 +23,8 @@ from auditor.model.record import Fact, Record
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import Node
+from auditor.sources import describe, load_module
+from auditor.sources import names as names
 
 Yielded = tuple[str, Fact] | Gap
 """A fact with its ID, or a gap."""
@@ -111,36 +110,35 @@ class Collector(Struct, frozen=True):
     collect: Callable[[Any, CollectContext], Iterator[Yielded | Output]]
     """Yields facts, gaps and other output for the options."""
 
+    # All sources
     check: Callable[[Any, Node], None] = _do_nothing
     """Raises Mismatch for options that have valid types but cannot be used."""
     merge: Callable[[list[Any]], list[Any]] = lambda several: several
     """Combines several entries if they describe the same thing."""
-    repositories: Callable[[Any, Path], Iterable[tuple[Path, bool]]] = _no_items
-    """The folders of repositories in the options, and whether each is named without a glob."""
-    paths: Callable[[Any], Iterable[str]] = _no_items
-    """The files, folders and globs in the options, relative to the folder of the configuration."""
     aspects: Callable[[Any], Sequence[Aspect]] = lambda _: ("design",)
     """The aspects that its facts cover with these options. With `operation`, `Config.period(as_of)` returns the audit
     period. If the aspects do not depend on the options, the module can define ASPECTS instead."""
+    excluded_kinds: Callable[[Any], Collection[str]] = lambda _: ()
+    """The types in KINDS that it does not read with these options. Their controls are not evaluated."""
+    OBSERVED: tuple[str, ...] = ()
+    """The types in KINDS that it reads from a live system, if these are not all; () for all."""
+    ELSEWHERE: Mapping[str, str] = {}
+    """Aspects that its facts do not cover, or types of facts that it reads only with some options, and the source that
+    provides them ("a cluster"); "" if no source does, and `auditor.sources.Unsupported` if `auditor` cannot read it."""
+    NEEDS: tuple[str, ...] = ()
+    """Types of facts that it uses. It runs after the collectors that read them."""
+    DECLARED: str = ""
+    """The key in auditor.yaml that enables it, for a collector without an entry under `sources`."""
     close: Callable[[], None] = _do_nothing
     """Ends processes that it started, after everything was read."""
 
-    render_chart: Callable[[ChartInstallation, CollectContext], list[tuple[Document, Node]]] | None = None
-    """Renders the objects of a chart for other collectors. Raises Unreadable."""
-
-    open_attestations: Callable[[Any, CollectContext], AttestationReader] | None = None
-    """Returns a reader for the attestations of images that its server stores, for other collectors."""
-
-    OBSERVED: tuple[str, ...] = ()
-    """The types in KINDS that it reads from a live system, if these are not all; () for all."""
-    excluded_kinds: Callable[[Any], Collection[str]] = lambda _: ()
-    """The types in KINDS that it does not read with these options. Their controls are not evaluated."""
-    NEEDS: tuple[str, ...] = ()
-    """Types of facts that it uses. It runs after the collectors that read them."""
-    USES_CHANGES: bool = False
-    """Whether it uses `context.changes` when it reads activity. It then runs after the collectors that read them."""
-    DECLARED: str = ""
-    """The key in auditor.yaml that enables it, for a collector without an entry under `sources`."""
+    # Sources that read files
+    paths: Callable[[Any], Iterable[str]] = _no_items
+    """The files, folders and globs in the options, relative to the folder of the configuration."""
+    repositories: Callable[[Any, Path], Iterable[tuple[Path, bool]]] = _no_items
+    """The folders of repositories in the options, and whether each is named without a glob."""
+    discover: Callable[[Tree], Discovery] | None = None
+    """Finds its files in a folder without auditor.yaml."""
     divide: Callable[[Any, CollectContext], list[tuple[str, Any]]] | None = None
     """Returns parts that can be read separately, in order: the name of a repository ("" for none) and the options that
     read only this repository. Together, they yield the same as the undivided options. The options of a part must not
@@ -148,43 +146,21 @@ class Collector(Struct, frozen=True):
     JOINT: tuple[str, ...] = ()
     """Globs of file names, for a collector that reads the files of all repositories together, such as those of a
     cluster."""
-
+    inherit: Callable[[Any, Any], Any] | None = None
+    """Returns the options for a repository without a checkout, from those in auditor.yaml and the discovered ones."""
     PIPELINES: str = ""
     """The folder in a repository that contains pipelines of this source."""
     PRODUCT: str = ""
     """The product whose pipelines it reads, as in `auditor/discovery/unsupported_ci.py`. They are then no longer
     reported as unsupported."""
+    render_chart: Callable[[ChartInstallation, CollectContext], list[tuple[Document, Node]]] | None = None
+    """Renders the objects of a chart for other collectors. Raises Unreadable."""
+    USES_FILE_SERVER: bool = False
+    """Whether it reads files from a `file_server`. It then runs in the main process, which limits the requests."""
 
-    discover: Callable[[Tree], Discovery] | None = None
-    """Finds its files in a folder without auditor.yaml."""
-    UNANSWERED: Mapping[str, str] = {}
-    """Controls for which its files never contain enough data, with the reason. A new auditor.yaml allows `unknown` for
-    them."""
-    ELSEWHERE: Mapping[str, str] = {}
-    """Aspects that its facts do not cover, or types of facts that it reads only with some options, and the source that
-    provides them ("a cluster"); "" if no source does."""
-
-    programs: Callable[[], Iterable[Program]] = _no_items
-    """The programs that it runs, for `auditor doctor`."""
-    access: Callable[[Any, CollectContext], Iterable[Access | Notice]] | None = None
-    """Tests what the credentials for a server can read, for `auditor doctor`."""
-    collect_admin_file: Callable[[Any, CollectContext], bytes] | None = None
-    """Returns the file with the responses that only an administrator of the server can read. Raises UsageError."""
-    collect_without_git: Callable[[Any, CollectContext], Iterator[Yielded]] | None = None
-    """Yields the facts that follow from the responses alone, for a collector that compares its server with the Git
-    history. `auditor verify` then compares only these facts, and `auditor check` does not read the server."""
-    read_changes: Callable[[Any, CollectContext, Wanted], Iterator[Reading | Interruption]] | None = None
-    """Yields what the register of changes needs, from `Wanted.start` to `context.as_of`: first what the server deletes
-    soonest, then the changes month by month, newest first. Raises UsageError if the server rejects the credentials."""
+    # Sources that read a server
     without_credentials: Callable[[], str] = lambda: ""
     """Returns a message if there are no credentials for the server, otherwise ""."""
-    grants: Callable[..., str] = lambda: ""
-    """Returns what to apply on the server to give an account the minimum permissions. With `secrets=True`, it includes
-    permissions that only some options require."""
-    probe_grants: Callable[[list[Any]], str] = lambda _: ""
-    """Returns what to apply on the server to give an account the permissions for probes, or ""."""
-    ambiguous_kinds: Callable[[], Collection[str]] = lambda: ()
-    """Kinds of objects that exist in several API groups, so that `kubectl` requires the group."""
     for_checkouts: Callable[[Collection[str], ResponseStore], Mapping[str, Any] | None] = _do_nothing
     """Returns the options that read the settings of checked-out repositories, such as `github.com/my-org/pay`, from their
     server. None without credentials or recorded responses. They are used if there is no auditor.yaml."""
@@ -192,28 +168,40 @@ class Collector(Struct, frozen=True):
     """Returns whether it provides the files of repositories, which other collectors then read."""
     file_server: Callable[[Any, ResponseStore], FileServer | None] = _do_nothing
     """Returns the server that provides single files of repositories to other collectors. None without credentials."""
-    USES_FILE_SERVER: bool = False
-    """Whether it reads files from such a server. It then runs in the main process, which limits the requests."""
-    inherit: Callable[[Any, Any], Any] | None = None
-    """Returns the options for a repository without a checkout, from those in auditor.yaml and the discovered ones."""
+    open_attestations: Callable[[Any, CollectContext], AttestationReader] | None = None
+    """Returns a reader for the attestations of images that its server stores, for other collectors."""
+    USES_CHANGES: bool = False
+    """Whether it uses `context.changes` when it reads activity. It then runs after the collectors that read them."""
+    read_changes: Callable[[Any, CollectContext, Wanted], Iterator[Reading | Interruption]] | None = None
+    """Yields what the register of changes needs, from `Wanted.start` to `context.as_of`: first what the server deletes
+    soonest, then the changes month by month, newest first. Raises UsageError if the server rejects the credentials."""
+    collect_without_git: Callable[[Any, CollectContext], Iterator[Yielded]] | None = None
+    """Yields the facts that follow from the responses alone, for a collector that compares its server with the Git
+    history. `auditor verify` then compares only these facts, and `auditor check` does not read the server."""
+    collect_admin_file: Callable[[Any, CollectContext], bytes] | None = None
+    """Returns the file with the responses that only an administrator of the server can read. Raises UsageError."""
+
+    # Setup: `auditor init` and `auditor doctor`
     template: Callable[[str], Template] = _no_template
     """Returns a new auditor.yaml for repositories with a name or glob (`my-org/*`). Raises ValueError for an invalid
     name."""
-
-
-def names() -> list[str]:
-    """Return the names of all collectors."""
-    return list(_names(tuple(__path__)))
-
-
-@cache
-def _names(folders: tuple[str, ...]) -> tuple[str, ...]:
-    return tuple(sorted(info.name for info in pkgutil.iter_modules(folders)))
+    UNANSWERED: Mapping[str, str] = {}
+    """Controls for which its files never contain enough data, with the reason. A new auditor.yaml allows `unknown` for
+    them."""
+    grants: Callable[..., str] = lambda: ""
+    """Returns what to apply on the server to give an account the minimum permissions. With `secrets=True`, it includes
+    permissions that only some options require."""
+    probe_grants: Callable[[list[Any]], str] = lambda _: ""
+    """Returns what to apply on the server to give an account the permissions for probes, or ""."""
+    programs: Callable[[], Iterable[Program]] = _no_items
+    """The programs that it runs, for `auditor doctor`."""
+    access: Callable[[Any, CollectContext], Iterable[Access | Notice]] | None = None
+    """Tests what the credentials for a server can read, for `auditor doctor`."""
 
 
 def load(name: str) -> Collector:
     """Return a collector by its name. Raises ModuleNotFoundError."""
-    module = importlib.import_module(f"{__name__}.{name}")
+    module = load_module(name)
     offered = {field: getattr(module, field) for field in Collector.__struct_fields__[1:] if hasattr(module, field)}
     if hasattr(module, "unasked"):  # an alias
         offered.setdefault("excluded_kinds", module.unasked)
@@ -237,26 +225,6 @@ def chart_renderer() -> Callable[[ChartInstallation, CollectContext], list[tuple
     return next(collector.render_chart for collector in load_all().values() if collector.render_chart is not None)
 
 
-@cache
-def load_once(name: str) -> Collector:
-    """Like `load`, for callers that read the constants of a collector many times."""
-    return load(name)
-
-
 def pipeline_folders() -> list[str]:
     """Return the folders in a repository that contain pipelines of a supported source."""
-    return list(_pipeline_folders(_names(tuple(__path__))))
-
-
-@cache
-def _pipeline_folders(collectors: tuple[str, ...]) -> tuple[str, ...]:
-    return tuple(filter(None, (load(name).PIPELINES for name in collectors)))
-
-
-def readers() -> dict[str, list[str]]:
-    """Return for each type of fact the collectors that read it."""
-    by_kind: dict[str, list[str]] = {}
-    for name, collector in load_all().items():
-        for kind in collector.KINDS:
-            by_kind.setdefault(kind, []).append(name)
-    return by_kind
+    return [source.pipelines for source in describe().values() if source.pipelines]

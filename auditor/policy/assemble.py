@@ -155,7 +155,7 @@ def _reported_control(
     values: Mapping[str, Any],
     ci_systems: Collection[str],
 ) -> AskedControl:
-    skipped = evaluation.skipped.get(control.id, {})
+    skipped = {aspect: skip.reason for aspect, skip in evaluation.skipped.get(control.id, {}).items()}
     count = max((entry.population for entry in evaluation.results if entry.control.id == control.id), default=0)
     how = (
         control.subjects_description
@@ -206,11 +206,11 @@ def _results(evidence: Evidence, evaluation: Evaluation, controls: Mapping[str, 
     ]
     for identity, skipped in evaluation.skipped.items():
         if selection.is_required(identity, skipped.values(), evidence.configuration.controls):
-            for aspect, reason in skipped.items():
+            for aspect, skip in skipped.items():
                 if not any(entry.control.id == identity for entry in evaluation.results):
                     reasons = [
                         Reason(
-                            text=f"`controls.require` in auditor.yaml requires this control, but it was not evaluated: {reason}"
+                            text=f"`controls.require` in auditor.yaml requires this control, but it was not evaluated: {skip.reason}"
                         )
                     ]
                     results.append(

@@ -10,7 +10,7 @@ from pathlib import Path
 import msgspec
 from msgspec import Struct
 
-from auditor import collectors, package_data
+from auditor import package_data, sources
 from auditor.errors import AnnotationError, PolicyError
 from auditor.model.control import Control, Trap
 from auditor.policy.annotations import package_of
@@ -96,7 +96,7 @@ def load_stored(modules: Mapping[str, str]) -> Library:
 
 def _add_traps_and_sources(controls: Mapping[str, Control]) -> dict[str, Control]:
     """Return the controls with their misconfigurations and sources."""
-    traps, readers = _traps(), collectors.readers()
+    traps, readers = _traps(), sources.readers()
     return {
         identity: msgspec.structs.replace(control, traps=traps.get(identity, []), sources=_sources(control, readers))
         for identity, control in sorted(controls.items())

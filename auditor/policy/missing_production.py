@@ -23,7 +23,7 @@ from auditor.model.report import MissingProduction
 from auditor.policy.dependencies import Rules
 from auditor.policy.fold import SubjectResult
 from auditor.policy.run_controls import ControlResults, Evaluation
-from auditor.readers.text.regex import compile_lazily
+from auditor.policy.selection import Skip
 
 REASON = "no production environment was found: set `scope.production` in auditor.yaml"
 """Why a control was not evaluated."""
@@ -43,8 +43,6 @@ _OF_DEPLOYMENTS = ["chart.production", "image"]
 """Facts that are read only if they belong to production."""
 _DEPLOYING = frozenset({"job", "namespace", "rollout", "workload"})
 """Fact types that show where something is deployed."""
-_WITHOUT_MANIFESTS = compile_lazily(r"requires (?:.* or )?sources\.kubernetes(?: or .*)?")
-"""Why a control is not evaluated if no manifests were found."""
 _UNREAD_TOOLS = frozenset({"helmfile", "OpenShift templates", "Rancher Fleet", "Tanka", "KubeVela", "cdk8s", "werf"})
 """Products that deploy to namespaces of a cluster, and whose files are not read."""
 
@@ -193,14 +191,16 @@ def without_guesses(
     """
     dependent = {results.control.id for results in evaluation.results if _is_dependent(results.control, missing, rules)}
     kept: list[ControlResults] = []
-    skipped = {identity: dict(reasons) for identity, reasons in evaluation.skipped.items()}
+    skipped = {identity: dict(skips) for identity, skips in evaluation.skipped.items()}
     affected = {
         identity
-        for identity, reasons in skipped.items()
-        if _WITHOUT_MANIFESTS.fullmatch(reasons.get("design", "")) and rules.production_settings(identity) & _PLACES
+        for identity, skips in skipped.items()
+        if "design" in skips
+        and "sources.kubernetes" in skips["design"].missing
+        and rules.production_settings(identity) & _PLACES
     }
     for identity in affected:  # other tools deploy to the cluster
-        skipped[identity]["design"] = REASON
+        skipped[identity]["design"] = Skip(REASON)
     for results in evaluation.results:
         control = results.control
         rows = [entry for entry in results.rows if control.id not in dependent or _stands(entry[0], control, missing)]
@@ -209,7 +209,7 @@ def without_guesses(
         if rows:
             kept.append(msgspec.structs.replace(results, rows=rows))
         else:
-            skipped.setdefault(control.id, {})[results.aspect] = REASON
+            skipped.setdefault(control.id, {})[results.aspect] = Skip(REASON)
     return (
         msgspec.structs.replace(evaluation, results=kept, skipped=skipped),
         msgspec.structs.replace(missing, controls=sorted(affected)),

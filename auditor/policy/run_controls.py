@@ -47,7 +47,7 @@ class Evaluation(Struct, frozen=True):
     """The results of all controls."""
 
     results: list[ControlResults]
-    skipped: dict[str, dict[str, str]]
+    skipped: dict[str, dict[str, selection.Skip]]
     """Control ID -> aspect -> reason why it was not evaluated."""
     waivers: list[tuple[WaiverSpec, str, list[str]]]
     """Each waiver in auditor.yaml, with its state and the resources that it covers."""
@@ -72,22 +72,22 @@ def evaluate(
     `in_production`: IDs of the controls that evaluate only workloads in production namespaces.
     """
     chosen: list[tuple[Control, Aspect]] = []
-    skipped: dict[str, dict[str, str]] = defaultdict(dict)
+    skipped: dict[str, dict[str, selection.Skip]] = defaultdict(dict)
     for control in controls.values():
         for aspect in control.aspects:
-            reason = selection.skip_reason(
+            skip = selection.find_skip(
                 control, aspect, evidence.configuration.controls, evidence.assessable, evidence.readable
             )
-            if reason:
-                skipped[control.id][aspect] = reason
+            if skip:
+                skipped[control.id][aspect] = skip
             else:
                 chosen.append((control, aspect))
     first = [pair for pair in chosen if not _reads_waivers(pair[0])]
     rows = _run_controls(evidence, first, policies, timeout, jobs, progress)
     for control, aspect in first:
-        reason = selection.unread_ci_reason(control, aspect, evidence.assessable)
-        if reason and all(result.status == "not_applicable" for result in rows[control.id, aspect][0]):
-            skipped[control.id][aspect] = reason
+        skip = selection.find_unread_ci(control, aspect, evidence.assessable)
+        if skip and all(result.status == "not_applicable" for result in rows[control.id, aspect][0]):
+            skipped[control.id][aspect] = skip
             chosen.remove((control, aspect))
             del rows[control.id, aspect]
     elsewhere = workloads_elsewhere(evidence)

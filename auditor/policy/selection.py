@@ -5,11 +5,35 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from fnmatch import fnmatchcase
 
-from auditor import collectors
+from msgspec import Struct
+
+from auditor import sources
 from auditor.errors import ConfigurationError
 from auditor.model.configuration import Selection
 from auditor.model.control import Aspect, Control
 from auditor.readers.text.decode import did_you_mean
+
+
+class Skip(Struct, frozen=True):
+    """Why an aspect of a control is not evaluated."""
+
+    reason: str
+    missing: tuple[str, ...] = ()
+    """The sources or options of which one is required, such as `sources.kubernetes`."""
+
+    def without(self, names: Collection[str]) -> Skip | None:
+        """Return it without the alternatives that are one of these sources or its `url`; None if no other remains. An
+        unsupported alternative remains only if it is the last one."""
+        if not self.missing:
+            return self
+        remaining = [name for name in self.missing if name.removesuffix(".url") not in names]
+        remaining = [name for name in remaining if not isinstance(name, sources.Unsupported)] or remaining
+        return _requires(*remaining) if remaining else None
+
+
+def _requires(*missing: str) -> Skip:
+    missing = missing or (sources.Unsupported("an unsupported source"),)
+    return Skip(f"requires {' or '.join(missing)}", missing)
 
 
 def matches_any(identity: str, patterns: Iterable[str]) -> bool:
@@ -33,73 +57,74 @@ def check_pattern(pattern: str, controls: Mapping[str, Control], where: str) -> 
         )
 
 
-def skip_reason(
+def find_skip(
     control: Control,
     aspect: Aspect,
     selection: Selection,
     assessable: Mapping[str, list[str]],
     readable: Collection[str] | None = None,
-) -> str:
-    """Return why an aspect is not evaluated, or "" if it is. `readable`: the fact types that the sources read, None for
-    all that they support."""
+) -> Skip | None:
+    """Return why an aspect is not evaluated, or None if it is. `readable`: the fact types that the sources read, None
+    for all that they support."""
     if not matches_any(control.id, selection.select):
-        return "not selected (controls.select)"
+        return Skip("not selected (controls.select)")
     if matches_any(control.id, selection.ignore):
-        return "ignored (controls.ignore)"
+        return Skip("ignored (controls.ignore)")
     if not control.sources:
-        return ""
+        return None
     aspects = list(assessable) if control.sees_all() and aspect != "implementation" else [aspect]
-    collector_names = collectors.names()
     configured = [source for source in control.sources if any(source in assessable.get(name, []) for name in aspects)]
     if configured:
-        unread = _missing_option(control, [source for source in configured if source in collector_names], readable)
-        return f"requires {unread}" if unread else ""
-    missing = [
-        collectors.load_once(source).ELSEWHERE.get(aspect, f"sources.{source}")
-        if source in collector_names
-        else f"sources.{source}"
-        for source in _without_other_pipelines(control.sources, assessable)
-    ]
-    alternatives = sorted(dict.fromkeys(filter(None, missing)), key=lambda name: name.endswith("not supported"))
-    return f"requires {' or '.join(alternatives) or 'an unsupported source'}"
+        option = _missing_option(control, [source for source in configured if source in sources.names()], readable)
+        return _requires(option) if option else None
+    missing = (_provider(source, aspect) for source in _without_other_pipelines(control.sources, assessable))
+    return _requires(
+        *sorted(dict.fromkeys(filter(None, missing)), key=lambda name: isinstance(name, sources.Unsupported))
+    )
 
 
-def unread_ci_reason(control: Control, aspect: Aspect, assessable: Mapping[str, list[str]]) -> str:
-    """Return why the activity of a configured CI system is not evaluated, or "". A control without resources is then not
-    evaluated: "not applicable" would claim that nothing happened."""
-    if aspect != "operation":
-        return ""
-    for source in control.sources:
-        if source in assessable["design"] and source not in assessable[aspect]:
-            collector = collectors.load_once(source)
-            if collector.PIPELINES:
-                return f"requires {collector.ELSEWHERE.get(aspect, f'sources.{source}')}"
-    return ""
+def find_unread_ci(control: Control, aspect: Aspect, assessable: Mapping[str, list[str]]) -> Skip | None:
+    """Return why the activity of a configured CI system is not evaluated, or None. A control without resources is then
+    not evaluated: "not applicable" would claim that nothing happened."""
+    for source in control.sources if aspect == "operation" else ():
+        if source in assessable["design"] and source not in assessable[aspect] and _reads_pipelines(source):
+            return _requires(_provider(source, aspect))
+    return None
 
 
-def _without_other_pipelines(sources: list[str], assessable: Mapping[str, list[str]]) -> list[str]:
+def _provider(source: str, aspect_or_kind: str) -> str:
+    """Return what must be configured for an aspect or a fact type of a source; "" if nothing provides it."""
+    known = sources.describe().get(source)
+    return (known.elsewhere if known else {}).get(aspect_or_kind, f"sources.{source}")
+
+
+def _reads_pipelines(source: str) -> bool:
+    known = sources.describe().get(source)
+    return bool(known and known.pipelines)
+
+
+def _without_other_pipelines(names: list[str], assessable: Mapping[str, list[str]]) -> list[str]:
     """Return the sources without the CI systems that are not configured, if one of them is."""
-    known = collectors.names()
-    systems = {source for source in sources if source in known and collectors.load_once(source).PIPELINES}
-    configured = {name for names in assessable.values() for name in names} & systems
-    return [source for source in sources if source not in systems - configured] if configured else sources
+    systems = set(filter(_reads_pipelines, names))
+    configured = {name for some in assessable.values() for name in some} & systems
+    return [source for source in names if source not in systems - configured] if configured else names
 
 
-def _missing_option(control: Control, sources: list[str], readable: Collection[str] | None) -> str:
+def _missing_option(control: Control, names: list[str], readable: Collection[str] | None) -> str:
     """Return the option that makes a configured source read the population of the control, or ""."""
     kinds = {kind.partition(".")[0] for kind in control.subjects}
     if readable is None or not kinds.isdisjoint(readable):
         return ""
-    for source in map(collectors.load_once, sources):
-        for kind in sorted(kinds.intersection(source.KINDS)):
-            return source.ELSEWHERE.get(kind, f"sources.{source.name}")
-    return "evidence from a newer version: run `auditor collect` again" if kinds == {"service"} and sources else ""
+    for source in names:
+        for kind in sorted(kinds.intersection(sources.describe()[source].kinds)):
+            return _provider(source, kind)
+    return "evidence from a newer version: run `auditor collect` again" if kinds == {"service"} and names else ""
 
 
-def is_required(identity: str, reasons: Iterable[str], selection: Selection) -> bool:
-    """Return whether `controls.require` requires a control that was not evaluated for these reasons. Only its ID, and no
-    glob, requires a control that only lacks the gocdnext server, because most users of such a glob have none."""
-    lacks_server = all(reason == "requires sources.gocdnext.url" for reason in reasons)
+def is_required(identity: str, skips: Iterable[Skip], selection: Selection) -> bool:
+    """Return whether `controls.require` requires a control that was not evaluated. Only its ID, and no glob, requires a
+    control that only lacks the gocdnext server, because most users of such a glob have none."""
+    lacks_server = all(skip.missing == ("sources.gocdnext.url",) for skip in skips)
     return identity in selection.require if lacks_server else matches_any(identity, selection.require)
 
 

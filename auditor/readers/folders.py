@@ -5,10 +5,18 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator
 from pathlib import Path
+from typing import NamedTuple
 
 from auditor.readers.git.missing import missing_parts
 from auditor.readers.text import excluded_store
 from auditor.readers.text.files import MAX_ENTRIES, MAX_LEVELS, PRUNED, describe_error
+
+
+class BeyondLimit(NamedTuple):
+    """A folder at which MAX_ENTRIES or MAX_LEVELS stops the walk."""
+
+    folder: Path
+    reason: str
 
 
 def walk(root: Path) -> Iterator[Path | tuple[Path, str]]:
@@ -39,7 +47,7 @@ def walk(root: Path) -> Iterator[Path | tuple[Path, str]]:
             ]
         budget -= len(children)
         if budget < 0:
-            yield folder, f"more than {MAX_ENTRIES} files"
+            yield BeyondLimit(folder, f"more than {MAX_ENTRIES} files")
             return
         subfolders = []
         for entry in children:
@@ -47,7 +55,7 @@ def walk(root: Path) -> Iterator[Path | tuple[Path, str]]:
                 if entry.name in PRUNED:
                     continue
                 if level >= MAX_LEVELS:
-                    yield Path(entry.path), f"more than {MAX_LEVELS} levels of folders"
+                    yield BeyondLimit(Path(entry.path), f"more than {MAX_LEVELS} levels of folders")
                 else:
                     subfolders.append((folder / entry.name, level + 1, stores))
             else:

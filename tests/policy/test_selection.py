@@ -73,15 +73,16 @@ def test_a_glob_that_names_no_control_is_refused(key):
 )
 def test_an_aspect_is_assessed_if_it_is_chosen_and_a_source_answers_it(control, aspect, chosen, assessable, why):
     """Else the reason says which of the two it is, and names the source that is missing."""
-    assert selection.skip_reason(control, aspect, chosen, assessable) == why
+    skip = selection.find_skip(control, aspect, chosen, assessable)
+    assert (skip.reason if skip else "") == why
 
 
 def test_the_design_of_one_source_does_not_answer_for_the_implementation_of_another():
     """A source that reads files makes the design assessed and nothing else."""
     assert COVER.aspects == ["design", "implementation"]
     assessable = {"design": ["repository"], "implementation": [], "operation": []}
-    assert selection.skip_reason(COVER, "design", Selection(), assessable) == ""
-    assert selection.skip_reason(COVER, "implementation", Selection(), assessable).startswith("requires ")
+    assert selection.find_skip(COVER, "design", Selection(), assessable) is None
+    assert selection.find_skip(COVER, "implementation", Selection(), assessable).missing
 
 
 def test_advice_and_what_is_not_in_effect_yet_is_not_enforced():

@@ -2,10 +2,16 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 import pytest
 
+from auditor import sources
+from auditor.collectors.kubernetes.live.resources import RESOURCES
 from auditor.model.place import At
 from auditor.reports.common import shared
+from auditor.reports.common.fallback_locations import PIPELINE_FOLDERS
+from auditor.reports.common.locations import AMBIGUOUS_KINDS
 from tests.reports import minimal
 
 DIGEST = "sha256:" + "a5" * 32
@@ -107,3 +113,10 @@ def test_the_recorded_response_can_be_found() -> None:
     uri = f"{KUBERNETES}/api/v1/pods?limit=500"
     report = minimal.make([], sources={"s": minimal.source(uri, "live", collector="kubernetes")}, gaps=[])
     assert shared.recorded_location(report, At(source="s", line=234)) == f"{uri}:234"
+
+
+def test_the_constants_of_reports_match_the_collectors():
+    """Reports do not load collectors, so a new CI system or ambiguous kind must be added to these constants."""
+    counts = Counter(resource.kind for resource in RESOURCES)
+    assert {kind for kind, count in counts.items() if count > 1} == AMBIGUOUS_KINDS
+    assert {name: sources.describe()[name].pipelines for name in sources.readers()["pipeline"]} == PIPELINE_FOLDERS

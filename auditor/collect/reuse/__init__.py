@@ -137,6 +137,7 @@ class Reuse:
         if not jobs or not changed:
             return
         context.progress(", ".join(dict.fromkeys(task.name for task in tasks)))
+        undivided = {task.name for task in tasks if task.collector.divide is None}
         entries: Iterator[Entry | None] = parallel.read_parts(
             _read_part,
             [(self.folder, part.work) for part in changed],
@@ -144,7 +145,7 @@ class Reuse:
             self._workers,
             tasks,
             jobs=jobs,
-            is_long=lambda part: _is_undivided(part[1]),
+            is_long=lambda part: part[1].collector in undivided,
         )
         try:
             for part, entry in zip(changed, entries, strict=True):
@@ -186,10 +187,6 @@ class Reuse:
         if entry is not None:
             self.entries.add(part.key, entry)
         return entry
-
-
-def _is_undivided(work: _Work) -> bool:
-    return bool(work.collector) and collectors.load_once(work.collector).divide is None
 
 
 def _read_part(context: CollectContext, part: tuple[Folder, _Work]) -> Entry | None:

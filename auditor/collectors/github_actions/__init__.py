@@ -41,15 +41,15 @@ from auditor.model.record import Fact, Record
 from auditor.readers.text.decode import Mismatch
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
+from auditor.sources import Unsupported
 
 KINDS = ("pipeline_file", "pipeline", "job", "gate")
 USES_FILE_SERVER = True
 PIPELINES = ".github/workflows"
 PRODUCT: Final = "GitHub Actions"
-ELSEWHERE = {
-    "implementation": "the run history on GitHub, which is not supported",
-    "operation": "the run history on GitHub, which is not supported",
-}
+ELSEWHERE = dict.fromkeys(
+    ("implementation", "operation"), Unsupported("the run history on GitHub, which is not supported")
+)
 DECLARED_VALUE = compile_lazily(r"(env|with|inputs)\.([\w-]+)")
 """A variable or input of the step, in the declaration of an action."""
 

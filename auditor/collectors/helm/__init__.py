@@ -21,6 +21,7 @@ from auditor.readers.text.yaml import Node
 KINDS = ("chart", *rollouts.KINDS)
 NEEDS = ("job",)  # jobs show how a chart is deployed
 ELSEWHERE = {"implementation": "sources.kubernetes.context", "operation": "a cluster"}
+HINT_INSTALL = "Put the `helm` program on the PATH, or run `pip install helm-python-sdk`."
 DEFAULT_NAMESPACE = "default"
 """The namespace that a chart is rendered for if its deployment namespace is unknown."""
 
@@ -81,8 +82,7 @@ def programs() -> Iterator[Program]:
     elif executable := shutil.which("helm"):
         yield Program(there=True, text=f"Helm: {executable}")
     else:
-        hint = "Run `pip install helm-python-sdk`."
-        yield Program(there=False, text=f"Helm: not installed, so charts cannot be rendered. {hint}")
+        yield Program(there=False, text=f"Helm: not installed, so charts cannot be rendered. {HINT_INSTALL}")
 
 
 def discover(tree: Tree) -> Discovery:

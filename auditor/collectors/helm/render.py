@@ -28,7 +28,6 @@ from auditor.readers.text.regex import compile_lazily
 KUBERNETES_VERSION = "v1.36.0"
 """The Kubernetes version that the SDK assumes. The executable uses the same one."""
 NOT_INSTALLED = "Helm is not installed"
-HINT_INSTALL = "Run `pip install helm-python-sdk`."
 HINT_EXECUTABLE = "Put the `helm` executable on the PATH."
 
 _TEMPLATE_LINE = compile_lazily(

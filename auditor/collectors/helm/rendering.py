@@ -7,7 +7,7 @@ import contextlib
 import msgspec
 from msgspec.structs import replace
 
-from auditor.collectors.helm import ChartSpec, cluster_information, dependencies, recordings
+from auditor.collectors.helm import HINT_INSTALL, ChartSpec, cluster_information, dependencies, recordings
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.prepare import (
     PLACEHOLDER_DIGEST,
@@ -17,7 +17,7 @@ from auditor.collectors.helm.prepare import (
     prepare,
     resolve_path,
 )
-from auditor.collectors.helm.render import HINT_EXECUTABLE, HINT_INSTALL, RenderError, RenderResult, Request, render
+from auditor.collectors.helm.render import HINT_EXECUTABLE, RenderError, RenderResult, Request, render
 from auditor.collectors.helm.rollout_switches import find_rollout_switches
 from auditor.collectors.helm.third_party import runs_only_third_party_images
 from auditor.evidence.context import CollectContext
@@ -178,7 +178,7 @@ def check_doubts(prepared: PreparedChart, request: Request, rendering: RenderRes
             continue
         hint = (
             "Set `api_versions` of this chart to those of the cluster, and put the `helm` executable on the PATH."
-            if "APIVersions" in doubt.reason
+            if doubt.needs_api_versions
             else ""
         )
         file = doubt.template.partition("!")[0]

@@ -36,12 +36,13 @@ class Doubt(Struct, frozen=True):
     line: int
     reason: str
     """A clause without a period."""
+    needs_api_versions: bool = False
 
 
 class _Body(Struct):
     """What the code of a file outside of its definitions, or of one definition, does."""
 
-    doubts: list[tuple[int, str]] = []
+    doubts: list[tuple[int, str, bool]] = []
     """Line and reason of each use of cluster information."""
     includes: set[str] = set()
     """The definitions that it includes."""
@@ -90,8 +91,7 @@ def find_doubts(templates: dict[str, str], api_versions: frozenset[str]) -> list
             continue
         template_doubts = _collect_doubts(bodies[path], definitions, bodies)
         if template_doubts and not _has_no_workload(text):
-            line, reason = min(bodies[path].doubts, default=(1, template_doubts[0][1]))
-            results.append(Doubt(path, line, reason))
+            results.append(Doubt(path, *min(bodies[path].doubts, default=(1, *template_doubts[0][1:]))))
     return results
 
 
@@ -137,14 +137,10 @@ def _record_action(body: _Body, words: list[str], line: int, api_versions: froze
             body.renders_values = True
             body.includes_any = body.includes_any or "Files" in words
         elif word == "lookup" and before not in {".", "$"}:
-            body.doubts.append((line, "it uses `lookup`, which returns nothing without a cluster"))
+            body.doubts.append((line, "it uses `lookup`, which returns nothing without a cluster", False))
         elif word in {"IsInstall", "IsUpgrade"} and before == ".":
-            body.doubts.append(
-                (
-                    line,
-                    f"it uses `.{word}`, so an upgrade can differ from the first installation, which is rendered",
-                )
-            )
+            reason = f"it uses `.{word}`, so an upgrade can differ from the first installation, which is rendered"
+            body.doubts.append((line, reason, False))
         elif word == "APIVersions":
             has_literal = (
                 words[at + 1 : at + 3] == [".", "Has"] and words[at + 3 : at + 4] and words[at + 3][:1] in {'"', "`"}
@@ -154,17 +150,17 @@ def _record_action(body: _Body, words: list[str], line: int, api_versions: froze
             is_known = api_version in api_versions or (api_version and (not group or group in _BUILT_IN_GROUPS))
             if not is_known:
                 description = f"`{api_version}`" if api_version else "a computed value"
-                body.doubts.append(
-                    (
-                        line,
-                        f"it looks up {description} in `.Capabilities.APIVersions`, which is unknown without the cluster",
-                    )
+                reason = (
+                    f"it looks up {description} in `.Capabilities.APIVersions`, which is unknown without the cluster"
                 )
+                body.doubts.append((line, reason, True))
 
 
-def _collect_doubts(start: _Body, definitions: dict[str, _Body], bodies: dict[str, _Body]) -> list[tuple[int, str]]:
+def _collect_doubts(
+    start: _Body, definitions: dict[str, _Body], bodies: dict[str, _Body]
+) -> list[tuple[int, str, bool]]:
     """Return the doubts of a template and of everything that it includes."""
-    doubts: list[tuple[int, str]] = []
+    doubts: list[tuple[int, str, bool]] = []
     seen: set[int] = set()
     pending = [start]
     while pending:

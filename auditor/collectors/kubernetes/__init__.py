@@ -28,8 +28,7 @@ patterns/: compares sets of image references and names exactly.
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from typing import Literal
 
 from msgspec import structs
@@ -231,11 +230,3 @@ def probe_grants(configs: list[Config]) -> str:
     return "".join(
         probe_role(config.cluster, config.probe.namespaces) for config in configs if config.probe is not None
     )
-
-
-def ambiguous_kinds() -> Collection[str]:
-    """Return the kinds that several API groups define, so that `kubectl` requires the group."""
-    from auditor.collectors.kubernetes.live.resources import RESOURCES
-
-    counts = Counter(resource.kind for resource in RESOURCES)
-    return {kind for kind, count in counts.items() if count > 1}

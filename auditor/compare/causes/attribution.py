@@ -8,7 +8,6 @@ from itertools import islice
 
 from msgspec import Struct
 
-from auditor import collectors
 from auditor.compare.causes.context import Audits, RuleChange
 from auditor.compare.causes.gaps import RESOLVED, ChangedGaps
 from auditor.compare.causes.moves import MovedSources
@@ -23,6 +22,7 @@ from auditor.model.report import Result, WaiverLine
 from auditor.policy import waivers
 from auditor.reports.common.shared import page_url
 from auditor.reports.common.words import plural
+from auditor.sources import readers
 
 MOST_CANDIDATES = 3
 """Maximum number of possible causes that an unknown cause names."""
@@ -218,7 +218,7 @@ class Attribution(Struct, frozen=True, dict=True):
 
     @cached_property
     def _readers(self) -> Mapping[str, list[str]]:
-        return collectors.readers()
+        return readers()
 
     def _certain(self, origins: Facts, collecting: list[RuleChange]) -> Facts:
         """Return the origins that changed in the systems, and were not only read for the first or last time."""

@@ -6,12 +6,13 @@ line that declares the scope. Without it, it is CODEOWNERS, a pipeline file or t
 
 from __future__ import annotations
 
-from auditor import collectors
 from auditor.model.place import At
 from auditor.model.record import Record
 from auditor.model.report import Finding, Report, Result
 from auditor.reports.common.shared import evidence_location, location, page_url, repository_path
 
+PIPELINE_FOLDERS = {"github_actions": ".github/workflows", "gocdnext": ".gocdnext"}
+"""The sources that read pipelines, each with its folder."""
 _CODEOWNERS = (".github/CODEOWNERS", "CODEOWNERS", "docs/CODEOWNERS")
 _SCOPE_KEYS = {
     "cluster": ("production.clusters", "production.namespaces"),
@@ -100,11 +101,11 @@ def _first_file(report: Report) -> tuple[str, str, bool] | None:
         for _, path, identity in files:
             if path == owners_file or path.endswith("/" + owners_file):
                 return path, identity, False
-    readers, folders = collectors.readers()["pipeline"], collectors.pipeline_folders()
     pipelines = (
         file
         for file in files
-        if report.sources[file[2]].collector in readers or any(f"/{folder}/" in f"/{file[1]}" for folder in folders)
+        if report.sources[file[2]].collector in PIPELINE_FOLDERS
+        or any(f"/{folder}/" in f"/{file[1]}" for folder in PIPELINE_FOLDERS.values())
     )
     fallback = next(pipelines, files[0] if files else None)
     return (fallback[1], fallback[2], False) if fallback else None

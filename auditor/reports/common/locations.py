@@ -5,14 +5,13 @@ from __future__ import annotations
 import json
 import re
 import shlex
-from collections.abc import Collection
-from functools import cache
 from urllib.parse import parse_qs, urlsplit
 
-from auditor import collectors
 from auditor.model.place import SourceLine
 from auditor.readers.text.regex import compile_lazily
 
+AMBIGUOUS_KINDS = frozenset({"ClusterImagePolicy", "PolicyException", "Verifier"})
+"""Kinds that several API groups define, so that `kubectl` requires the group."""
 _KUBERNETES = compile_lazily(
     r"kubernetes://(?P<cluster>.*?)(?P<path>/apis?(?:/[^?#]*)?)(?:\?(?P<query>[^#]*))?(?:#.*)?"
 )
@@ -48,7 +47,7 @@ def _kubernetes(uri: str, object_id: str) -> str:
     group = f".{resource_list['group']}" if resource_list["group"] else ""
     if object_id:
         *namespace, kind, name = object_id.removeprefix(f"{request['cluster']}/").split("/")
-        resource = f"{kind.lower()}{group}" if kind in _ambiguous_kinds() else kind.lower()
+        resource = f"{kind.lower()}{group}" if kind in AMBIGUOUS_KINDS else kind.lower()
         return _command("kubectl", "get", resource, name, *(["-n", *namespace] if namespace else []))
     selector = parse_qs(request["query"] or "").get("fieldSelector", [])
     return _command(
@@ -58,11 +57,6 @@ def _kubernetes(uri: str, object_id: str) -> str:
         "-A",
         *(f"--field-selector={field_selector}" for field_selector in selector),
     )
-
-
-@cache
-def _ambiguous_kinds() -> Collection[str]:
-    return collectors.load("kubernetes").ambiguous_kinds()
 
 
 def _registry(uri: str) -> str:

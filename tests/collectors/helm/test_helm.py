@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from auditor.collectors.helm import ChartSpec, render, sdk_process
+from auditor.collectors.helm import HINT_INSTALL, ChartSpec, render, sdk_process
 from auditor.collectors.helm.prepare import PLACEHOLDER_DIGEST
 from auditor.collectors.helm.rendering import record_rendering
 from auditor.evidence.context import CollectContext
@@ -335,7 +335,7 @@ def test_without_helm(gather: Collect, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(render, "find_executable", lambda: None)
     facts, gaps, _ = gather()
     assert facts[ID].containers is None
-    assert (gaps[0].reason, gaps[0].hint) == (f"{render.NOT_INSTALLED}.", render.HINT_INSTALL)
+    assert (gaps[0].reason, gaps[0].hint) == (f"{render.NOT_INSTALLED}.", HINT_INSTALL)
 
 
 def test_a_chart_that_never_ends(gather: Collect, folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
