@@ -4,7 +4,7 @@ import os
 
 import pytest
 
-from auditor.readers.folders import walk
+from auditor.readers.folders import BeyondLimit, walk
 from auditor.readers.text import files
 
 
@@ -70,6 +70,12 @@ def test_walking_prunes_and_does_not_follow_links(tree):
         (tree / name).write_text("")
     (tree / "linked").symlink_to("a")
     assert [path.relative_to(tree).as_posix() for path in walk(tree)] == ["linked", "a/x", "b/y"]
+
+
+def test_a_folder_beyond_a_limit_differs_from_an_unreadable_one(tree, monkeypatch):
+    monkeypatch.setattr("auditor.readers.folders.MAX_LEVELS", 1)
+    (tree / "a/b").mkdir(parents=True)
+    assert [type(entry) for entry in (*walk(tree), *walk(tree / "missing"))] == [BeyondLimit, tuple]
 
 
 def test_git_lfs_pointers_are_not_the_content(tmp_path):

@@ -61,6 +61,17 @@ def test_doubts(template: str, found: bool) -> None:
     )
 
 
+@pytest.mark.parametrize("condition", ['.Capabilities.APIVersions.Has "a.example/v1"', ".Release.IsUpgrade"])
+def test_only_api_versions_can_be_configured(condition: str) -> None:
+    """The doubt of an included template also shows whether `api_versions` resolves it."""
+    files = {
+        "templates/a.yaml": POD + '{{ include "x" . }}',
+        "templates/_x.tpl": f'{{{{ define "x" }}}}{{{{ {condition} }}}}{{{{ end }}}}',
+    }
+    (doubt,) = find_doubts(files, frozenset())
+    assert doubt.needs_api_versions == ("APIVersions" in condition)
+
+
 def test_values_that_are_templates() -> None:
     """`tpl` can render text in the values."""
     files = {
