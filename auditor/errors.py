@@ -89,3 +89,7 @@ class StoreError(AuditorError):
 class BundleError(AuditorError):
     """An evidence bundle that cannot be read, written or signed. Invalid contents are no error: `auditor verify`
     reports them."""
+
+
+class Terminated(KeyboardInterrupt):
+    """The process received SIGTERM or SIGHUP. `str()` returns the name of the signal."""

@@ -1,1 +1,60 @@
-"""The Python API."""
+"""The Python API: run an audit, or one of its steps, as a function. The commands use the same functions.
+
+    from auditor import api
+
+    report = api.audit("my-repository")
+    page = api.render(report, "html")
+
+docs/python.md is the manual. Only the names in `__all__` are stable. Each is imported on first use, so that a command
+loads only the code that it needs.
+"""
+
+from __future__ import annotations
+
+import importlib
+from typing import TYPE_CHECKING
+
+__all__ = [
+    "Bundle",
+    "Runtime",
+    "Signing",
+    "audit",
+    "check",
+    "collect",
+    "evaluate",
+    "export",
+    "read_evidence",
+    "read_report",
+    "render",
+    "write_evidence",
+]
+
+if TYPE_CHECKING:
+    from auditor.api.audits import audit
+    from auditor.api.checks import check
+    from auditor.api.collection import collect
+    from auditor.api.documents import read_evidence, read_report, write_evidence
+    from auditor.api.evaluation import evaluate
+    from auditor.api.exports import Bundle, Signing, export
+    from auditor.api.rendering import render
+    from auditor.api.runtime import Runtime
+else:
+    _MODULES = {
+        "audits": ("audit",),
+        "checks": ("check",),
+        "collection": ("collect",),
+        "documents": ("read_evidence", "read_report", "write_evidence"),
+        "evaluation": ("evaluate",),
+        "exports": ("Bundle", "Signing", "export"),
+        "rendering": ("render",),
+        "runtime": ("Runtime",),
+    }
+
+    def __getattr__(name: str) -> object:
+        for module, names in _MODULES.items():
+            if name in names:
+                return getattr(importlib.import_module(f"{__name__}.{module}"), name)
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+
+    def __dir__() -> list[str]:
+        return list(__all__)

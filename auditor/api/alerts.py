@@ -1,4 +1,4 @@
-"""The notifications of `auditor audit`: what changed since the previous run, or why the audit could not run."""
+"""The notifications of an audit: what changed since the previous run, or why the audit could not run."""
 
 from __future__ import annotations
 
@@ -8,16 +8,15 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Self
 
 from auditor import config
-from auditor.cli import common
-from auditor.cli.execution import Terminated
-from auditor.errors import AuditorError, StoreError
+from auditor.api.runtime import Runtime
+from auditor.errors import AuditorError, StoreError, Terminated
 from auditor.model.record import ORGANIZATION
 from auditor.readers.text.times import now
 
 if TYPE_CHECKING:
     from auditor.api.notify.delivery import Delivery
     from auditor.api.store.first_run import FirstRun
-    from auditor.api.store.history import Runs
+    from auditor.api.store.runs import Runs
     from auditor.model.evidence import Evidence
     from auditor.model.report import Report
     from auditor.model.run import Run
@@ -26,9 +25,10 @@ if TYPE_CHECKING:
 class Alerts:
     """A context for an audit. It sends a notification if the audit ends with an error."""
 
-    def __init__(self, folder: Path | None, place: str | None, *, enabled: bool) -> None:
-        """`folder` is PATH and `place` is `--store`. Without `enabled`, errors are not sent."""
-        self._folder, self._place, self._enabled = folder, place, enabled
+    def __init__(self, folder: str | Path | None, runtime: Runtime, *, store: str | Path | None, save: bool) -> None:
+        """The arguments are those of `audit`. Errors of audits that a person has started are not sent."""
+        self._folder, self._runtime, self._place = folder, runtime, str(store or "")
+        self._enabled = save and not (runtime.demo or runtime.controls)
         self.runs: Runs | None = None
         """Run store, as soon as it is open."""
         self._delivery: Delivery | None = None
@@ -49,35 +49,35 @@ class Alerts:
         from auditor.api.notify.delivery import Delivery
 
         assert self.runs is not None
-        self._saved, self._delivery = saved, Delivery(self.runs.store)
+        self._saved, self._delivery = saved, Delivery(self.runs.store, self._runtime)
         if saved is not None and saved.number == 1:
             from auditor.api.store.first_run import describe_first_run
 
             self._first = describe_first_run(self.runs.store, configuration)
         if not self._delivery.is_wanted:
             return
-        from auditor.api.notify import events as run_events
+        from auditor.api.notify.events import find_events, read_earlier_runs
         from auditor.api.notify.summary import AuditEvent, summarize
 
         first = self._first
         events = [AuditEvent("new store", "first run in a new run store", first.text, first.hint)] if first else []
         if saved is not None:
-            events += run_events.find_events(self.runs, report, evidence, self._delivery.since(saved.number - 1))
-        notification = summarize(report, events, run_events.read_earlier_runs(self.runs, report))
+            events += find_events(self.runs, report, evidence, self._delivery.since(saved.number - 1))
+        notification = summarize(report, events, read_earlier_runs(self.runs, report))
         if notification is not None:  # if the run was not saved, the next one finds the same differences
             self._delivery.enqueue(notification, saved.number if saved is not None else None)
 
     def report(self) -> None:
-        """Print the location of a new store. Send the notification of this run, and undelivered earlier ones."""
+        """Report the location of a new store. Send the notification of this run, and undelivered earlier ones."""
         if self._first is not None:
-            self._first.print()
+            self._first.report(self._runtime)
         if self._delivery is not None:
             self._delivery.flush()
 
     def _send_failure(self, error: BaseException) -> None:
         """Send the error before the store is accessed: the store may be the cause, and a scheduler waits only briefly."""
         from auditor.api import notify
-        from auditor.api.notify import delivery as delivering
+        from auditor.api.notify import delivery
         from auditor.api.notify.summary import AuditEvent, announce
 
         if not notify.is_configured():
@@ -87,16 +87,16 @@ class Alerts:
         if self._saved is not None:
             headline = f"the audit ended with an error after it saved run {self._saved.number}"
         event = AuditEvent("audit failed", headline, *describe_error(error))
-        notification = announce(organization, _time_of_audit(), [event])
-        sent = delivering.send(notification)
-        if self.runs is None and (not place or isinstance(error, StoreError) or common.setting("offline")):
+        notification = announce(organization, _time_of_audit(self._runtime), [event])
+        sent = delivery.send(notification, self._runtime)
+        if self.runs is None and (not place or isinstance(error, StoreError) or self._runtime.offline):
             return
         from auditor.runs.store import Store
 
         with contextlib.suppress(StoreError):
             store = self.runs.store if self.runs is not None else Store(place)
             if store.organization == organization:
-                delivering.Delivery(store).save(notification, len(store.record_paths()), sent=sent)
+                delivery.Delivery(store, self._runtime).save(notification, len(store.record_paths()), sent=sent)
         if self._delivery is not None:
             self._delivery.send_new()
 
@@ -107,17 +107,17 @@ class Alerts:
         if self.runs is not None:
             return self.runs.store.organization, self.runs.settings.place
         with contextlib.suppress(AuditorError, OSError):
-            path = config.find(self._folder or common.current_folder(), common.setting("config"))
+            path = self._runtime.find_config(Path(self._folder) if self._folder else None)
             if path is not None:
                 data = path.read_bytes()
                 place = self._place or read_store_place(data, path.parent)
                 return read_setting(data, "organization") or ORGANIZATION, place
-        return ORGANIZATION, self._place or ""
+        return ORGANIZATION, self._place
 
 
-def _time_of_audit() -> str:
+def _time_of_audit(runtime: Runtime) -> str:
     try:
-        return common.as_of()
+        return runtime.time()
     except AuditorError:
         return now()
 

@@ -1,20 +1,100 @@
-"""Reads the files that are arguments of commands."""
+"""Read and write evidence files, reports and the findings of other tools."""
 
 from __future__ import annotations
 
 import codecs
 import sys
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from pathlib import Path
 
 import msgspec
+from msgspec.structs import replace
 
+from auditor import evidence as documents
+from auditor.api.files import write_file
 from auditor.errors import EvidenceError
+from auditor.model.control import SEVERITIES
+from auditor.model.evidence import Evidence
+from auditor.model.report import ImportedRun, Report
 from auditor.readers.text import files
 
 MAX_DOCUMENT = 2 * 1024**3
 """Maximum size in bytes. The evidence of 10,000 services has about 850 MB."""
+MAX_IMPORT = 100 * 1024 * 1024
+"""Maximum size of a SARIF file in bytes."""
 _CHUNK = 1024 * 1024
 _ENCODING_HINT = "Save it as UTF-8. To write a report without the shell, use `--format json=FILE`."
+
+
+def read_evidence(path: str | Path) -> Evidence:
+    """Read an evidence file, or stdin for `-`. Raises EvidenceError."""
+    with naming(path):
+        data = read_document(Path(path))
+        refuse_other(data, "report", f"To convert a report, run `auditor report {path}`.")
+        return documents.decode(data)
+
+
+def write_evidence(evidence: Evidence, path: str | Path) -> None:
+    """Write an evidence file completely or not at all. Raises AuditorError."""
+    write_file(Path(path), documents.pieces(evidence))
+
+
+def read_report(path: str | Path) -> Report:
+    """Read a JSON report, or stdin for `-`. Raises EvidenceError."""
+    with naming(path):
+        data = read_document(Path(path))
+        refuse_other(data, "evidence", f"To evaluate it, run `auditor evaluate {path}`.")
+        return decode_report(data)
+
+
+def read_imports(paths: Sequence[str | Path], folder: Path) -> list[ImportedRun]:
+    """Return the findings in SARIF files. Locations in `folder` become relative. Raises EvidenceError."""
+    runs: list[ImportedRun] = []
+    for path in dict.fromkeys(map(Path, paths)):
+        from auditor.readers import sarif
+
+        with naming(f"--import {path}"):
+            runs += sarif.parse(read_document(path, limit=MAX_IMPORT), folder)
+    return runs
+
+
+@contextmanager
+def naming(name: str | Path, hint: str = "") -> Iterator[None]:
+    """Add the name of a file to each EvidenceError. `hint` is the next step for errors that have none."""
+    try:
+        yield
+    except EvidenceError as error:
+        raise EvidenceError(f"{name}: {error}", error.hint or hint) from None
+
+
+def decode_report(data: bytes, beside: Report | None = None) -> Report:
+    """Decode a JSON report and check its verdicts. Raises EvidenceError without the name of the file. It shares equal
+    parts with the report `beside`."""
+    import auditor.reports.json as json_format
+
+    document = json_format.decode(data, beside)
+    _check_verdicts(document)
+    return document
+
+
+def _check_verdicts(report: Report) -> None:
+    """Raise EvidenceError if the exit code or the prerequisites do not match the results."""
+    from auditor.policy import verdict
+    from auditor.policy.baseline import exit_code
+
+    hint = "The file was edited or damaged. Create the report again."
+    expected = verdict.prerequisites(report.results, report.controls)
+    titles = {
+        name: prerequisite.title for name, prerequisite in report.prerequisites.items()
+    }  # they differ in reports of older versions
+    if report.prerequisites != {
+        name: replace(prerequisite, title=titles.get(name, prerequisite.title))
+        for name, prerequisite in expected.items()
+    }:
+        raise EvidenceError("the report is inconsistent: `prerequisites` does not match its results", hint)
+    if report.fail_on not in SEVERITIES or report.exit_code != exit_code(report):
+        raise EvidenceError("the report is inconsistent: `exit_code` does not match its results", hint)
 
 
 def read_document(path: Path, limit: int = MAX_DOCUMENT) -> bytes:

@@ -1,119 +1,84 @@
-"""Shared steps of the commands that evaluate controls: configuration, evaluation and exit code."""
+"""What a run evaluates: the configuration, its policies, and the assumptions that replace missing settings."""
 
 from __future__ import annotations
 
-import contextlib
 import os
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from pathlib import Path
-from typing import Any
 
-import click
-import msgspec
+from msgspec import Struct
+from msgspec.structs import replace
 
-from auditor import collect as pipeline
-from auditor import config, package_data
-from auditor.cli import common, output, workers
+from auditor import config
+from auditor.api.runtime import Runtime, current_folder
 from auditor.collect import settings
+from auditor.collect.defaults import assume, with_detected_sources
 from auditor.collect.runner import create_tasks
 from auditor.config import Configuration
 from auditor.errors import ConfigurationError, UsageError
-from auditor.evidence.reuse import RunCache
 from auditor.model.configuration import Resolved
-from auditor.model.control import SEVERITIES
-from auditor.model.evidence import Assumed, Evidence
-from auditor.model.report import Report
-from auditor.policy import evaluation, parameters, selection
+from auditor.model.evidence import Assumed
 from auditor.policy import library as policies
+from auditor.policy import parameters, selection
 from auditor.policy.library import Library
-
-DEMO_AS_OF = "2026-11-24T14:30:00Z"
-
-
-def format_option(command: Callable[..., Any]) -> Callable[..., Any]:
-    """Add `--format`."""
-    return common.option(
-        "--format",
-        "formats",
-        multiple=True,
-        metavar="NAME[=FILE]",
-        help=output.formats_help(),
-    )(command)
+from auditor.readers.text.files import git_root
 
 
-def report_options(command: Callable[..., Any]) -> Callable[..., Any]:
-    """Add the options for report formats, for the controls to evaluate, and for the exit code."""
-    for decorate in reversed(
-        [
-            format_option,
-            common.option(
-                "--fail-on",
-                type=click.Choice(list(SEVERITIES)),
-                help="Lowest severity that fails (default: high).",
-            ),
-            common.option(
-                "--control",
-                "control",
-                multiple=True,
-                metavar="GLOB",
-                help="Controls to evaluate; can be repeated.",
-            ),
-            common.option(
-                "--allow-unknown",
-                is_flag=False,
-                flag_value="*",
-                multiple=True,
-                metavar="[GLOB]",
-                help="Controls that may have unknown results.",
-            ),
-            common.option("--exit-zero", is_flag=True, help="Exit with code 0, even if controls fail."),
-        ]
-    ):
-        command = decorate(command)
-    return command
+class Project(Struct, frozen=True):
+    """A folder that is ready to be collected."""
+
+    configuration: Configuration
+    library: Library
+    assumed: Sequence[Assumed] = ()
 
 
-def probe_option(command: Callable[..., Any]) -> Callable[..., Any]:
-    """Add `--probe`."""
-    return common.option(
-        "--probe",
-        is_flag=True,
-        help="Test whether clusters reject unsigned images (dry run).",
-    )(command)
+def load_project(folder: str | Path | None, runtime: Runtime) -> Project:
+    """Return the project in a folder (default: the current one), with the options of the runtime. Raises UsageError,
+    ConfigurationError and PolicyError."""
+    configuration, assumed = (_load_demo(folder, runtime), []) if runtime.demo else _load_configuration(folder, runtime)
+    library = load_policies(configuration.policies)
+    return Project(override(configuration, library, runtime), library, assumed)
 
 
-def prepare(folder: Path | None = None) -> tuple[Library, Configuration, list[Assumed]]:
-    """Return the policies, the configuration and the assumptions of this run. Without auditor.yaml, the sources are
-    detected in the folder (default: the current one). If a token for GitHub is set, the settings of a repository with
-    workflows are also read."""
-    from auditor.collect.defaults import assume, with_detected_sources
+def _load_configuration(folder: str | Path | None, runtime: Runtime) -> tuple[Configuration, list[Assumed]]:
+    """Return the configuration and its assumptions. Without auditor.yaml, the sources are detected in the folder. If a
+    token for GitHub is set, the settings of a repository with workflows are also read."""
+    start = folder_to_audit(folder)
+    path = runtime.find_config(start)
+    if path is None:
+        top = git_root(start) if folder is None else None
+        if top is not None and top != start.resolve():
+            runtime.note(
+                "Only this folder of the repository is evaluated. For the whole repository, run "
+                f"`auditor audit {os.path.relpath(top, start)}`."
+            )
+        return assume(start, runtime.responses)
+    configuration, assumed = with_detected_sources(config.load(path))
+    if not configuration.sources:
+        error = config.missing_sources(path)
+        runtime.note(f"{error}. {error.hint}")
+    if not (runtime.offline or runtime.is_replay):
+        servers = [task.collector for task in create_tasks(configuration) if task.reads_server]
+        for note in sorted({collector.without_credentials() for collector in servers} - {""}):
+            runtime.note(note)
+    return configuration, assumed
 
-    start = common.current_folder() if folder is None else folder_to_audit(folder)
-    path = config.find(start, common.setting("config"))
-    if path is not None:
-        configuration, assumed = with_detected_sources(config.load(path))
-        if not configuration.sources:
-            error = config.missing_sources(path)
-            common.print_note(f"{error}. {error.hint}")
-        if not (common.setting("offline") or common.setting("replay")):
-            servers = [task.collector for task in create_tasks(configuration) if task.reads_server]
-            for note in sorted({collector.without_credentials() for collector in servers} - {""}):
-                common.print_note(note)
-        return load_policies(configuration.policies), configuration, assumed
-    from auditor.readers.text.files import git_root
 
-    top = git_root(start) if folder is None else None
-    if top is not None and top != start.resolve():
-        common.print_note(
-            "Only this folder of the repository is evaluated. For the whole repository, run "
-            f"`auditor audit {os.path.relpath(top, start)}`."
+def _load_demo(folder: str | Path | None, runtime: Runtime) -> Configuration:
+    if runtime.config or folder:
+        raise UsageError(
+            f"--demo cannot be combined with {'PATH' if folder else '--config'}: the example has its own configuration.",
+            f"Remove {'PATH' if folder else '--config'}.",
         )
-    configuration, assumed = assume(start, common.response_store())
-    return load_policies([]), configuration, assumed
+    return config.load(runtime.demo_folder / config.NAME)
 
 
-def folder_to_audit(path: Path) -> Path:
-    """Return the folder to evaluate as an absolute path. Raises UsageError if it is not a folder."""
+def folder_to_audit(folder: str | Path | None) -> Path:
+    """Return the folder to evaluate (default: the current one) as an absolute path. Raises UsageError if it is not a
+    folder."""
+    if folder is None:
+        return current_folder()
+    path = Path(folder)
     if path.name in config.NAMES and path.is_file():
         raise UsageError(f"{path}: PATH must be a folder, not a configuration", f"Run `auditor audit -c {path}`.")
     if not path.is_dir():
@@ -134,33 +99,19 @@ def load_policies(folders: Sequence[Path]) -> Library:
     return library
 
 
-def demo(folder: Path | None = None) -> tuple[Library, Configuration, list[Assumed]]:
-    """Prepare the example organization. It uses its own configuration, recorded responses and evaluation time."""
-    if common.setting("config") or folder:
-        raise UsageError(
-            f"--demo cannot be combined with {'PATH' if folder else '--config'}: the example has its own configuration.",
-            f"Remove {'PATH' if folder else '--config'}.",
-        )
-    context = click.get_current_context()
-    unpacked = context.with_resource(package_data.unpacked_demo())
-    configuration = config.load(unpacked / config.NAME)
-    context.meta["auditor.as_of"] = common.setting("as_of") or DEMO_AS_OF
-    context.meta["auditor.replay"], context.meta["auditor.record"] = unpacked / package_data.RESPONSES, None
-    return load_policies([]), configuration, []
+def policy_folders(runtime: Runtime) -> list[Path]:
+    """Return the policy folders that auditor.yaml specifies."""
+    path = runtime.find_config()
+    return config.load(path).policies if path is not None else []
 
 
-def override(configuration: Configuration, library: Library, options: dict[str, Any]) -> Configuration:
-    """Return the configuration with the options of the command line. Raises UsageError and ConfigurationError for
-    unknown controls."""
+def override(configuration: Configuration, library: Library, runtime: Runtime) -> Configuration:
+    """Return the configuration with the options of the runtime. Raises UsageError and ConfigurationError for unknown
+    controls."""
     _check_names(configuration, library)
-    for pattern in options.get("control") or ():
-        selection.check_pattern(pattern, library.controls, "--control")
-    for pattern in options.get("allow_unknown") or ():
-        selection.check_pattern(pattern, library.controls, "--allow-unknown")
-    resolved = override_settings(configuration.resolved, options)
-    changed = msgspec.structs.replace(configuration, resolved=resolved)
+    resolved = override_settings(configuration.resolved, library, runtime)
     settings.check_selection(resolved, library, configuration.path)
-    return changed
+    return replace(configuration, resolved=resolved)
 
 
 def _check_names(configuration: Configuration, library: Library) -> None:
@@ -176,112 +127,19 @@ def _check_names(configuration: Configuration, library: Library) -> None:
         raise ConfigurationError(f"{configuration.path}: {error}", error.hint) from None
 
 
-def override_settings(resolved: Resolved, options: dict[str, Any]) -> Resolved:
-    """Return the settings with the options of the command line."""
-    controls, only = resolved.controls, list(options.get("control") or ())
-    if only:
-        controls = msgspec.structs.replace(controls, select=only)
-    return msgspec.structs.replace(
+def override_settings(resolved: Resolved, library: Library, runtime: Runtime) -> Resolved:
+    """Return the settings with the options of the runtime. Raises ConfigurationError for unknown controls."""
+    for option, patterns in (("--control", runtime.controls), ("--allow-unknown", runtime.allow_unknown)):
+        for pattern in patterns:
+            selection.check_pattern(pattern, library.controls, option)
+    only = list(runtime.controls)
+    return replace(
         resolved,
-        controls=controls,
+        controls=replace(resolved.controls, select=only) if only else resolved.controls,
         only=[] if "*" in only else only or resolved.only,
-        fail_on=options.get("fail_on") or resolved.fail_on,
-        allow_unknown=[*resolved.allow_unknown, *(options.get("allow_unknown") or ())],
+        fail_on=runtime.fail_on or resolved.fail_on,
+        allow_unknown=[
+            *resolved.allow_unknown,
+            *(glob for glob in runtime.allow_unknown if glob not in resolved.allow_unknown),
+        ],
     )
-
-
-def collect(
-    configuration: Configuration,
-    library: Library,
-    assumed: Sequence[Assumed],
-    progress: Callable[[str], None],
-    only: Sequence[str] = (),
-    *,
-    probe: bool = False,
-    cache: RunCache | None = None,
-) -> Evidence:
-    """Collect the evidence with the time and the responses of this run.
-
-    If a server that auditor.yaml does not configure rejects the credentials, print a note and read only files.
-    """
-
-    processes = workers.of_command()
-
-    def note(message: str) -> None:
-        if isinstance(progress, common.Progress):
-            progress.__exit__()  # clears the line
-        common.print_note(message)
-
-    def read(configuration: Configuration, assumed: Sequence[Assumed]) -> Evidence:
-        return pipeline.collect(
-            configuration,
-            library,
-            as_of=common.as_of(),
-            only=only,
-            progress=lambda step: progress(f"Reading {step}"),
-            assumed=assumed,
-            answers=common.response_store(),
-            probe=probe,
-            note=note,
-            cache=cache,
-            workers=processes,
-        )
-
-    try:
-        with _keeping_responses(configuration, cache):
-            return read(configuration, assumed)
-    except UsageError as error:
-        from auditor.collect.defaults import without_servers
-
-        reduced = without_servers(configuration, assumed)
-        if reduced is None:
-            raise
-        evidence = read(*reduced)
-        common.print_note(f"{error} The settings of the repository were not read.")
-        return evidence
-
-
-def _keeping_responses(configuration: Configuration, cache: RunCache | None) -> contextlib.AbstractContextManager[None]:
-    """Return a context that keeps GitHub's responses in the store, unless a folder for responses is set."""
-    answers = common.response_store()
-    if cache is None or not answers.own or all(task.name != "github" for task in create_tasks(configuration)):
-        return contextlib.nullcontext()
-    from auditor.collect.github_responses import kept
-
-    return kept(cache, answers)
-
-
-def evaluate(
-    evidence: Evidence,
-    library: Library,
-    progress: Callable[[str], None],
-    loaded: evaluation.LoadedPolicies | None = None,
-    *,
-    cache: RunCache | None = None,
-) -> Report:
-    """Evaluate the evidence with the engine of this run."""
-    return evaluation.evaluate(
-        evidence,
-        library,
-        loaded=loaded,
-        engine=common.setting("engine"),
-        progress=lambda step: progress(f"Evaluating {step}"),
-        cache=cache,
-        workers=workers.of_command(),
-    )
-
-
-def exit_code(report: Report, options: dict[str, Any]) -> int:
-    """Return the exit code of the run."""
-    return 0 if options.get("exit_zero") else report.exit_code
-
-
-def prepare_library() -> Library:
-    """Load the built-in policies and those in the folders that auditor.yaml specifies."""
-    return load_policies(policy_folders())
-
-
-def policy_folders() -> list[Path]:
-    """Return the policy folders that auditor.yaml specifies."""
-    path = config.find(common.current_folder(), common.setting("config"))
-    return config.load(path).policies if path is not None else []

@@ -2,22 +2,12 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterator
 from pathlib import Path
 
 import click
-from msgspec.structs import replace
 
-from auditor.api import projects as running
-from auditor.cli import common, output
-from auditor.collect.repositories import repository_at, shorten_subject
-from auditor.config import baseline
-from auditor.errors import UsageError
-from auditor.evidence.context import RepositoryRoot
-from auditor.model.configuration import Known
-from auditor.model.report import Report
-from auditor.reports.common.words import plural
+from auditor.api.baselines import write_baseline
+from auditor.cli import common
 
 
 @click.command("baseline")
@@ -30,59 +20,5 @@ def command(path: Path | None, update: bool) -> int:
     The baseline is the file auditor-baseline.yaml next to auditor.yaml, or the file that `baseline` in auditor.yaml
     specifies. Audits list the findings in it as `known`. Only new or worse findings fail an audit.
     """
-    library, configuration, assumed = running.prepare(path)
-    file = configuration.baseline
-    exists = file.exists()
-    if exists and not update:
-        raise UsageError(
-            f"{file}: the baseline already exists",
-            "To remove fixed findings from it, run `auditor baseline --update`. To create a new one, delete the file first.",
-        )
-    if update and not exists:
-        raise UsageError(f"{file}: there is no baseline to update", "To create it, run `auditor baseline`.")
-    if not exists:
-        output.write(file, [baseline.render([]).encode()])  # some controls evaluate this file and its code owners
-    try:
-        with common.Progress() as progress:
-            report = running.evaluate(running.collect(configuration, library, assumed, progress), library, progress)
-    except BaseException:
-        if not exists:
-            file.unlink(missing_ok=True)
-        raise
-    root = configuration.root.absolute()
-    place = repository_at(root, root, configuration.scope.organization, named=False)
-    entries = list(_unfixed_entries(report, place) if update else _failures(report, place))
-    output.write(file, [baseline.render(entries).encode()])
-    controls = len({entry.control for entry in entries})
-    gone = len(configuration.known) - len(entries)
-    fixed = f" {plural(gone, 'fixed finding was', 'fixed findings were')} removed." if update else ""
-    common.print_note(f"Wrote {file} with {plural(len(entries), 'finding')} of {plural(controls, 'control')}.{fixed}")
+    write_baseline(path, common.open_runtime(), update=update)
     return 0
-
-
-def _failures(report: Report, place: RepositoryRoot) -> Iterator[Known]:
-    """Yield an entry for each finding, sorted by control, aspect and resource, so that changes of the file are easy to
-    review."""
-    for result in sorted(report.results, key=lambda result: result.key):
-        if result.status == "fail":
-            yield Known(
-                control=result.control,
-                aspect=result.aspect,
-                subject=shorten_subject(result.subject, place),
-                since=report.as_of[:10],
-                findings=sorted(finding.message for finding in result.findings),
-            )
-
-
-def _unfixed_entries(report: Report, place: RepositoryRoot) -> Iterator[Known]:
-    """Yield the entries of the baseline that are not fixed. Fixed messages of an entry are removed."""
-    results = {result.key: result for result in report.results}
-    for line in report.known:
-        if line.state == "mended":
-            continue
-        entry = Known(**{name: getattr(line, name) for name in Known.__struct_fields__})
-        if line.state == "known":
-            messages = [finding.message for finding in results[line.control, line.aspect, line.subject].findings]
-            if not Counter(messages) - Counter(line.findings):
-                entry = replace(entry, findings=sorted(messages))
-        yield replace(entry, subject=shorten_subject(line.subject, place))

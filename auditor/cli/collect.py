@@ -8,20 +8,16 @@ from pathlib import Path
 import click
 import msgspec
 
-from auditor import config
+from auditor import api
 from auditor import evidence as documents
-from auditor.api import projects as running
-from auditor.cli import common, output, workers
-from auditor.collect.runner import Task, create_tasks
+from auditor.api.files import write_file
+from auditor.cli import common, options
 from auditor.errors import UsageError
 from auditor.evidence.compressed import encode
 from auditor.evidence.views import evidence_for_origin
 from auditor.model.evidence import KINDS, Evidence
-from auditor.readers.text import times
 from auditor.readers.text.decode import did_you_mean
 from auditor.reports.common.words import plural
-
-_URL_HINT = "Add `sources: {gocdnext: {url: https://HOST}}` to auditor.yaml, and use `--source gocdnext`."
 
 
 @click.command("collect")
@@ -42,8 +38,9 @@ _URL_HINT = "Add `sources: {gocdnext: {url: https://HOST}}` to auditor.yaml, and
     is_flag=True,
     help="Write only the users, groups and audit log of gocdnext, for `sources.gocdnext.admin_file`.",
 )
-@running.probe_option
-@workers.options
+@options.probe
+@options.jobs
+@options.dask
 @common.option("--demo", is_flag=True, help="Collect the evidence of the example organization.")
 def command(
     path: Path | None,
@@ -73,9 +70,7 @@ def command(
                 f"--kind {name}: there is no such fact type",
                 did_you_mean(name, KINDS) or "See the list in docs/facts.md.",
             )
-    library, configuration, assumed = running.demo(path) if demo else running.prepare(path)
-    with common.Progress() as progress:
-        evidence = running.collect(configuration, library, assumed, progress, source, probe=probe)
+    evidence = api.collect(path, common.open_runtime(demo=demo), sources=source, probe=probe)
     if public:
         from auditor.runs.anonymize import anonymize as published
 
@@ -84,50 +79,24 @@ def command(
     if file is None or str(file) == "-":
         common.print_document(data)
     else:
-        output.write(file, data)
+        write_file(file, data)
         read, gaps = plural(len(evidence.sources), "source"), plural(len(evidence.gaps), "gap")
         common.print_note(f"Wrote {file} with evidence from {read}, and {gaps}.")
     return 0
 
 
 def _write_admin_file(folder: Path | None, file: Path | None, sources: tuple[str, ...]) -> None:
-    """Write the responses that only an administrator can read. It needs no checkout. Raises UsageError."""
-    from auditor.evidence.context import CollectContext
+    from auditor.api.admin_files import collect_admin_file
 
-    as_of = common.as_of()
-    if times.parse_time(as_of) > times.parse_time(times.now()):
-        raise UsageError(f"--admin-only: the audit log cannot be read until {as_of}.", "Remove --as-of.")
-    start = common.current_folder() if folder is None else running.folder_to_audit(folder)
-    path = config.find(start, common.setting("config"))
-    if path is None:
-        raise UsageError("--admin-only: there is no auditor.yaml with the URL of the server.", _URL_HINT)
-    configuration = config.load(path)
-    task = _find_admin_task(create_tasks(configuration, sources), path, as_of)
-    assert task.collector.collect_admin_file is not None
-    context = CollectContext(configuration.root, as_of, configuration.scope, answers=common.response_store())
-    data = task.collector.collect_admin_file(task.options, context)
+    source, data = collect_admin_file(folder, sources, common.open_runtime())
     if file is None or str(file) == "-":
-        common.print_document(iter([data]))
+        common.print_document([data])
     else:
-        output.write(file, [data], private=True)
+        write_file(file, [data], private=True)
         common.print_note(
             f"Wrote {file} with the users, groups and audit log. It contains personal data, so keep it out of Git. To "
-            f"use it, set `sources.{task.name}.admin_file`."
+            f"use it, set `sources.{source}.admin_file`."
         )
-
-
-def _find_admin_task(tasks: list[Task], path: Path, as_of: str) -> Task:
-    """Return the task of the only server, with the longest audit period. Raises UsageError."""
-    servers = [task for task in tasks if task.reads_server and task.collector.collect_admin_file is not None]
-    urls = sorted({task.options.url.rstrip("/") for task in servers})
-    if not urls:
-        raise UsageError(f"--admin-only: the selected sources in {path} contain no gocdnext server.", _URL_HINT)
-    if len(urls) > 1:
-        raise UsageError(
-            f"--admin-only: {path} contains several gocdnext servers: {', '.join(urls)}.",
-            "Write a configuration for each server, and select it with --config.",
-        )
-    return min(servers, key=lambda task: task.options.period(as_of).start)
 
 
 def _facts(evidence: Evidence, kinds: tuple[str, ...]) -> Iterator[bytes]:

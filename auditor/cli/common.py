@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING, Any, Literal, Self, TextIO, TypeVar
 
 import click
 
-from auditor.errors import AuditorError, UsageError
+from auditor.errors import AuditorError
 
 if TYPE_CHECKING:
-    from auditor.readers.http.response_store import ResponseStore
+    from auditor.api.runtime import Runtime
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -55,14 +55,14 @@ def with_globals(*supported: str) -> Callable[[F], F]:
     def decorate(command: F) -> F:
         for name, (names, settings) in reversed(_GLOBALS.items()):
             acts = name in supported or name in _ALWAYS
-            added = {} if acts else {"hidden": True, "callback": _refuse if name in _CHANGE_RESULTS else _save}
-            command = option(*names, **({"callback": _save, "expose_value": False} | settings | added))(command)
+            added = {} if acts else {"hidden": True, "callback": _refuse if name in _CHANGE_RESULTS else save_setting}
+            command = option(*names, **({"callback": save_setting, "expose_value": False} | settings | added))(command)
         return command
 
     return decorate
 
 
-def _save(ctx: click.Context, param: click.Parameter, value: Any) -> Any:
+def save_setting(ctx: click.Context, param: click.Parameter, value: Any) -> Any:
     """Store the value of a global option for `setting`, and configure logging for -v."""
     ctx.meta[f"auditor.{param.name}"] = value
     if param.name == "verbose":
@@ -128,59 +128,22 @@ def setting(name: str) -> Any:
     return click.get_current_context().meta.get(f"auditor.{name}")
 
 
-def as_of() -> str:
-    """Return the evaluation time in UTC (RFC 3339). For a replay, the default is the time of the latest recorded
-    response. Raises UsageError for an invalid time."""
-    from datetime import UTC
+def open_runtime(**options: Any) -> Runtime:
+    """Return the runtime of this command, with its global options and these further ones. It ends with the command."""
+    from auditor.api.runtime import Runtime
 
-    from auditor.readers.text import times
-
-    time = setting("as_of") or (response_store().latest_time() if setting("replay") else "")
-    if not time:
-        return times.now()
-    try:
-        moment = times.parse_time(time)
-    except ValueError:
-        raise UsageError(f"--as-of {time}: not a valid time", "Use the format 2026-11-24T14:30:00Z.") from None
-    try:
-        return times.format_time(moment.astimezone(UTC))
-    except OverflowError:
-        raise UsageError(
-            f"--as-of {time}: this time is out of range in UTC", "Use a time between the years 1 and 9999."
-        ) from None
-
-
-def response_store() -> ResponseStore:
-    """Return the store of API responses. All callers get the same object, which records the responses that the run
-    uses. Raises UsageError."""
-    by_settings: dict[tuple[Any, ...], ResponseStore] = click.get_current_context().meta.setdefault(
-        "auditor.answers", {}
-    )
-    settings = (setting("replay"), setting("record"), setting("offline"))
-    if settings not in by_settings:
-        by_settings[settings] = _answers(*settings)
-    return by_settings[settings]
-
-
-def _answers(replay: Path | None, record: Path | None, offline: bool) -> ResponseStore:
-    """Open the store of API responses for these options. Raises UsageError."""
-    from auditor.readers.http.response_store import ResponseStore, default_folder
-
-    if replay and record:
-        raise UsageError("--replay and --record cannot be combined.", "Remove one of the options.")
-    if replay and not (replay / "requests").is_dir():
-        raise UsageError(
-            f"--replay {replay}: {'this folder has no recorded responses' if replay.is_dir() else 'no such folder'}",
-            "To record responses, run `auditor audit --record DIR`.",
-        )
-    folder, is_cache = replay or record or default_folder(), not (replay or record or offline)
-    return ResponseStore(folder, replay=bool(replay), offline=bool(offline), used={}, own=is_cache)
+    context = click.get_current_context()
+    progress = context.meta["auditor.progress"] = context.with_resource(Progress())
+    names = ("config", "as_of", "offline", "replay", "record", "engine", "jobs", "dask")
+    options |= {name: value for name in names if (value := setting(name))}
+    return context.with_resource(Runtime(on_note=print_note, on_warning=print_error, on_progress=progress, **options))
 
 
 def print_note(message: str) -> None:
     """Print a message on stderr, unless -q is set. A closed stderr is ignored."""
     if not setting("quiet"):
         with contextlib.suppress(OSError):
+            _remove_progress()
             click.echo(_escape(message), err=True)
 
 
@@ -205,29 +168,7 @@ def print_document(pieces: Iterable[bytes]) -> None:
         raise AuditorError(f"stdout: cannot write: {error.strerror or error}") from None
 
 
-def current_folder() -> Path:
-    """Return the current folder. Raises UsageError if it no longer exists."""
-    try:
-        return Path.cwd()
-    except OSError as error:
-        raise UsageError(
-            f"Cannot read the current folder: {error.strerror or error}.", "Change to an existing folder."
-        ) from None
-
-
 _NOTES = logging.getLogger("auditor.notes")
-
-
-class _NoteHandler(logging.Handler):
-    """Prints notes from any thread. `prefix` clears the progress line."""
-
-    def __init__(self, prefix: str, *, is_quiet: bool) -> None:
-        super().__init__(logging.ERROR if is_quiet else logging.NOTSET)
-        self._prefix = prefix
-
-    def emit(self, record: logging.LogRecord) -> None:
-        with contextlib.suppress(OSError):
-            click.echo(self._prefix + _escape(record.getMessage()), err=True)
 
 
 def _terminal_width() -> int:
@@ -236,36 +177,48 @@ def _terminal_width() -> int:
     return 73
 
 
-class Progress:
+class Progress(logging.Handler):
     """A line on stderr with the current step. It is only shown on a terminal. While it is open, the messages of the
-    logger `auditor.notes` are printed as notes."""
+    logger `auditor.notes` are printed as notes, from any thread."""
 
     def __init__(self) -> None:
-        self.on = (
+        super().__init__(logging.ERROR if setting("quiet") else logging.NOTSET)
+        self._is_on = (
             sys.stderr.isatty()
             and not setting("quiet")
             and not setting("no_progress")
             and os.environ.get("TERM") != "dumb"
         )
-        self._notes = _NoteHandler("\r\x1b[2K" if self.on else "", is_quiet=bool(setting("quiet")))
+        self._is_shown = False
 
     def __call__(self, step: str) -> None:
-        if self.on:
+        """Show a step, or remove the line for ""."""
+        if self._is_on and (step or self._is_shown):
+            self._is_shown = bool(step)
             text = "".join(character for character in step if character.isprintable())[: _terminal_width() - 3]
-            sys.stderr.write(f"\r\x1b[2K{text} …")
+            sys.stderr.write(f"\r\x1b[2K{text} …" if step else "\r\x1b[2K")
             sys.stderr.flush()
 
+    def emit(self, record: logging.LogRecord) -> None:
+        with contextlib.suppress(OSError):
+            self("")
+            click.echo(_escape(record.getMessage()), err=True)
+
     def __enter__(self) -> Self:
-        _NOTES.addHandler(self._notes)
+        _NOTES.addHandler(self)
         _NOTES.propagate = False
         return self
 
     def __exit__(self, *_: object) -> None:
-        _NOTES.removeHandler(self._notes)
+        _NOTES.removeHandler(self)
         _NOTES.propagate = not _NOTES.handlers
-        if self.on:
-            sys.stderr.write("\r\x1b[2K")
-            sys.stderr.flush()
+
+
+def _remove_progress() -> None:
+    """Remove the progress line before a message is printed."""
+    context = click.get_current_context(silent=True)
+    if context is not None and (progress := context.meta.get("auditor.progress")):
+        progress("")
 
 
 def silence(stream: TextIO) -> None:
@@ -275,10 +228,11 @@ def silence(stream: TextIO) -> None:
 
 
 def print_error(message: str, *hints: str) -> None:
-    """Print an error on stderr, followed by hints."""
+    """Print an error on stderr, followed by the hints that are not empty."""
     with contextlib.suppress(OSError):  # there is no other stream for the message
+        _remove_progress()
         click.echo(f"auditor: {_escape(message)}", err=True)
-        for line in hints:
+        for line in filter(None, hints):
             click.echo(f"  {_escape(line)}", err=True)
 
 

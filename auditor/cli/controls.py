@@ -23,10 +23,10 @@ from auditor.cli import common
 )
 def command(family: str | None, framework: str | None, form: str) -> int:
     """List the built-in controls and those of your own policies."""
-    from auditor.api.projects import prepare_library
+    from auditor.api.projects import load_policies, policy_folders
     from auditor.policy import catalogue
 
-    library = prepare_library()
+    library = load_policies(policy_folders(common.open_runtime()))
     chosen = catalogue.choose(library.controls, family, framework)
     common.print_document(
         [

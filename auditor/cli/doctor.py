@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from auditor.api.runtime import Runtime
 from auditor.cli import common, terminal
 from auditor.collect import settings
 from auditor.errors import AuditorError
@@ -38,13 +39,13 @@ def command() -> int:
 
     The exit code is 2 if an audit cannot run or cannot read a configured source.
     """
-    lines = sorted(_checks(), key=lambda line: line[0] != _URGENT)
+    lines = sorted(_checks(common.open_runtime()), key=lambda line: line[0] != _URGENT)
     for mark, text in lines:
         click.echo(terminal.encode_for_stdout(f"{mark} {text}"))
     return 2 if any(mark == "✕" for mark, _ in lines) else 0
 
 
-def _checks() -> Iterator[tuple[str, str]]:
+def _checks(runtime: Runtime) -> Iterator[tuple[str, str]]:
     """Yield a sign and a message for each check. `✕` means that an audit cannot run or cannot read a source, and
     `!` that evidence is being lost."""
     from auditor import collectors
@@ -56,7 +57,7 @@ def _checks() -> Iterator[tuple[str, str]]:
         for collector in collectors.load_all().values()
         for program in collector.programs()
     )
-    yield from _sources()
+    yield from _sources(runtime)
 
 
 def _with_hint(error: AuditorError) -> str:
@@ -77,7 +78,7 @@ def _engines() -> Iterator[tuple[str, str]]:
         yield "·", f"Engine for --engine opa (optional): {error}"
 
 
-def _sources() -> Iterator[tuple[str, str]]:
+def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
     """Check auditor.yaml and the access to its sources. Yields the controls that cannot be evaluated."""
     from auditor import config
     from auditor.api.projects import load_policies
@@ -86,13 +87,13 @@ def _sources() -> Iterator[tuple[str, str]]:
     from auditor.model.evidence import can_be_in_files
     from auditor.policy import selection
 
-    path = config.find(common.current_folder(), common.setting("config"))
+    path = runtime.find_config()
     if path is None:
         yield (
             "·",
             "There is no auditor.yaml, so `auditor audit` evaluates what it finds. To create one, run `auditor init`.",
         )
-        yield from _retention_without_configuration()
+        yield from _retention_without_configuration(runtime)
         return
     try:
         configuration, _ = with_detected_sources(config.load(path))
@@ -110,7 +111,7 @@ def _sources() -> Iterator[tuple[str, str]]:
     if configuration.store is None:
         yield from _register_without_store(configuration)
     for task in run:
-        yield from _access(task, configuration, library)
+        yield from _access(task, configuration, library, runtime)
     assessable, readable = runner.group_collectors_by_aspect(run), runner.readable_kinds(run)
     if any(task.collector.has_files(task.options) for task in run):
         assessable["design"] += archives.file_collectors()
@@ -136,7 +137,7 @@ def _sources() -> Iterator[tuple[str, str]]:
             yield "·", f"Not evaluated: {subject} {reason}"
 
 
-def _retention_without_configuration() -> Iterator[tuple[str, str]]:
+def _retention_without_configuration(runtime: Runtime) -> Iterator[tuple[str, str]]:
     """Yield how long the server of this clone keeps evidence, if there is a token for it."""
     from auditor import collectors
     from auditor.api.projects import load_policies
@@ -146,10 +147,10 @@ def _retention_without_configuration() -> Iterator[tuple[str, str]]:
     if collectors.load("github").without_credentials():
         return
     try:
-        configuration = load_configuration()
+        configuration = load_configuration(runtime)
         for task in runner.create_tasks(configuration):
             if task.name == "github":
-                for sign, text in _access(task, configuration, load_policies(configuration.policies)):
+                for sign, text in _access(task, configuration, load_policies(configuration.policies), runtime):
                     yield "·" if sign == "✕" else sign, text  # an audit can run without this source
     except AuditorError as error:
         yield "·", _with_hint(error)
@@ -192,7 +193,7 @@ def _missing_paths(run: list[Task], root: Path) -> Iterator[tuple[str, str]]:
                 yield "✕", f"sources.{task.name}: there is no file or folder {posixpath.normpath(path)}"
 
 
-def _access(task: Task, configuration: Configuration, library: Library) -> Iterator[tuple[str, str]]:
+def _access(task: Task, configuration: Configuration, library: Library, runtime: Runtime) -> Iterator[tuple[str, str]]:
     """Yield what the configured credentials can read, and which controls need more permissions."""
     from auditor.collect.repositories import find_repositories, repository_at
     from auditor.collectors import Notice
@@ -200,13 +201,13 @@ def _access(task: Task, configuration: Configuration, library: Library) -> Itera
 
     if task.collector.access is None or not task.reads_server:
         return
-    answers = common.response_store()
+    answers = runtime.responses
     if answers.offline or answers.replay:
         yield "·", f"sources.{task.name}: not checked, because of {'--replay' if answers.replay else '--offline'}"
         return
     if note := task.collector.without_credentials():
         yield "·", note
-    as_of = common.as_of()
+    as_of = runtime.time()
     period = task.options.period(as_of) if "operation" in task.aspects else None
     context = CollectContext(configuration.root, as_of, configuration.scope, answers=answers, period=period)
     try:

@@ -13,11 +13,7 @@ from collections.abc import Sequence
 import click
 
 from auditor.cli.common import print_error, silence
-from auditor.errors import AuditorError
-
-
-class Terminated(KeyboardInterrupt):
-    """The process received SIGTERM or SIGHUP. `str()` returns the name of the signal."""
+from auditor.errors import AuditorError, Terminated
 
 
 def run_guarded(cli: click.Command, arguments: Sequence[str]) -> int:
@@ -49,7 +45,7 @@ def _run(cli: click.Command, arguments: Sequence[str]) -> int:
         print_error("Interrupted.")
         return 128 + (received[0] if received else signal.SIGINT)
     except AuditorError as error:
-        print_error(str(error), *([hint] if (hint := error.hint or _hint_for(error.__context__)) else []))
+        print_error(str(error), error.hint or _hint_for(error.__context__))
         return _fail(error)
     except BrokenPipeError:
         silence(sys.stdout)
@@ -58,7 +54,7 @@ def _run(cli: click.Command, arguments: Sequence[str]) -> int:
         if error.errno not in {errno.ENOSPC, errno.EBADF, errno.EIO, errno.EDQUOT}:
             return _report_internal_error(error)
         silence(sys.stdout)
-        print_error(f"{error.filename or 'stdout'}: cannot write: {error.strerror}", *filter(None, [_hint_for(error)]))
+        print_error(f"{error.filename or 'stdout'}: cannot write: {error.strerror}", _hint_for(error))
         return _fail(error)
     except Exception as error:  # users get a message instead of a traceback
         return _report_internal_error(error)

@@ -13,8 +13,12 @@ from typing import TYPE_CHECKING, NamedTuple
 
 import click
 
-from auditor.api.store import lookup as runs
-from auditor.cli import common, terminal
+from auditor.api.collection import collect_project
+from auditor.api.evaluation import run_policies
+from auditor.api.projects import load_policies, load_project, policy_folders
+from auditor.api.runtime import Runtime, current_folder
+from auditor.api.store import lookup
+from auditor.cli import common, options, terminal
 from auditor.errors import UsageError
 from auditor.model.control import PEOPLE_CONTROL
 
@@ -43,7 +47,7 @@ _LOCATION = re.compile(r"(.*?\S):(\d+)(?::\d+)?")
     type=click.Path(path_type=Path),
     help="JSON report or run to read (default: a new audit).",
 )
-@runs.option
+@options.store
 @common.option("--demo", is_flag=True, help="Explain findings of the example organization.")
 def command(control: str, subject: str, waiver: bool, document: Path | None, store: str | None, demo: bool) -> int:
     """Explain a control, or a finding and its fix.
@@ -59,18 +63,20 @@ def command(control: str, subject: str, waiver: bool, document: Path | None, sto
     """
     if document is not None and demo:
         raise UsageError("--report and --demo cannot be combined.", "Remove one of the options.")
-    location = _parse_location(control)
+    runtime, location = common.open_runtime(demo=demo), _parse_location(control)
     if location is not None and subject:
         raise UsageError(f"{control}: a location cannot be combined with SUBJECT.", f"Run `auditor explain {control}`.")
     if control == PEOPLE_CONTROL and not (subject or waiver):
-        return _list_services(document, store, demo)
+        return _list_services(document, store, runtime)
     if location is None and not (subject or waiver or demo or document):
-        common.print_document([terminal.encode_for_stdout(_explain_control(control)).encode()])
+        common.print_document([terminal.encode_for_stdout(_explain_control(control, runtime)).encode()])
         return 0
     from auditor.reports.common.baseline import mark_existing
 
     identity = "" if location is not None else control
-    report, identity, root = _read_report(document, store, identity) if document is not None else _audit(identity, demo)
+    report, identity, root = (
+        _audit(identity, runtime) if document is None else _read_report(document, store, identity, runtime)
+    )
     report = mark_existing(report)
     if location is not None:
         results = _results_at(report, location, root)
@@ -95,13 +101,15 @@ def command(control: str, subject: str, waiver: bool, document: Path | None, sto
     return 0
 
 
-def _list_services(document: Path | None, store: str | None, demo: bool) -> int:
+def _list_services(document: Path | None, store: str | None, runtime: Runtime) -> int:
     """Print the explanation of the control that counts people, and the number of each service."""
     from auditor.reports import text
     from auditor.reports.common.baseline import mark_existing
 
-    common.print_document([terminal.encode_for_stdout(_explain_control(PEOPLE_CONTROL) + "\n").encode()])
-    report, _, _ = _audit(PEOPLE_CONTROL, demo) if document is None else _read_report(document, store, PEOPLE_CONTROL)
+    common.print_document([terminal.encode_for_stdout(_explain_control(PEOPLE_CONTROL, runtime) + "\n").encode()])
+    report, _, _ = (
+        _audit(PEOPLE_CONTROL, runtime) if document is None else _read_report(document, store, PEOPLE_CONTROL, runtime)
+    )
     if not report.services:
         common.print_note("No repository was found that changes production.")
         return 0
@@ -111,15 +119,14 @@ def _list_services(document: Path | None, store: str | None, demo: bool) -> int:
     return 0
 
 
-def _explain_control(control: str) -> str:
+def _explain_control(control: str, runtime: Runtime) -> str:
     """Return the explanation of a control, with examples for the CI systems of the current folder."""
     from msgspec.structs import replace
 
-    from auditor.api.projects import prepare_library
     from auditor.policy import catalogue
     from auditor.policy.ci_examples import select_examples
 
-    controls = prepare_library().controls
+    controls = load_policies(policy_folders(runtime)).controls
     selected = controls[_resolve_id(control, controls)]
     ci_systems = [name for folder, name in _CI_FOLDERS.items() if Path(folder).is_dir()]
     return catalogue.explain(
@@ -139,12 +146,10 @@ def _resolve_id(control: str, controls: Mapping[str, Control]) -> str:
     return identity
 
 
-def _read_report(document: Path, store: str | None, control: str) -> tuple[Report, str, Path]:
+def _read_report(document: Path, store: str | None, control: str, runtime: Runtime) -> tuple[Report, str, Path]:
     """Return a saved report, the ID of the control in it, and the current folder. The ID can be empty."""
-    from auditor.api.projects import load_policies
-    from auditor.cli.report import read_report
 
-    report = read_report(document, store)
+    report = lookup.find_report(document, store, runtime)
     if control and control not in report.controls:
         control = _resolve_id(control, load_policies([]).controls)
     if control and control not in report.controls:
@@ -152,20 +157,16 @@ def _read_report(document: Path, store: str | None, control: str) -> tuple[Repor
             f"{document}: the report does not include {control}",
             "Run the audit without --control, or without --report.",
         )
-    return report, control, common.current_folder()
+    return report, control, current_folder()
 
 
-def _audit(control: str, demo: bool) -> tuple[Report, str, Path]:
+def _audit(control: str, runtime: Runtime) -> tuple[Report, str, Path]:
     """Return a new report, the ID of the control, and the folder that paths in the report are relative to. If the
     control does not exist, this is an error before the audit starts."""
-    from auditor.api import projects as running
-
-    library, configuration, assumed = running.demo() if demo else running.prepare()
-    control = _resolve_id(control, library.controls) if control else ""
-    configuration = running.override(configuration, library, {})
-    with common.Progress() as progress:
-        report = running.evaluate(running.collect(configuration, library, assumed, progress), library, progress)
-    return report, control, common.current_folder() if demo else configuration.root
+    project = load_project(None, runtime)
+    control = _resolve_id(control, project.library.controls) if control else ""
+    report = run_policies(collect_project(project, runtime), project.library, runtime)
+    return report, control, current_folder() if runtime.demo else project.configuration.root
 
 
 def _match_subject(results: list[Result], subject: str) -> list[Result]:
@@ -252,7 +253,7 @@ def _match_sources(report: Report, path: str, root: Path) -> set[str]:
         for identity, source in report.sources.items()
     }
     absolute = os.path.abspath(path)  # noqa: PTH100 - a link is not followed
-    tops = {root.absolute(), git_root(common.current_folder()) or root.absolute()}
+    tops = {root.absolute(), git_root(current_folder()) or root.absolute()}
     spellings = {path, posixpath.normpath(path), *(Path(os.path.relpath(absolute, top)).as_posix() for top in tops)}
     exact = {identity for identity, paths in names.items() if path in paths}
     exact = exact or {identity for identity, paths in names.items() if paths & spellings}

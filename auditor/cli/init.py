@@ -7,7 +7,10 @@ from typing import Any
 
 import click
 
-from auditor.cli import common, output, scheduling
+from auditor.api.files import write_file
+from auditor.api.runtime import current_folder
+from auditor.api.schedules import store_line
+from auditor.cli import common, scheduling
 from auditor.config import schedules
 from auditor.errors import UsageError
 
@@ -57,7 +60,7 @@ def command(
     names = [name for name in schedules.SCHEDULERS if chosen[name.replace("-", "_")]]
     if image and not names:
         raise UsageError("--image requires --cronjob or --gocdnext.", "Add one of these options.")
-    path = find(common.current_folder(), common.setting("config")) if names else None
+    path = find(current_folder(), common.setting("config")) if names else None
     if path is None:
         path = common.setting("config") or Path(OTHER_NAME if Path(OTHER_NAME).exists() else NAME)
         if names and (stdout or not store):
@@ -81,7 +84,7 @@ def _probe_role() -> str:
     from auditor.collect.runner import create_tasks
     from auditor.config import find, load
 
-    path = find(common.current_folder(), common.setting("config"))
+    path = find(current_folder(), common.setting("config"))
     if path is None:
         raise UsageError("There is no auditor.yaml with a probe to run.", "To create the file, run `auditor init`.")
     run = create_tasks(load(path), ["kubernetes"], probe=True)
@@ -103,21 +106,21 @@ def _write(path: Path, repositories: str | None, store: str | None, *, force: bo
         text = initial_text_hosted(collectors.load("github"), repositories) if repositories else ""
     except ValueError as error:
         raise UsageError(f"--github: {error}") from None
-    text = text or initial_text(common.current_folder())
+    text = text or initial_text(current_folder())
     if store:
-        text += scheduling.store_line(store)
+        text += store_line(store)
     if stdout:
         click.echo(text, nl=False)
         return
     if path.exists() and not force:
         step = (
-            f"To configure the run store, add this line to the file: {scheduling.store_line(store).strip()}"
+            f"To configure the run store, add this line to the file: {store_line(store).strip()}"
             if store
             else "To print the new file, add --stdout. To replace the existing file, add --force."
         )
         raise UsageError(f"{path}: the file already exists", step)
-    above = find(common.current_folder(), None)
-    output.write(path, [text.encode()])
+    above = find(current_folder(), None)
+    write_file(path, [text.encode()])
     if above is not None and above != path and path == Path(NAME):
         common.print_note(f"In this folder, the new file replaces {above}.")
     if load(path).sources:

@@ -31,7 +31,7 @@ def check() -> int:
     from auditor.policy.library import load
     from auditor.reports.common.words import plural
 
-    folders = policy_folders()
+    folders = policy_folders(common.open_runtime())
     library = load(folders)
     errors = findings(library, only_users=bool(folders))
     for finding in (*errors, *notes(library)):
@@ -118,7 +118,7 @@ def new(control: str, folder: Path, built_in: bool) -> int:
             )
     for path in scaffold(control, folder):
         common.print_note(f"Wrote {path}.")
-    configured = policy_folders()  # auditor.yaml may already list the folder that was just created
+    configured = policy_folders(common.open_runtime())  # auditor.yaml may already list the folder that was just created
     if folder.resolve() not in {built_in_folder.resolve(), *(Path(path).resolve() for path in configured)}:
         common.print_note(f"To enable the control, add this line to auditor.yaml: policies: [{folder}]")
     common.print_note("To check and test it, run `auditor policy check` and `auditor policy test`.")
@@ -130,4 +130,4 @@ def _library() -> Library:
     from auditor.api.projects import policy_folders
     from auditor.policy import library
 
-    return library.load(policy_folders())
+    return library.load(policy_folders(common.open_runtime()))

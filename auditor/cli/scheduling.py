@@ -2,23 +2,15 @@
 
 from __future__ import annotations
 
-import os
-import re
 from collections.abc import Callable, Sequence
-from pathlib import Path
 from typing import Any
 
-from auditor.cli import common, output
+from auditor.api.files import write_file
+from auditor.api.schedules import create_job_files
+from auditor.cli import common
 from auditor.config import Configuration, schedules
 from auditor.errors import UsageError
-from auditor.readers.git.repository import git_info, git_root
-from auditor.readers.text.durations import parse_duration
-from auditor.readers.text.flow_style import flow_style
-from auditor.runs.store import objects
 
-_IMAGE = re.compile(r"[\w.:/-]+@sha256:[0-9a-f]{64}")
-_PLAIN = re.compile(r"[\w./:@~+-]*")
-"""Text that needs no quotes in YAML and in a shell."""
 _TITLES = {
     "cronjob": "Kubernetes CronJob",
     "github-workflow": "GitHub Actions workflow",
@@ -38,25 +30,10 @@ def options(command: Callable[..., Any]) -> Callable[..., Any]:
     return command
 
 
-def store_line(place: str) -> str:
-    """Return the line for the run store in a new auditor.yaml. Raises StoreError if `place` is neither a folder nor a
-    bucket."""
-    if not place.startswith(objects.BUCKETS):
-        objects.open_objects(place)
-    return f"store: {flow_style({'place': place, 'every': '24h'})}\n"
-
-
 def write(names: Sequence[str], configuration: Configuration, image: str, *, force: bool, stdout: bool) -> None:
     """Write the file of each scheduler to its path in the repository. Raises UsageError if a file exists or a scheduler
     cannot use the run store. Then, no file is written."""
-    top = Path(os.path.relpath(git_root(configuration.root) or configuration.root))
-    setup = _setup(configuration, top, image)
-    for context in filter(None, (cluster.get("context") for cluster in _clusters(configuration))):
-        common.print_note(
-            f"The job cannot read the cluster with the context {context}, because it has no kubeconfig. To read the cluster"
-            " that a CronJob runs in, replace `context` in auditor.yaml with `in_cluster: true`."
-        )
-    texts = {top / schedules.scheduler(name).PATH: _text(name, setup) for name in names}
+    texts = create_job_files(names, configuration, image, common.open_runtime())
     if stdout:
         common.print_document(text.encode() for text in texts.values())
         return
@@ -68,87 +45,7 @@ def write(names: Sequence[str], configuration: Configuration, image: str, *, for
             )
     for path, text in texts.items():
         path.parent.mkdir(parents=True, exist_ok=True)
-        output.write(path, [text.encode()])
+        write_file(path, [text.encode()])
         lines = schedules.lines_to_complete(text)
         where = f"line{'s' * (len(lines) > 1)} {', '.join(map(str, lines))}"
         common.print_note(f"Wrote {path}." + (f" Complete the values marked `TODO` in {where}." if lines else ""))
-
-
-def _setup(configuration: Configuration, top: Path, image: str) -> schedules.Setup:
-    """Return the settings for the job files. Raises UsageError if the configuration has no run store, or if a value is
-    invalid."""
-    store = configuration.store
-    if store is None:
-        raise UsageError(
-            f"{configuration.path}: a scheduled job requires a run store",
-            "Add this line to the file: store: {place: s3://my-bucket/audits, every: 24h}",
-        )
-    if image and not _IMAGE.fullmatch(image):
-        raise UsageError(
-            f"--image {image}: the image needs a digest",
-            "Use the format NAME@sha256:DIGEST. `podman push --digestfile FILE` prints the digest.",
-        )
-    if not store.every:
-        common.print_note(f"{configuration.path}: to detect missing runs, add `every: 24h` to `store`.")
-    folder = configuration.root.resolve().relative_to(top.resolve()).as_posix().removeprefix(".")
-    if not _PLAIN.fullmatch(folder):
-        raise UsageError(
-            f"{folder}: the name of this folder has characters that a job file cannot contain",
-            "Rename the folder of auditor.yaml.",
-        )
-    remote = git_info(top).remote if (top / ".git").exists() else ""
-    return schedules.Setup(
-        organization=configuration.scope.organization,
-        place=" ".join(store.place.split()),
-        every=parse_duration(store.every) or schedules.NIGHTLY,
-        repository=f"https://{remote}" if remote and _PLAIN.fullmatch(remote) else "",
-        folder=folder,
-        image=image,
-        github=any(entry.collector == "github" for entry in configuration.sources),
-        wait=_max_wait(configuration),
-        gocdnext_tokens=_gocdnext_tokens(configuration),
-        in_cluster=any(cluster.get("in_cluster") for cluster in _clusters(configuration)),
-    )
-
-
-def _max_wait(configuration: Configuration) -> int:
-    """Return the seconds that an audit may wait for GitHub's rate limit."""
-    from auditor.collect.runner import create_tasks
-
-    if all(entry.collector != "github" for entry in configuration.sources):
-        return 0
-    return sum(task.options.max_wait_seconds for task in create_tasks(configuration) if task.name == "github")
-
-
-def _gocdnext_tokens(configuration: Configuration) -> tuple[str, ...]:
-    """Return the variables with the tokens that the gocdnext sources in auditor.yaml need."""
-    entries = [entry.options.plain() for entry in configuration.sources if entry.collector == "gocdnext"]
-    keys = {key for entry in entries if isinstance(entry, dict) for key, value in entry.items() if value}
-    variables = {"url": "GOCDNEXT_TOKEN", "admin_url": "GOCDNEXT_ADMIN_TOKEN"}
-    return tuple(name for key, name in variables.items() if key in keys)
-
-
-def _clusters(configuration: Configuration) -> list[dict[str, Any]]:
-    """Return the options of each cluster in auditor.yaml."""
-    clusters = [entry.options.plain() for entry in configuration.sources if entry.collector == "kubernetes"]
-    return [cluster for cluster in clusters if isinstance(cluster, dict)]
-
-
-def _text(name: str, setup: schedules.Setup) -> str:
-    """Return the content of a job file. Raises UsageError if the scheduler cannot use the run store."""
-    scheduler = schedules.scheduler(name)
-    if setup.cloud not in scheduler.PLACES:
-        reason = (
-            "is deleted when the job ends"
-            if setup.cloud == "folder"
-            else "requires a long-lived credential in this job"
-        )
-        raise UsageError(
-            f"--{name}: the run store {setup.place} {reason}",
-            "Use a bucket (s3://BUCKET/PATH), or run the audit in a cluster with --cronjob.",
-        )
-    try:
-        text: str = scheduler.text(setup)
-    except ValueError as error:
-        raise UsageError(f"store.every: {error}") from None
-    return text

@@ -9,8 +9,8 @@ import click
 import msgspec
 
 from auditor import package_data
-from auditor.api.store import lookup as runs
-from auditor.cli import common
+from auditor.api.store import lookup
+from auditor.cli import common, options
 from auditor.errors import UsageError
 from auditor.model.comparison import CHANGES
 from auditor.model.run import Run, RunOrigin
@@ -43,14 +43,14 @@ def command() -> None:
 
 @command.command("list")
 @common.with_globals("config")
-@runs.option
+@options.store
 @as_json
 def listing(store: str | None, form: str) -> int:
     """List the runs, with the latest at the end."""
     from auditor.reports.common.words import format_time, one_line, plural
     from auditor.runs.provenance import describe_all
 
-    opened = runs.open_store(store)
+    opened = lookup.open_store(store, common.open_runtime())
     stored, pruned = opened.runs(), set(opened.pruned_months())
     origins = describe_all(opened, stored)
     if form == "json":
@@ -125,7 +125,7 @@ def _print_table(rows: list[tuple[str, ...]]) -> None:
 
 @command.command("verify")
 @common.with_globals("config", "no_progress")
-@runs.option
+@options.store
 @as_json
 def verify(store: str | None, form: str) -> int:
     """Verify that the run store is complete and unchanged.
@@ -137,11 +137,12 @@ def verify(store: str | None, form: str) -> int:
     from auditor.runs.register.verifying import add_readings
     from auditor.runs.store import verifying
 
-    opened = runs.open_store(store)
-    with common.Progress() as progress:
+    runtime = common.open_runtime()
+    opened = lookup.open_store(store, runtime)
+    with runtime.steps("Reading") as progress:
         build = package_data.build_hash()
-        verification = verifying.verify(opened, build, json.pieces, lambda step: progress(f"Reading {step}"))
-        progress("Reading the register of changes")
+        verification = verifying.verify(opened, build, json.pieces, progress)
+        progress("the register of changes")
         verification = add_readings(verification, opened)
     if form == "json":
         common.print_json(verification)
@@ -183,7 +184,7 @@ def _affected(noun: str, numbers: list[int]) -> str:
 
 @command.command("prune")
 @common.with_globals("config")
-@runs.option
+@options.store
 @common.option("--keep", metavar="TIME", help="Maximum age of the evidence to keep (default: `store.keep` or 400d).")
 @common.option("--dry-run", is_flag=True, help="List the files to delete, but keep them.")
 def prune(store: str | None, keep: str | None, dry_run: bool) -> int:
@@ -195,9 +196,10 @@ def prune(store: str | None, keep: str | None, dry_run: bool) -> int:
     from auditor.reports.common.words import plural
     from auditor.runs.store import pruning
 
-    written = keep or runs.settings(store).keep
+    runtime = common.open_runtime()
+    written = keep or lookup.settings(store, runtime).keep
     duration = _duration("--keep", written)
-    opened = runs.open_store(store)
+    opened = lookup.open_store(store, runtime)
     months = pruning.prune(opened, duration, dry_run=dry_run)
     for month in months:
         click.echo(f"{month.month}: {plural(month.files, 'file')}")
@@ -218,7 +220,7 @@ def _duration(option: str, written: str) -> int:
 
 @command.command("check")
 @common.with_globals("config")
-@runs.option
+@options.store
 @common.option("--max-age", metavar="TIME", help="Maximum age of the latest run (default: its schedule, or 26h).")
 def check(store: str | None, max_age: str | None) -> int:
     """Check that the latest run is recent and complete.
@@ -226,22 +228,23 @@ def check(store: str | None, max_age: str | None) -> int:
     The exit code is 1 if it is not. Use this command in a monitoring system. If a run is overdue, a notification is
     sent to AUDITOR_NOTIFY_URL.
     """
-    from auditor.api.notify import overdue as store_check
+    from auditor.api.notify.overdue import report_overdue, reporting_errors
 
     limit = _duration("--max-age", max_age) if max_age else 0
-    with store_check.reporting_errors():
-        opened = Store(runs.settings(store).place)
+    runtime = common.open_runtime()
+    with reporting_errors(runtime):
+        opened = Store(lookup.settings(store, runtime).place)
         latest = opened.latest_run()
     if latest is None:
         register = _describe_register(opened)
         click.echo(f"{opened.objects.name}: there are no runs" + (f", only {register}" if register else ""))
-        store_check.report_overdue(opened, None, "there are no runs")
+        report_overdue(opened, None, "there are no runs", runtime)
         return 1
     overdue = _describe_overdue(latest, limit, now())
-    wrong = runs.clock_problem(latest, now()) or _describe_incomplete(latest) or overdue
+    wrong = lookup.clock_problem(latest, now()) or _describe_incomplete(latest) or overdue
     click.echo(f"{opened.objects.name}: " + (wrong or f"run {latest.number} was saved at {latest.written_at}"))
     if overdue:
-        store_check.report_overdue(opened, latest, overdue)
+        report_overdue(opened, latest, overdue, runtime)
     return 1 if wrong else 0
 
 
@@ -270,7 +273,7 @@ def _age(seconds: int) -> str:
 @click.argument("run", metavar="RUN")
 @click.argument("folder", metavar="DIR", type=click.Path(path_type=Path))
 @common.with_globals("config")
-@runs.option
+@options.store
 def answers(run: str, folder: Path, store: str | None) -> int:
     """Export the recorded responses of a run.
 
@@ -280,12 +283,12 @@ def answers(run: str, folder: Path, store: str | None) -> int:
     from auditor.readers.http.response_store import ResponseStore
     from auditor.reports.common.words import plural
 
-    if not runs.is_run_name(run):
-        raise UsageError(f"{run}: not a run", f"Use {runs.RUN_NAMES}.")
+    if not lookup.is_run_name(run):
+        raise UsageError(f"{run}: not a run", f"Use {lookup.RUN_NAMES}.")
     if folder.exists() and (not folder.is_dir() or any(folder.iterdir())):
         raise UsageError(f"{folder}: the folder is not empty", "Specify a new or empty folder.")
-    opened = runs.open_store(store)
-    chosen = runs.select_run(opened, run)
+    opened = lookup.open_store(store, common.open_runtime())
+    chosen = lookup.select_run(opened, run)
     if not chosen.answers:
         raise UsageError(f"{opened.objects.name}: run {chosen.number} has no recorded responses", "Choose another run.")
     into, count = ResponseStore(folder, now=chosen.as_of), 0

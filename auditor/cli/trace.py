@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING
 
 import click
 
-from auditor.api import projects as running
-from auditor.api.store import lookup as runs
-from auditor.cli import common, output
+from auditor import api
+from auditor.api.files import write_file
+from auditor.api.store import lookup
+from auditor.cli import common, options
 from auditor.errors import UsageError
 
 if TYPE_CHECKING:
-    from auditor.model.evidence import Evidence
     from auditor.runs.trace import Page
 
 MOST_SUGGESTIONS = 10
@@ -31,7 +31,7 @@ MOST_SUGGESTIONS = 10
     type=click.Path(path_type=Path),
     help="Evidence file or run to use instead of servers.",
 )
-@runs.option
+@options.store
 @common.option("--component", metavar="NAME", help="Component to find in the SBOMs of all images.")
 @common.option("--demo", is_flag=True, help="Use the example organization.")
 @common.option(
@@ -67,12 +67,13 @@ def command(
         raise UsageError("Specify either IMAGE or --component.", "For example, run `auditor trace my-app:v1.4.0`.")
     if document is not None and demo:
         raise UsageError("--evidence and --demo cannot be combined.", "Remove one of the options.")
-    all_evidence = _evidence(document, store, demo)
+    runtime = common.open_runtime(demo=demo)
+    all_evidence = api.collect(None, runtime) if document is None else lookup.find_evidence(document, store, runtime)
     evidence = evidence_for_origin(all_evidence, "")
     if component:
         from auditor.runs.trace.components import find_component
 
-        return _show(find_component(evidence, common.response_store(), component), html)
+        return _show(find_component(evidence, runtime.responses, component), html)
     images = find_images(evidence)
     matches = match_images(images, image)
     versions = [] if matches else find_versions(evidence)
@@ -101,7 +102,7 @@ def _show(page: Page, html: Path | None) -> int:
     if html is not None:
         from auditor.runs.trace.html import render
 
-        output.write(html, [render(page).encode()])
+        write_file(html, [render(page).encode()])
         common.print_note(f"Wrote {html}.")
         return 0
     from auditor.cli import terminal
@@ -111,19 +112,6 @@ def _show(page: Page, html: Path | None) -> int:
     with terminal.console() as console:
         lines.show(text.lines(page), console, lines.width_of(console))
     return 0
-
-
-def _evidence(document: Path | None, store: str | None, demo: bool) -> Evidence:
-    """Return the evidence from a file, from a run, or from a new collection."""
-    if document is not None:
-        if stored := runs.find_run(document, store):
-            return stored.evidence
-        from auditor.cli.evaluate import read_evidence
-
-        return read_evidence(document)
-    library, configuration, assumed = running.demo() if demo else running.prepare()
-    with common.Progress() as progress:
-        return running.collect(configuration, library, assumed, progress)
 
 
 def _list_names(requested: str, candidates: list[str], kind: str, *, several: bool) -> int:

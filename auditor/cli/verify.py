@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING
 
 import click
 
-from auditor.cli import common, workers
+from auditor.api.files import write_file
+from auditor.cli import common, options
 from auditor.errors import UsageError
 
 if TYPE_CHECKING:
@@ -42,7 +43,7 @@ NAMES = {"judgement": "results", "answers": "responses"}
     metavar="N",
     help="Maximum number of runs to evaluate again, chosen at random (default: all runs with changes).",
 )
-@workers.jobs_option
+@options.jobs
 @common.option(
     "--write-pages",
     type=click.Path(path_type=Path, file_okay=False),
@@ -92,14 +93,15 @@ def command(
         sigstore=sigstore.read_bytes() if sigstore else b"",
         authorities=timestamp_ca.read_bytes() if timestamp_ca else b"",
     )
-    with common.Progress() as progress:
+    runtime = common.open_runtime()
+    with runtime.steps("Evaluating") as progress:
         verification = verifying.verify(
             bundle,
             trusted,
             most or 0,
-            lambda step: progress(f"Evaluating {step}"),
+            progress,
             on_pages=pages.update,
-            workers=workers.of_command(),
+            workers=runtime.workers,
         )
     if write_pages:
         _write_pages(write_pages, pages)
@@ -112,14 +114,13 @@ def command(
 
 def _write_pages(folder: Path, pages: dict[str, bytes]) -> None:
     """Write the derived pages, or print why there are none. Raises AuditorError."""
-    from auditor.cli import output
 
     for path, content in pages.items():
         try:
             (folder / path).parent.mkdir(parents=True, exist_ok=True)
         except OSError as error:
             raise UsageError(f"--write-pages {folder}: {error.strerror or error}.", "Specify another folder.") from None
-        output.write(folder / path, [content])
+        write_file(folder / path, [content])
     common.print_note(
         f"Wrote {len(pages):,} files to {folder}. Start with index.html."
         if pages

@@ -20,6 +20,10 @@ Effect = Literal[
 EFFECTS: tuple[Effect, ...] = get_args(Effect)
 """The most urgent first."""
 
+Destination = Literal["github", "comment"]
+"""Where a report is published on GitHub: as annotations, or as a pull request comment."""
+DESTINATIONS: tuple[Destination, ...] = ("github", "comment")
+
 
 class ResultLine(Record, frozen=True, kw_only=True):
     """A new or worse finding."""

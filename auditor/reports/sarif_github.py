@@ -9,9 +9,11 @@ An upload replaces the previous one of its category and closes the alerts that i
 from __future__ import annotations
 
 from auditor.model.report import Report
+from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.sarif_model import preflight, results, run, serialize, upload_check
 
 suffix = ".sarif"
+presentation = Presentation("original")  # code scanning would close the alerts of existing findings
 
 
 def render(report: Report) -> str:

@@ -13,7 +13,7 @@ from typing import Any
 
 import msgspec
 
-from auditor.api.store.history import Runs
+from auditor.api.store.runs import Runs
 from auditor.evidence.compressed import PackedRecords
 from auditor.model.configuration import StoreSettings, WaiverSpec
 from auditor.model.evidence import Evidence, Period

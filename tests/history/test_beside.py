@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 
-from auditor.api.store.history import Runs
+from auditor.api.store.runs import Runs
 from auditor.model.configuration import StoreSettings
 from auditor.model.run import Tree
 from auditor.runs.history import Names, past

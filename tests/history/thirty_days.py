@@ -13,7 +13,7 @@ from pathlib import Path
 import click
 
 from auditor import collect, config
-from auditor.api.store.history import Runs
+from auditor.api.store.runs import Runs
 from auditor.model.report import Report
 from auditor.policy import evaluation
 from auditor.runs.store import Store

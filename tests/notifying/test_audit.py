@@ -11,7 +11,7 @@ import pytest
 from auditor.api import projects as running
 from auditor.api.notify import events as run_events
 from auditor.api.notify import overdue as store_check
-from auditor.api.store import history as storing
+from auditor.api.store import runs as storing
 from auditor.api.store.first_run import find_similar_store
 from auditor.cli import output, store
 from auditor.errors import AuditorError, StoreError

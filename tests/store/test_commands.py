@@ -7,7 +7,7 @@ import shutil
 import msgspec
 import pytest
 
-import auditor.api.store.history
+import auditor.api.store.runs
 import auditor.cli.store
 import auditor.runs.store
 from auditor import package_data
@@ -23,7 +23,7 @@ def clock(monkeypatch):
     def set_time(time):
         monkeypatch.setattr(auditor.runs.store, "now", lambda: time)
         monkeypatch.setattr("auditor.cli.store.now", lambda: time)
-        monkeypatch.setattr("auditor.api.store.history.now", lambda: time)
+        monkeypatch.setattr("auditor.api.store.runs.now", lambda: time)
 
     return set_time
 

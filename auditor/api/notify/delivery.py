@@ -7,7 +7,7 @@ import contextlib
 from msgspec.structs import replace
 
 from auditor.api import notify
-from auditor.cli import common
+from auditor.api.runtime import Runtime
 from auditor.errors import StoreError
 from auditor.model.notification import Notification
 from auditor.runs.outbox import Outbox
@@ -17,7 +17,8 @@ from auditor.runs.store import Store
 class Delivery:
     """The notifications of one command. A store that cannot be read or written never prevents a notification."""
 
-    def __init__(self, store: Store | None) -> None:
+    def __init__(self, store: Store | None, runtime: Runtime) -> None:
+        self._runtime = runtime
         self._outbox: Outbox | None = None
         self._queue: list[tuple[str, Notification]] = []
         """New notifications, with their names in the outbox. The name is empty if they are not saved."""
@@ -56,9 +57,9 @@ class Delivery:
             return
         pending = self._delayed()
         if not pending and not self._queue:
-            send(None)
+            send(None, self._runtime)
         for name, notification in pending:
-            if not send(notification):
+            if not send(notification, self._runtime):
                 break  # each further attempt could take 30 seconds
             self._mark_sent(name)
         self.send_new()
@@ -67,10 +68,10 @@ class Delivery:
         """Send the notifications of this command."""
         while self._queue:
             name, notification = self._queue.pop(0)
-            if send(notification):
+            if send(notification, self._runtime):
                 self._mark_sent(name)
             elif name and notify.is_configured():
-                common.print_note("The next audit sends this notification again.")
+                self._runtime.note("The next audit sends this notification again.")
 
     def _delayed(self) -> list[tuple[str, Notification]]:
         new = {name for name, _ in self._queue}
@@ -85,11 +86,11 @@ class Delivery:
                 self._outbox.mark_sent(name)
 
 
-def send(notification: Notification | None) -> bool:
-    """Send a notification, print the outcome, and return whether it was delivered."""
-    outcome = None if common.setting("offline") else notify.send(notification)
+def send(notification: Notification | None, runtime: Runtime) -> bool:
+    """Send a notification, report the outcome, and return whether it was delivered."""
+    outcome = None if runtime.offline else notify.send(notification)
     if outcome is not None and outcome.done:
-        common.print_note(outcome.text)
+        runtime.note(outcome.text)
     elif outcome is not None:
-        common.print_error(outcome.text, *filter(None, [outcome.hint]))
+        runtime.warn(outcome.text, outcome.hint)
     return outcome is not None and outcome.done

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from auditor.api.notify.causes import UNDETERMINED, Earlier
 from auditor.api.notify.summary import AuditEvent
-from auditor.api.store.history import Runs
+from auditor.api.store.runs import Runs
 from auditor.compare import Sides, compare
 from auditor.errors import EvidenceError, StoreError
 from auditor.model.cause import RULE_KINDS, Cause

@@ -3,19 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Literal
 
 from auditor.api.publish import checks, comments, uploads
 from auditor.api.publish.destination import Target, find_target
 from auditor.collectors import github
 from auditor.errors import NothingToUpload
+from auditor.model.notification import Destination
 from auditor.model.record import Record
 from auditor.model.report import Report
 from auditor.readers.http.errors import RequestError, TransportError
 from auditor.reports.common.baseline import mark_existing
 from auditor.reports.common.shared_causes import merge_causes
-
-Destination = Literal["github", "comment"]
 
 
 class PublicationOutcome(Record, frozen=True, kw_only=True):
@@ -73,4 +71,4 @@ def _explain_failure(destination: Destination, app: bool, target: Target, error:
     return PublicationOutcome(done=False, text=f"The {part} was not published on GitHub: {error}", hint=hint)
 
 
-__all__ = ["Destination", "find_target", "publish"]
+__all__ = ["find_target", "publish"]

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import msgspec
 
+from auditor.api.runtime import Runtime
 from auditor.api.store.default_place import default_place
-from auditor.cli import common
 from auditor.errors import StoreError, UsageError
 from auditor.evidence.chunks import hash_content
 from auditor.model.readings import Reading
@@ -26,33 +26,33 @@ from auditor.runs.store.contents import REGISTER
 from auditor.runs.store.objects import BUCKETS
 
 
-def copy_from(place: str, target: Store, owner: str) -> None:
+def copy_from(place: str, target: Store, owner: str, runtime: Runtime) -> None:
     """Copy the register of the store that `--copy-from` names. Raises UsageError and StoreError."""
-    if common.setting("offline") and place.startswith(BUCKETS):
+    if runtime.offline and place.startswith(BUCKETS):
         raise UsageError("A run store in a bucket cannot be read with --offline.", "Remove --offline.")
     source = Store(place)
     if not has_register(source):
         raise UsageError(f"--copy-from {place}: there is no register of changes", "Check the location.")
-    if not _copy(source, target, owner):
-        common.print_note(f"{target.objects.name} already contains all changes in {source.objects.name}.")
+    if not _copy(source, target, owner, runtime):
+        runtime.note(f"{target.objects.name} already contains all changes in {source.objects.name}.")
 
 
-def copy_default_register(root: Path, target: Store, owner: str) -> None:
-    """Copy what was read in the folder `root` while no store was configured. Errors are printed."""
-    if common.setting("replay"):
+def copy_default_register(root: Path, target: Store, owner: str, runtime: Runtime) -> None:
+    """Copy what was read in the folder `root` while no store was configured. Errors are warnings."""
+    if runtime.is_replay:
         return
     for place in dict.fromkeys(default_place(folder) for folder in (root, git_root(root) or root)):
         try:
             source = Store(place) if Path(place).is_dir() else None
             # with another name, the changes may belong to another configuration in the same folder
             if source is not None and (owner == ORGANIZATION or source.organization.lower() == owner.lower()):
-                _copy(source, target, owner)
+                _copy(source, target, owner, runtime)
         except StoreError as error:
-            common.print_error(f"The earlier register of changes was not copied: {error}", *filter(None, [error.hint]))
+            runtime.warn(f"The earlier register of changes was not copied: {error}", error.hint)
 
 
-def suggest_other_registers(root: Path, readings: Sequence[Reading]) -> None:
-    """Print the default stores that have earlier readings of the same repositories, such as that of another clone."""
+def suggest_other_registers(root: Path, readings: Sequence[Reading], runtime: Runtime) -> None:
+    """Report the default stores that have earlier readings of the same repositories, such as that of another clone."""
     started: dict[str, str] = {}
     for reading in readings:
         started[reading.repository] = min(started.get(reading.repository, reading.read_at), reading.read_at)
@@ -62,13 +62,13 @@ def suggest_other_registers(root: Path, readings: Sequence[Reading]) -> None:
         except StoreError:
             continue  # the store of another folder must not stop this command
         if dates := [other.read_at[:10] for other in others if other.read_at < started.get(other.repository, "")]:
-            common.print_note(
+            runtime.note(
                 f"Another store has changes that were read earlier, on {min(dates)}. To add them to this register, run "
                 f"`auditor changes --copy-from {shlex.quote(str(folder))}`."
             )
 
 
-def _copy(source: Store, target: Store, owner: str) -> bool:
+def _copy(source: Store, target: Store, owner: str, runtime: Runtime) -> bool:
     """Append the readings that `target` lacks, with their responses. Return whether there were any."""
     known = {_identify(reading) for reading in load_readings(target)}
     stored = zip(load_readings(source), load_records(source), strict=False)  # another command can add a record
@@ -78,9 +78,9 @@ def _copy(source: Store, target: Store, owner: str) -> bool:
     target.claim(owner)
     writer = ReadingWriter(target)
     for reading, record in missing:
-        writer.add(reading, _load_responses(source, record))
+        writer.add(reading, _load_responses(source, record, runtime))
     repositories = shorten_list(sorted({reading.repository for reading, _ in missing}), 4)
-    common.print_note(f"Copied the changes of {repositories} from {source.objects.name} to {target.objects.name}.")
+    runtime.note(f"Copied the changes of {repositories} from {source.objects.name} to {target.objects.name}.")
     return True
 
 
@@ -88,7 +88,7 @@ def _identify(reading: Reading) -> str:
     return hash_content(msgspec.json.encode(reading, order="sorted"))
 
 
-def _load_responses(store: Store, record: StoredReading) -> ResponseStore | None:
+def _load_responses(store: Store, record: StoredReading, runtime: Runtime) -> ResponseStore | None:
     """Return the API responses that prove a reading."""
     if not record.answers:
         return None
@@ -100,4 +100,4 @@ def _load_responses(store: Store, record: StoredReading) -> ResponseStore | None
         for group in store.contents(REGISTER, index.values())
         for response in read_responses(group, lambda names: store.contents(REGISTER, names))
     }
-    return msgspec.structs.replace(common.response_store(), used=used)
+    return msgspec.structs.replace(runtime.responses, used=used)

@@ -7,9 +7,9 @@ from pathlib import Path
 from msgspec import Struct
 
 from auditor import config
-from auditor.api.store import lookup as runs
+from auditor.api.runtime import Runtime, current_folder
+from auditor.api.store import lookup
 from auditor.api.store.default_place import default_place
-from auditor.cli import common
 from auditor.collect.defaults import assume_hosted, with_detected_sources
 from auditor.collect.repositories import repository_at
 from auditor.config import Configuration
@@ -32,21 +32,23 @@ class RegisterStore(Struct, frozen=True):
     """Whether the user has not chosen the location."""
 
 
-def load_configuration() -> Configuration:
+def load_configuration(runtime: Runtime) -> Configuration:
     """Return `auditor.yaml`. Without this file, return a configuration for the repositories in the current folder."""
-    folder = common.current_folder()
-    path = config.find(folder, common.setting("config"))
+    folder = current_folder()
+    path = runtime.find_config(folder)
     if path is not None:
         return with_detected_sources(config.load(path))[0]
-    return assume_hosted(git_root(folder) or folder, common.response_store())
+    return assume_hosted(git_root(folder) or folder, runtime.responses)
 
 
-def open_register_store(configuration: Configuration, option: str | None, *, may_create: bool) -> RegisterStore:
+def open_register_store(
+    configuration: Configuration, option: str | None, runtime: Runtime, *, may_create: bool
+) -> RegisterStore:
     """Open the store. `may_create`: whether a `--store` that does not exist is meant to be created. Raises UsageError
     and StoreError."""
-    settings = runs.configured_store(configuration, option)
+    settings = lookup.configured_store(configuration, option)
     place = settings.place if settings is not None else default_place(configuration.root)
-    if common.setting("offline") and place.startswith(BUCKETS):
+    if runtime.offline and place.startswith(BUCKETS):
         raise UsageError("A run store in a bucket cannot be read with --offline.", "Remove --offline.")
     store = Store(place)
     if option and not store.organization:

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
-from auditor.cli import common
+from auditor.api.runtime import Runtime
 from auditor.collect.register import ChangeSources
 from auditor.config import Configuration
 from auditor.errors import AuditorError
@@ -34,20 +34,25 @@ class Update:
     """Reads what the register lacks, and stores each reading at once."""
 
     def __init__(
-        self, store: Store, sources: ChangeSources, earlier: Sequence[Reading], renamed: dict[str, str]
+        self,
+        store: Store,
+        sources: ChangeSources,
+        earlier: Sequence[Reading],
+        renamed: dict[str, str],
+        runtime: Runtime,
     ) -> None:
         self.new: list[Reading] = []
         self.interruptions: list[Interruption] = []
         """Why the last attempt did not read everything."""
         self._store, self._sources, self._earlier, self._renamed = store, sources, earlier, renamed
-        self._as_of = common.as_of()
+        self._runtime, self._as_of = runtime, runtime.time()
         self._writer: ReadingWriter | None = None
 
     def run(self, organization: str, start: str, *, wait: bool) -> None:
         """Read from `start` on. Raises StoreError, and UsageError if a server rejects the credentials."""
-        is_live = not common.setting("replay")
+        is_live = not self._runtime.is_replay
         if is_live and abs(times.seconds_between(self._as_of, times.now())) > MAX_WAIT:
-            common.print_note(f"Because of --as-of, the register records today's responses as read at {self._as_of}.")
+            self._runtime.note(f"Because of --as-of, the register records today's responses as read at {self._as_of}.")
         useless = 0
         while True:
             months = sum(len(reading.spans) for reading in self.new)
@@ -56,15 +61,15 @@ class Update:
             limit = max(self.interruptions, key=lambda interruption: interruption.resumes_at, default=None)
             if limit is None or not limit.resumes_at or not wait or useless > MAX_USELESS_WAITS:
                 return
-            common.print_note(f"{self.describe(limit)} To stop, press Ctrl-C. What was read is stored.")
+            self._runtime.note(f"{self.describe(limit)} To stop, press Ctrl-C. What was read is stored.")
             time.sleep(min(max(times.seconds_between(times.now(), limit.resumes_at) + 1, MIN_WAIT), MAX_WAIT))
 
     def _read(self, organization: str, start: str) -> None:
         wanted = planning.plan(self._earlier, self.new, self._renamed, start, self._as_of)
-        answers = replace(common.response_store(), used={})
+        answers = replace(self._runtime.responses, used={})
         self.interruptions = []
-        with common.Progress() as progress:
-            for item in self._sources.read(wanted, self._as_of, answers, lambda step: progress(f"Reading {step}")):
+        with self._runtime.steps("Reading") as progress:
+            for item in self._sources.read(wanted, self._as_of, answers, progress):
                 if isinstance(item, Interruption):
                     self.interruptions.append(item)
                     continue
@@ -96,24 +101,24 @@ def _take_used(answers: ResponseStore) -> ResponseStore:
     return replace(answers, used={request: used.pop(request) for request in list(used)})
 
 
-def update_after_audit(store: Store, configuration: Configuration) -> None:
+def update_after_audit(store: Store, configuration: Configuration, runtime: Runtime) -> None:
     """Add the new changes to the register, if there is one or `changes` is configured. Errors and contradictions are
-    printed, and do not change the exit code of the audit."""
+    warnings, and do not change the exit code of the audit."""
     try:
-        if not common.setting("offline") and (configuration.changes is not None or has_register(store)):
-            _update(store, configuration)
+        if not runtime.offline and (configuration.changes is not None or has_register(store)):
+            _update(store, configuration, runtime)
     except AuditorError as error:
-        common.print_error(f"The register of changes was not updated: {error}", *filter(None, [error.hint]))
+        runtime.warn(f"The register of changes was not updated: {error}", error.hint)
 
 
-def _update(store: Store, configuration: Configuration) -> None:
+def _update(store: Store, configuration: Configuration, runtime: Runtime) -> None:
     sources = ChangeSources(configuration)
     if not sources.tasks:
-        common.print_note("The register of changes was not updated, because `sources.github` is not configured.")
+        runtime.note("The register of changes was not updated, because `sources.github` is not configured.")
         return
     settings, earlier = register_settings(configuration), load_readings(store)
-    update = Update(store, sources, earlier, settings.renamed)
-    start = planning.start_of_update(earlier, settings.renamed, common.as_of())
+    update = Update(store, sources, earlier, settings.renamed, runtime)
+    start = planning.start_of_update(earlier, settings.renamed, runtime.time())
     update.run(store.organization, start, wait=False)
     tickets, people = Tickets(settings, [*earlier, *update.new]), People(settings)
     before, after = (
@@ -130,13 +135,13 @@ def _update(store: Store, configuration: Configuration) -> None:
     ]
     for messages in (problems, contradictions):
         for message in messages[:MAX_LISTED]:
-            common.print_error(message)
+            runtime.warn(message)
         if len(messages) > MAX_LISTED:
-            common.print_error(f"{len(messages) - MAX_LISTED:,} more. To list them, run `auditor changes`.")
+            runtime.warn(f"{len(messages) - MAX_LISTED:,} more. To list them, run `auditor changes`.")
     old, total = (
         sum(len(branch.changes) for repository in side for branch in repository.branches.values())
         for side in (before, after)
     )
     if update.new:
         hint = "" if earlier else " To add earlier changes, run `auditor changes --since 365d`."
-        common.print_note(f"Added {plural(max(total - old, 0), 'change')} to the register.{hint}")
+        runtime.note(f"Added {plural(max(total - old, 0), 'change')} to the register.{hint}")

@@ -1,1 +1,52 @@
-"""The run store of an audit: where it is, and how a run is added to it."""
+"""The run store of an audit. Its code is imported only if there is a store."""
+
+from __future__ import annotations
+
+from auditor.api.alerts import Alerts
+from auditor.api.projects import Project
+from auditor.api.runtime import Runtime
+from auditor.api.store.default_place import note_default_register
+from auditor.evidence.reuse import RunCache
+from auditor.model.evidence import Evidence
+from auditor.model.report import Report
+
+
+class History:
+    """The steps of an audit that use the run store, in their order. This base class is for audits without a store."""
+
+    cache: RunCache | None = None
+    """The work of earlier runs, to reuse."""
+
+    def __init__(self, project: Project, runtime: Runtime, *, is_expected: bool = False) -> None:
+        """`is_expected`: whether the user may expect this audit to update a register of changes."""
+        self._project, self._runtime, self._is_expected = project, runtime, is_expected
+
+    def with_previous_run(self) -> Project:
+        """Return the project with the time of the previous run."""
+        return self._project
+
+    def prepare(self, evidence: Evidence) -> None:
+        """Start the work that can run during the evaluation."""
+
+    def add(self, report: Report, evidence: Evidence, *, with_register: bool) -> Report:
+        """Save this run, and return the report with the earlier runs."""
+        return report
+
+    def announce(self) -> None:
+        """Send the notifications, and report where the run was saved."""
+
+    def finish(self) -> None:
+        """Update the register of changes. Raises StoreError if the run was not saved."""
+        if self._is_expected:
+            note_default_register(self._project.configuration.root, self._runtime)
+
+
+def open_history(project: Project, runtime: Runtime, alerts: Alerts, *, place: str, save: bool, reuse: bool) -> History:
+    """Open the store in `place`, or the one in auditor.yaml. Raises StoreError and UsageError."""
+    if not place and project.configuration.store is None:
+        return History(project, runtime, is_expected=save and not runtime.demo)
+    from auditor.api.store.history import StoredHistory
+    from auditor.api.store.runs import open_for_run
+
+    runs = alerts.runs = open_for_run(project.configuration, runtime, place, save=save)
+    return History(project, runtime) if runs is None else StoredHistory(project, runs, alerts, reuse=reuse)

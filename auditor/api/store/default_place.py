@@ -6,7 +6,7 @@ import hashlib
 import os
 from pathlib import Path
 
-from auditor.cli import common
+from auditor.api.runtime import Runtime
 from auditor.readers.text.files import git_root
 
 
@@ -18,10 +18,10 @@ def default_place(root: Path) -> str:
     return str(data / "auditor" / "stores" / f"{root.name}-{hashlib.sha256(os.fsencode(root)).hexdigest()[:8]}")
 
 
-def note_default_register(root: Path) -> None:
-    """After an audit without a store, print that the register of this folder was not updated, if there is one."""
+def note_default_register(root: Path, runtime: Runtime) -> None:
+    """After an audit without a store, report that the register of this folder was not updated, if there is one."""
     if any(Path(default_place(folder)).is_dir() for folder in (root, git_root(root) or root)):
-        common.print_note(
+        runtime.note(
             "The register of changes was not updated, because no run store is configured. Run `auditor changes`, or "
             "add `store: {place: PLACE}` to auditor.yaml."
         )

@@ -11,9 +11,9 @@ from pathlib import Path
 
 from msgspec import Struct
 
-from auditor.api.store import lookup as runs
+from auditor.api.runtime import Runtime
+from auditor.api.store import lookup
 from auditor.api.store.raw_settings import read_store_place
-from auditor.cli import common
 from auditor.config import Configuration
 from auditor.errors import StoreError
 from auditor.readers.git.blame import Blame
@@ -44,18 +44,18 @@ class FirstRun(Struct, frozen=True):
         volume = "" if self.location.startswith(BUCKETS) else ", and that the volume is mounted"
         return f"If you expected earlier runs, check `--store` and `store.place` in auditor.yaml{volume}."
 
-    def print(self) -> None:
-        """Print the location. With a schedule or another store, -q does not hide it."""
+    def report(self, runtime: Runtime) -> None:
+        """Report the location. With a schedule or another store, this is a warning."""
         if self.other or self.is_scheduled:
-            common.print_error(f"{self.text}.", self.hint)
+            runtime.warn(f"{self.text}.", self.hint)
         else:
-            common.print_note(f"{self.text}. {self.hint}")
+            runtime.note(f"{self.text}. {self.hint}")
 
 
 def describe_first_run(store: Store, configuration: Configuration) -> FirstRun:
     """Return the location of a store without runs, and the store that may have been meant."""
     location = absolute_location(store.objects.name)
-    configured = runs.configured_store(configuration, None)
+    configured = lookup.configured_store(configuration, None)
     places = chain([configured.place] if configured else [], _former_places(configuration))
     other = next((absolute_location(place) for place in places if _is_other_store(place, location)), "")
     other = other or find_similar_store(location, configuration.root, store.organization)

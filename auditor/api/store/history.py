@@ -1,230 +1,59 @@
-"""`auditor audit` with a run store: compares this run with the previous one and saves it."""
+"""The steps of an audit with a run store."""
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Callable, Mapping
-from contextlib import suppress
 from functools import partial
-from pathlib import Path
 
-import msgspec
-from msgspec import Struct
+from msgspec.structs import replace
 
-from auditor import evidence as documents
-from auditor.api.store import lookup as runs
-from auditor.cli import common
-from auditor.cli.stamping import add_timestamp
-from auditor.config import Configuration
-from auditor.errors import EvidenceError, StoreError, UsageError
-from auditor.model.comparison import Comparison
-from auditor.model.configuration import StoreSettings
+from auditor.api.alerts import Alerts
+from auditor.api.projects import Project
+from auditor.api.register.copies import copy_default_register
+from auditor.api.register.updates import update_after_audit
+from auditor.api.store import History
+from auditor.api.store.runs import Runs, describe_saved
+from auditor.errors import StoreError
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.model.run import Run
-from auditor.policy.library import Library, aliases
-from auditor.readers.http.response_store import ResponseStore
-from auditor.readers.text.durations import parse_duration
-from auditor.readers.text.times import now, seconds_between
 from auditor.reports import json
-from auditor.runs.provenance import MAX_DELAY, describe_delay, find_timing
-from auditor.runs.store import NewRun, Store
-from auditor.runs.store import configuration as configured
-from auditor.runs.store.divided import Divided
-from auditor.runs.store.objects import BUCKETS
-from auditor.runs.store.previous_run import find_previous_run
-from auditor.runs.store.pruning import prune
-from auditor.workers import Workers
+from auditor.runs.store.cache import StoreCache
 
 
-class Runs(Struct, frozen=True):
-    """The run store of this run."""
+class StoredHistory(History):
+    """Compares a run with the previous one and saves it. An error of the store does not hide the findings."""
 
-    store: Store
-    settings: StoreSettings
-    last: Run | None
-    """Previous run. None for the first run."""
-    configuration: Mapping[str, str] = {}
-    """Path -> text of auditor.yaml and the files that it refers to."""
-    root: Path | None = None
-    """Folder of auditor.yaml."""
-    divided: list[Divided] = []
-    """Parts of the evidence and the report of this run. The comparison creates them, and `save` uses them again."""
+    def __init__(self, project: Project, runs: Runs, alerts: Alerts, *, reuse: bool) -> None:
+        super().__init__(project, runs.runtime)
+        self._runs, self._alerts = runs, alerts
+        self._saved: Run | None = None
+        self._error: StoreError | None = None
+        copy_default_register(project.configuration.root, runs.store, runs.store.organization, runs.runtime)
+        self.cache = StoreCache(runs.store) if reuse else None
 
-    def with_previous_schedule(self, configuration: Configuration) -> Configuration:
-        """Return the configuration with the previous run, if auditor.yaml contains a schedule."""
-        interval = parse_duration(self.settings.every)
-        if not interval:
-            return configuration
-        last, as_of = self.last, common.as_of()
-        if last is not None and _is_backdated(last, interval) and not _is_late(as_of, now(), interval):
-            # A run that was added afterwards does not replace the scheduled one.
-            timely = (run for run in reversed(self.store.runs()) if not _is_backdated(run, interval))
-            last = next(timely, None)
-            as_of = last.as_of if last is not None else as_of
-        return msgspec.structs.replace(configuration, before=find_previous_run(self.store, last, interval, as_of))
+    def with_previous_run(self) -> Project:
+        return replace(self._project, configuration=self._runs.with_previous_schedule(self._project.configuration))
 
-    def prepare_comparison(self, evidence: Evidence, workers: Workers) -> None:
-        """Let another process divide the evidence while this one evaluates it."""
-        if self.last is not None:
-            with suppress(StoreError):  # `with_earlier_runs` reports it
-                self.divided[:] = [self.store.start_dividing(self.last, evidence, workers)]
+    def prepare(self, evidence: Evidence) -> None:
+        self._runs.prepare_comparison(evidence)
 
-    def with_earlier_runs(self, report: Report, evidence: Evidence, library: Library) -> Report:
-        """Return the report with the differences from the previous run, and the daily status of each control. If
-        earlier runs cannot be read, print an error and return the report without them."""
-        if self.last is None:
-            return report
-        from auditor.runs.history import Names, past
-
-        names = Names(self.settings.renamed, lambda: aliases(library.controls))
+    def add(self, report: Report, evidence: Evidence, *, with_register: bool) -> Report:
+        runs, library, configuration = self._runs, self._project.library, self._project.configuration
+        report_hash = self._runtime.workers.start(partial(json.sha256, report), len(report.containers))
+        report = runs.with_earlier_runs(report, evidence, library)
         try:
-            comparison = self._compare_with(self.last, report, evidence, library)
-            tree = next(divided.parts.tree for divided in self.divided if divided.document is report)
-            report = msgspec.structs.replace(report, comparison=comparison)
-            days = past(self.store, self.store.runs(), report, parse_duration(self.settings.every), names, tree)
-        except (EvidenceError, StoreError) as error:
-            common.print_error(f"The report does not include earlier runs: {error}", *filter(None, [error.hint]))
-            return report
-        return msgspec.structs.replace(report, history=days)
-
-    def with_register(self, report: Report, configuration: Configuration) -> Report:
-        """Return the report with the months of the register of changes, if the store has one. If it cannot be read,
-        print an error and return the report without it."""
-        from auditor.runs.history import register
-        from auditor.runs.register import register_settings
-
-        try:
-            return register.add_to_report(report, self.store, register_settings(configuration))
+            self._saved = runs.save(report, evidence, library, self._runtime.responses, report_hash)
         except StoreError as error:
-            common.print_error(
-                f"The report does not include the register of changes: {error}", *filter(None, [error.hint])
-            )
-            return report
+            self._error = StoreError(f"This run was not saved: {error}", error.hint)
+        self._alerts.prepare(report, evidence, self._saved, configuration)
+        return runs.with_register(report, configuration) if with_register else report
 
-    def _compare_with(self, previous: Run, report: Report, evidence: Evidence, library: Library) -> Comparison:
-        """Return the comparison with the previous run."""
-        from auditor.compare import Changes, Sides, compare
-        from auditor.policy.former_subjects import current_ids
+    def announce(self) -> None:
+        self._alerts.report()
+        if self._saved is not None:
+            self._runtime.note(describe_saved(self._saved, self._runs.store))
 
-        old_evidence, old, self.divided[:] = self.store.documents_before(previous, evidence, report, self.divided)
-        renamed = {**self.settings.renamed, **current_ids(evidence)}
-        changes, policies = Changes(old_evidence, evidence, renamed), (self.store.policies(previous), library.modules)
-        name = f"run {previous.number}"
-        sides = Sides(old, report, name, renamed, changes, policies=policies, root=self.root, current=True)
-        return msgspec.structs.replace(compare(sides), whole=True, decides=False)
-
-    def try_save(
-        self, report: Report, evidence: Evidence, library: Library, report_hash: Callable[[], str] | None = None
-    ) -> Run | StoreError:
-        """Save this run. Returns the error if this fails, so that the findings are still reported."""
-        try:
-            return self.save(report, evidence, library, common.response_store(), report_hash)
-        except StoreError as error:
-            return StoreError(f"This run was not saved: {error}", error.hint)
-
-    def save(
-        self,
-        report: Report,
-        evidence: Evidence,
-        library: Library,
-        answers: ResponseStore | None = None,
-        report_hash: Callable[[], str] | None = None,
-    ) -> Run:
-        """Save this run and prune old ones. The comparison with the previous run is not saved, because it can be
-        calculated from the runs. `report_hash`: the result of `start_hashing`."""
-        differences = report.comparison.differences if report.comparison is not None else []
-        alone = msgspec.structs.replace(report, comparison=None, history=None)
-        run = self.store.add(
-            NewRun(
-                evidence=evidence,
-                report=alone,
-                evidence_sha256=documents.file_sha256(evidence, report.evidence_sha256),
-                report_sha256=report_hash() if report_hash is not None else json.sha256(alone),
-                divided=self.divided,
-                policies=library.modules,
-                configuration=self.configuration,
-                causes=report.comparison.causes if report.comparison is not None else (),
-                root=self.root,
-                answers=answers,
-                every=parse_duration(self.settings.every),
-                lost=self._count_lost_results(report),
-                changes=dict(sorted(Counter(difference.change for difference in differences).items())),
-            )
-        )
-        add_timestamp(self.store, run, self.settings.timestamp_url)
-        try:
-            gone = prune(self.store, parse_duration(self.settings.keep))
-            if gone:
-                from auditor.runs.outbox import Outbox
-
-                Outbox(self.store).prune(max(old.number for old in self.store.runs() if old.month <= gone[-1].month))
-        except StoreError as error:
-            common.print_error(
-                f"This run was saved, but older runs were not pruned: {error}", *filter(None, [error.hint])
-            )
-        else:
-            if gone:
-                common.print_note(f"Deleted the evidence and reports of runs up to {gone[-1].month}.")
-        return run
-
-    def _count_lost_results(self, report: Report) -> int:
-        """Return the number of results of the previous run that are unknown or missing in this run."""
-        from auditor.compare.removed_results import LOSSES, count_losses
-
-        differences = report.comparison.differences if report.comparison is not None else []
-        if self.last is None or not any(difference.change in LOSSES for difference in differences):
-            return 0
-        return count_losses(differences, self.store.report(self.last, report), report, self.settings.renamed)
-
-
-def start_hashing(report: Report, workers: Workers) -> Callable[[], str]:
-    """Let another process hash a report without earlier runs. Return a function that waits for the hash."""
-    return workers.start(partial(json.sha256, report), len(report.containers))
-
-
-def _is_backdated(run: Run, interval: int) -> bool:
-    return _is_late(run.as_of, run.written_at, interval)
-
-
-def _is_late(as_of: str, written_at: str, interval: int) -> bool:
-    """Return whether a run is written too long after its date to be the scheduled run of that date."""
-    try:
-        return seconds_between(as_of, written_at) > min(MAX_DELAY, interval)
-    except ValueError:
-        return False  # `find_previous_run` reports it
-
-
-def describe_saved(run: Run, store: Store) -> str:
-    """Return the note for a saved run, with a warning if it was not written at its date."""
-    note = f"Saved as run {run.number} in {store.objects.name}."
-    if (timing := find_timing(run)) in {"late", "early"}:
-        note += f" It was written {describe_delay(run.as_of, run.written_at)}, so it is marked as {timing}."
-        note += " To evaluate another date without saving a run, add --no-store."
-    return note
-
-
-def open_for_run(configuration: Configuration, place: str | None, without: bool) -> Runs | None:
-    """Open the run store of this run. Returns None if the run is not saved. Raises StoreError and UsageError."""
-    if without and place:
-        raise UsageError("--store and --no-store cannot be combined.", "Remove one of the options.")
-    settings = runs.configured_store(configuration, place)
-    if without or settings is None:
-        return None
-    if configuration.resolved.only:
-        common.print_note("This run is not saved, because it evaluates only some controls (--control).")
-        return None
-    if common.setting("offline") and settings.place.startswith(BUCKETS):
-        common.print_note(f"This run is not saved in {settings.place}, because of --offline.")
-        return None
-    try:
-        store = Store(settings.place)
-        store.claim(configuration.scope.organization)
-        latest = store.latest_run()
-    except StoreError as error:
-        without_it = "" if place else "To run the audit without the run store, add --no-store"
-        hints = [hint.removesuffix(".") + "." for hint in (error.hint, without_it) if hint]
-        raise StoreError(str(error), " ".join(hints)) from None
-    if latest is not None and (wrong := runs.clock_problem(latest, now())):
-        common.print_error(f"{store.objects.name}: {wrong}")
-    return Runs(store, settings, latest, configured.configuration_files(configuration), configuration.root)
+    def finish(self) -> None:
+        if self._error is not None:
+            raise self._error
+        update_after_audit(self._runs.store, self._project.configuration, self._runtime)

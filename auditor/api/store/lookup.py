@@ -4,16 +4,16 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Callable
 from datetime import date
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor import config
-from auditor.cli import common
+from auditor.api.documents import read_evidence, read_report
+from auditor.api.runtime import Runtime
 from auditor.errors import UsageError
 from auditor.model.configuration import ManagementResponse, StoreSettings
 from auditor.model.evidence import Evidence
@@ -36,13 +36,6 @@ MOST_CLOCK_SKEW = 300
 _NAME = re.compile(r"[0-9]{1,8}|latest|previous|[0-9]{4}-[0-9]{2}-[0-9]{2}")
 
 
-def option(command: Callable[..., Any]) -> Callable[..., Any]:
-    """Add `--store`."""
-    return common.option(
-        "--store", metavar="PLACE", help="Folder or bucket of the run store (default: `store` in auditor.yaml)."
-    )(command)
-
-
 def configured_store(configuration: config.Configuration | None, store_option: str | None) -> StoreSettings | None:
     """Return the settings of the run store from auditor.yaml, with the location from `--store` if it is given. A folder
     in auditor.yaml becomes relative to the current one. Returns None if no store is configured."""
@@ -55,9 +48,9 @@ def configured_store(configuration: config.Configuration | None, store_option: s
     return replace(configured, place=place if SCHEME.match(place) else os.path.relpath(configuration.root / place))
 
 
-def settings(store_option: str | None) -> StoreSettings:
+def settings(store_option: str | None, runtime: Runtime) -> StoreSettings:
     """Return the settings of the run store. Raises UsageError if none is configured."""
-    path = config.find(common.current_folder(), common.setting("config"))
+    path = runtime.find_config()
     store_settings = configured_store(config.load(path) if path is not None else None, store_option)
     if store_settings is None:
         raise UsageError(
@@ -66,40 +59,40 @@ def settings(store_option: str | None) -> StoreSettings:
     return store_settings
 
 
-def register_settings() -> RegisterSettings:
+def register_settings(runtime: Runtime) -> RegisterSettings:
     """Return the settings of the register of changes from auditor.yaml, or the defaults if there is none."""
     from auditor.runs import register
 
-    path = config.find(common.current_folder(), common.setting("config"))
+    path = runtime.find_config()
     return register.register_settings(config.load(path) if path is not None else None)
 
 
-def declared_responses(organization: str) -> tuple[Path | None, list[ManagementResponse]]:
+def declared_responses(organization: str, runtime: Runtime) -> tuple[Path | None, list[ManagementResponse]]:
     """Return the path of auditor.yaml and management's responses in it, unless it belongs to another organization.
     Raises ConfigurationError."""
-    path = config.find(common.current_folder(), common.setting("config"))
+    path = runtime.find_config()
     if path is None:
         return None, []
     configuration = config.load(path, alone=True)
     if configuration.responses and configuration.scope.organization not in {organization, ORGANIZATION}:
-        common.print_note(f"{path}: the responses are not exported, because the runs belong to {organization}.")
+        runtime.note(f"{path}: the responses are not exported, because the runs belong to {organization}.")
         return path, []
     return path, configuration.responses
 
 
-def names(store_settings: StoreSettings) -> Names:
+def names(store_settings: StoreSettings, runtime: Runtime) -> Names:
     """Return the former names in the run store: of repositories and other resources from auditor.yaml, and of controls
     from the policies."""
-    from auditor.api.projects import prepare_library
+    from auditor.api.projects import load_policies, policy_folders
     from auditor.policy.library import aliases
     from auditor.runs.history import Names
 
-    return Names(store_settings.renamed, lambda: aliases(prepare_library().controls))
+    return Names(store_settings.renamed, lambda: aliases(load_policies(policy_folders(runtime)).controls))
 
 
-def open_store(store_option: str | None) -> Store:
+def open_store(store_option: str | None, runtime: Runtime) -> Store:
     """Open the run store. Raises UsageError if it is missing, and StoreError."""
-    place = settings(store_option).place
+    place = settings(store_option, runtime).place
     store = Store(place)
     if not store.organization:
         raise UsageError(
@@ -125,13 +118,25 @@ class StoredRun(Struct, frozen=True):
         return self.store.evidence(self.run)
 
 
-def find_run(path: Path, store_option: str | None) -> StoredRun | None:
+def find_run(path: Path, store_option: str | None, runtime: Runtime) -> StoredRun | None:
     """Return the run that an argument refers to. Returns None if a file with this name exists, or if it cannot be the
     name of a run. Raises UsageError and StoreError."""
     if path.exists() or not is_run_name(str(path)):
         return None
-    store = open_store(store_option)
+    store = open_store(store_option, runtime)
     return StoredRun(store, select_run(store, str(path)))
+
+
+def find_report(path: Path, store_option: str | None, runtime: Runtime) -> Report:
+    """Return the report of a run, or read it from a file. Raises EvidenceError, UsageError and StoreError."""
+    stored = find_run(path, store_option, runtime)
+    return stored.report if stored else read_report(path)
+
+
+def find_evidence(path: Path, store_option: str | None, runtime: Runtime) -> Evidence:
+    """Return the evidence of a run, or read it from a file. Raises EvidenceError, UsageError and StoreError."""
+    stored = find_run(path, store_option, runtime)
+    return stored.evidence if stored else read_evidence(path)
 
 
 def is_run_name(text: str) -> bool:

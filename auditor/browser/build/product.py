@@ -12,7 +12,13 @@ from auditor.policy import library, metadata_cache
 from auditor.version import COMMIT_FILE, find_commit
 
 _FOLDERS = ("auditor", "policies")
-_UNUSED = ("auditor/browser/build/", "auditor/browser/page/", "auditor/browser/regorus/", "auditor/cli/")
+_UNUSED = (
+    "auditor/api/",
+    "auditor/browser/build/",
+    "auditor/browser/page/",
+    "auditor/browser/regorus/",
+    "auditor/cli/",
+)
 _UNUSED_ENDINGS = ("_test.rego", ".md", ".schema.json")
 
 

@@ -17,6 +17,7 @@ from markupsafe import Markup
 from auditor.model.report import Report
 from auditor.readers.text.images import shorten_digests
 from auditor.reports.common import changes, imported, no_production, services, shared, view
+from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.register import months
 from auditor.reports.common.register.wording import ORIGIN_MEANINGS
 from auditor.reports.common.words import (
@@ -38,6 +39,7 @@ from auditor.reports.html import comparison, history_chart, matrix, pages, repea
 from auditor.reports.html.lazy_rows import LazyLists
 
 suffix = ".html"
+presentation = Presentation("shortened", previous_run=True)
 BATCH = 100
 """Number of template parts that are written at a time."""
 SERVICE_ROWS = 10

@@ -17,10 +17,12 @@ from auditor.errors import EvidenceError
 from auditor.evidence.chunks import hash_pieces
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import REPORT_VERSION, Report
+from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.words import COMMAND
 from auditor.reports.json import sharing as json_sharing
 
 suffix = ".json"
+presentation = Presentation("original", previous_run=True)
 
 OPTIONAL = frozenset({"comparison", "history", "imported", "known", "no_production", "services", "shown_step", "world"})
 """Fields that are left out if they are empty."""

@@ -14,6 +14,7 @@ from textwrap import indent
 from auditor.model.control import Status
 from auditor.model.report import Report, Result
 from auditor.reports.common import changes, first_steps, no_production, repeated, view
+from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.shared import (
     describe_waiver,
     fixes,
@@ -48,6 +49,7 @@ from auditor.reports.markdown.page import (
 from auditor.reports.markdown.text import code, link, table, text
 
 suffix = ".md"
+presentation = Presentation("shortened", previous_run=True)
 
 _MOST_FINDINGS = 10
 """Maximum number of findings of one resource."""

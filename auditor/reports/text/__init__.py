@@ -9,10 +9,12 @@ from rich.console import Console
 
 from auditor.model.report import Report, Result
 from auditor.reports.common import changes
+from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.services import Row
 from auditor.reports.text import differences, finding, full, lines, services, summary
 
 suffix = ".txt"
+presentation = Presentation("shortened", previous_run=True)
 
 WIDTH = 100
 """Width of the report in a file."""

@@ -19,6 +19,7 @@ from unicodedata import east_asian_width
 from auditor.model.record import Record
 from auditor.model.report import Report, Result
 from auditor.reports.common import no_production, view
+from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.shared import (
     FAILED,
     control_headline,
@@ -36,6 +37,7 @@ from auditor.reports.common.words import ASPECT_NAMES, KNOWN, STATUS_NAMES, esca
 from auditor.reports.xlsx import rows as xlsx_rows
 
 suffix = ".xlsx"
+presentation = Presentation("merged")
 
 LONGEST = 32_000
 """Maximum number of UTF-16 code units in a cell. Excel allows 32,767."""

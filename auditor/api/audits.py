@@ -1,0 +1,61 @@
+"""A complete audit: collect, evaluate, save the run, and send its results."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+from msgspec.structs import replace
+
+from auditor.api import publication
+from auditor.api.alerts import Alerts
+from auditor.api.collection import collect_project
+from auditor.api.documents import read_imports
+from auditor.api.evaluation import run_policies
+from auditor.api.projects import load_project
+from auditor.api.runtime import Runtime, current_folder
+from auditor.api.store import open_history
+from auditor.model.notification import Destination
+from auditor.model.report import Report
+
+
+def audit(
+    folder: str | Path | None = None,
+    runtime: Runtime | None = None,
+    *,
+    store: str | Path | None = None,
+    save: bool = True,
+    reuse: bool = True,
+    probe: bool = False,
+    imports: Sequence[str | Path] = (),
+    publish: Sequence[Destination] = (),
+    exit_zero: bool = False,
+    with_register: bool = True,
+    on_report: Callable[[Report], None] = lambda _: None,
+) -> Report:
+    """Evaluate a folder (default: the current one) and return the report, like `auditor audit`.
+
+    `store`: folder or bucket of the run store (default: `store` in auditor.yaml). `save`: whether to use the store.
+    `reuse`: whether to reuse the work of earlier runs. `probe`: test whether clusters reject unsigned images.
+    `imports`: SARIF files of other tools. `publish`: destinations on GitHub; with `exit_zero`, findings do not fail
+    the check run. `with_register`: whether to add the months of the register of changes, which only HTML and JSON show.
+
+    `on_report` receives the report before anything is sent, and also if the run cannot be saved. Raises AuditorError.
+    """
+    with runtime or Runtime() as run, Alerts(folder, run, store=store, save=save) as alerts:
+        publication.check(publish, run)
+        imported = read_imports(imports, current_folder() if folder is None else Path(folder).absolute())
+        project = load_project(folder, run)
+        history = open_history(project, run, alerts, place=str(store or ""), save=save, reuse=reuse)
+        project = history.with_previous_run()
+        files_cache = None if run.record else history.cache  # a recording must contain all archives
+        evidence = collect_project(project, run, probe=probe, cache=files_cache)
+        history.prepare(evidence)
+        report = run_policies(evidence, project.library, run, cache=history.cache)
+        report = history.add(report, evidence, with_register=with_register)
+        report = replace(report, imported=imported)  # the saved run contains only the results of the audit
+        on_report(report)
+        history.announce()
+        publication.publish(report, publish, 0 if exit_zero else report.exit_code, run)
+        history.finish()
+        return report

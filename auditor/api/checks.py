@@ -1,0 +1,126 @@
+"""Find the regressions of a change in a Git repository."""
+
+from __future__ import annotations
+
+import os
+import tempfile
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+from msgspec.structs import replace
+
+from auditor import collect as collecting
+from auditor import evidence as documents
+from auditor.api import publication
+from auditor.api.documents import naming, read_document, refuse_other
+from auditor.api.evaluation import run_policies
+from auditor.api.projects import folder_to_audit, load_policies, override
+from auditor.api.runtime import Runtime
+from auditor.collect.baseline_evidence import BaselineEvidence
+from auditor.collect.cache import CollectorCache
+from auditor.compare import check as checking
+from auditor.config import Configuration
+from auditor.errors import UsageError
+from auditor.model.evidence import Assumed, Evidence
+from auditor.model.notification import Destination
+from auditor.model.report import Report
+from auditor.policy.evaluation import LoadedPolicies
+from auditor.policy.library import Library
+from auditor.readers.git.commits import Commits
+from auditor.readers.text import memo
+from auditor.readers.text.files import Unreadable, git_root
+
+
+def check(
+    folder: str | Path | None = None,
+    runtime: Runtime | None = None,
+    *,
+    base: str = "",
+    head: str = "",
+    evidence: str | Path | None = None,
+    max_age: int = 7,
+    everything: bool = False,
+    publish: Sequence[Destination] = (),
+    exit_zero: bool = False,
+    on_report: Callable[[Report], None] = lambda _: None,
+) -> Report:
+    """Compare a folder (default: the current one) with its merge base, like `auditor check`.
+
+    `base`: target branch. `head`: commit to evaluate (default: current files). `evidence`: evidence file to use
+    instead of servers, at most `max_age` days old. `everything`: formats also show results that did not change.
+    `publish`, `exit_zero` and `on_report` are those of `audit`.
+
+    The differences and the exit code are in `Report.comparison`. Raises AuditorError.
+    """
+    with runtime or Runtime() as run:
+        if run.config or run.demo:
+            raise UsageError("A check uses the auditor.yaml of the merge base.", "Remove `config` and `demo`.")
+        publication.check(publish, run)
+        report = _compare(folder_to_audit(folder).resolve(), run, base, head, evidence, max_age)
+        assert report.comparison is not None
+        comparison = replace(report.comparison, whole=everything)
+        report = replace(report, comparison=comparison)
+        on_report(report)
+        publication.publish(report, publish, 0 if exit_zero else comparison.exit_code, run)
+        return report
+
+
+def _compare(folder: Path, runtime: Runtime, base: str, head: str, evidence: str | Path | None, max_age: int) -> Report:
+    top, as_of = _find_repository(folder), runtime.time()
+    with tempfile.TemporaryDirectory(prefix="auditor-") as workspace, LoadedPolicies() as loaded, memo.share_caches():
+        try:
+            commits = Commits(top)
+            change = checking.find(commits, base, head)
+            earlier = None if evidence is None else _read_earlier_evidence(Path(evidence), as_of, max_age)
+            evaluator = _create_evaluator(runtime, as_of, earlier, loaded)
+            return checking.check(commits, change, folder.relative_to(top), Path(workspace).resolve(), evaluator)
+        except Unreadable as error:
+            message = f"{os.path.relpath(top)}: cannot read the Git history: {error.reason}"
+            raise UsageError(message, error.hint) from None
+
+
+def _find_repository(folder: Path) -> Path:
+    """Return the root of the clone that contains a folder. Raises UsageError."""
+    if (top := git_root(folder)) is not None:
+        return top
+    if (folder / "objects").is_dir() and (folder / "HEAD").is_file():
+        raise UsageError(f"{folder}: a bare repository has no files to check", "Run the command in a clone of it.")
+    raise UsageError(f"{folder}: not a Git repository", "Run the command in a clone of your repository.")
+
+
+def _read_earlier_evidence(path: Path, as_of: str, max_age: int) -> BaselineEvidence:
+    """Return the evidence that replaces the servers. Raises EvidenceError."""
+    hint = "Create it with `auditor collect -o FILE` and this version of `auditor`."
+    with naming(path, hint):
+        data = read_document(path)
+        refuse_other(data, "report", hint)
+        return BaselineEvidence(path.name, documents.decode(data), as_of, max_age)
+
+
+def _create_evaluator(
+    runtime: Runtime, as_of: str, earlier: BaselineEvidence | None, loaded: LoadedPolicies
+) -> checking.Evaluator:
+    """Return the functions that load policies, collect evidence and evaluate it for each side of the change."""
+    collector_cache = CollectorCache()
+
+    def collect(configuration: Configuration, library: Library, assumed: list[Assumed]) -> Evidence:
+        with runtime.steps("Reading") as progress:
+            return collecting.collect(
+                configuration,
+                library,
+                as_of=as_of,
+                assumed=assumed,
+                answers=runtime.responses,
+                collector_cache=collector_cache,
+                progress=progress,
+                earlier_evidence=earlier,
+                workers=runtime.workers,
+            )
+
+    return checking.Evaluator(
+        lambda configuration: load_policies(configuration.policies),
+        lambda configuration, library: override(configuration, library, runtime),
+        collect,
+        lambda evidence, library: run_policies(evidence, library, runtime, loaded=loaded),
+        collector_cache,
+    )

@@ -1,0 +1,87 @@
+"""Collect the evidence of a project."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Sequence
+from pathlib import Path
+
+from auditor import collect as collecting
+from auditor.api.projects import Project, load_project
+from auditor.api.runtime import Runtime
+from auditor.collect.defaults import without_servers
+from auditor.collect.runner import create_tasks
+from auditor.config import Configuration
+from auditor.errors import UsageError
+from auditor.evidence.reuse import RunCache
+from auditor.model.evidence import Assumed, Evidence
+
+
+def collect(
+    folder: str | Path | None = None,
+    runtime: Runtime | None = None,
+    *,
+    sources: Sequence[str] = (),
+    probe: bool = False,
+) -> Evidence:
+    """Collect the evidence of a folder (default: the current one), like `auditor collect`.
+
+    `sources`: names of the sources to read (default: all). `probe`: test whether clusters reject unsigned images. A
+    source that cannot be read becomes a gap in the evidence. Raises AuditorError.
+    """
+    with runtime or Runtime() as run:
+        return collect_project(load_project(folder, run), run, sources=sources, probe=probe)
+
+
+def collect_project(
+    project: Project,
+    runtime: Runtime,
+    *,
+    sources: Sequence[str] = (),
+    probe: bool = False,
+    cache: RunCache | None = None,
+) -> Evidence:
+    """Collect the evidence with the time and the responses of this run.
+
+    If a server that auditor.yaml does not configure rejects the credentials, report a note and read only files.
+    """
+
+    def read(configuration: Configuration, assumed: Sequence[Assumed]) -> Evidence:
+        with runtime.steps("Reading") as progress:
+            return collecting.collect(
+                configuration,
+                project.library,
+                as_of=runtime.time(),
+                only=sources,
+                progress=progress,
+                assumed=assumed,
+                answers=runtime.responses,
+                probe=probe,
+                note=runtime.note,
+                cache=cache,
+                workers=workers,
+            )
+
+    workers = runtime.workers
+    try:
+        with _keeping_responses(project.configuration, runtime, cache):
+            return read(project.configuration, project.assumed)
+    except UsageError as error:
+        reduced = without_servers(project.configuration, project.assumed)
+        if reduced is None:
+            raise
+        evidence = read(*reduced)
+        runtime.note(f"{error} The settings of the repository were not read.")
+        return evidence
+
+
+def _keeping_responses(
+    configuration: Configuration, runtime: Runtime, cache: RunCache | None
+) -> contextlib.AbstractContextManager[None]:
+    """Return a context that keeps GitHub's responses in the store, unless a folder for responses is set."""
+    answers = runtime.responses
+    if cache is None or not answers.own or all(task.name != "github" for task in create_tasks(configuration)):
+        return contextlib.nullcontext()
+    from auditor.collect.github_responses import kept
+
+    return kept(cache, answers)

@@ -1,0 +1,89 @@
+"""Evaluate evidence with the policies of its configuration."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from msgspec.structs import replace
+
+from auditor import config
+from auditor.api.documents import read_evidence
+from auditor.api.projects import load_policies, override_settings
+from auditor.api.runtime import Runtime, current_folder
+from auditor.collect import settings
+from auditor.errors import ConfigurationError, EvidenceError, UsageError
+from auditor.evidence.reuse import RunCache
+from auditor.model.evidence import Evidence
+from auditor.model.report import Report
+from auditor.policy import evaluation
+from auditor.policy.evaluation import LoadedPolicies
+from auditor.policy.library import Library
+
+
+def evaluate(
+    evidence: Evidence | str | Path,
+    runtime: Runtime | None = None,
+    *,
+    library: Library | None = None,
+    loaded: LoadedPolicies | None = None,
+) -> Report:
+    """Evaluate evidence or an evidence file offline, like `auditor evaluate`.
+
+    The configuration in the evidence applies, unless `Runtime.config` is set. `library`: the policies to use instead of
+    those of the configuration. `loaded` keeps the engine between calls. Raises AuditorError.
+    """
+    with runtime or Runtime() as run:
+        name, document = (
+            ("evidence", evidence) if isinstance(evidence, Evidence) else (evidence, read_evidence(evidence))
+        )
+        if run.as_of and run.time() != document.as_of:
+            raise UsageError(
+                f"--as-of {run.as_of}: the time of this evidence is {document.as_of}",
+                "Remove --as-of, or collect the evidence again with it.",
+            )
+        if run.config is not None:
+            configuration = config.load(run.find_config() or run.config)
+            library = library or load_policies(configuration.policies)
+            document = settings.reconfigure(document, configuration, library)
+        library = library or load_recorded_policies(document, name)
+        document = replace(document, configuration=override_settings(document.configuration, library, run))
+        return run_policies(document, library, run, loaded=loaded)
+
+
+def run_policies(
+    evidence: Evidence,
+    library: Library,
+    runtime: Runtime,
+    *,
+    loaded: LoadedPolicies | None = None,
+    cache: RunCache | None = None,
+) -> Report:
+    """Evaluate the evidence as it is, with the engine and the processes of this run."""
+    with runtime.steps("Evaluating") as progress:
+        return evaluation.evaluate(
+            evidence,
+            library,
+            loaded=loaded,
+            engine=runtime.engine,
+            progress=progress,
+            cache=cache,
+            workers=runtime.workers,
+        )
+
+
+def load_recorded_policies(document: Evidence, path: str | Path) -> Library:
+    """Load the policies that the configuration in the evidence requires. `path` names the evidence in messages. Raises
+    EvidenceError if a folder or a control is missing."""
+    current = config.find(current_folder(), None)
+    folders = [(current.parent if current else Path()) / folder for folder in document.configuration.policies]
+    if missing := next((folder for folder in folders if not folder.is_dir()), None):
+        raise EvidenceError(
+            f"{path}: the recorded configuration requires policies in {missing}, which does not exist",
+            "Run the command in the folder of auditor.yaml, or specify a configuration with --config.",
+        )
+    library = load_policies(folders)
+    try:
+        settings.check_selection(document.configuration, library)
+    except ConfigurationError as error:
+        raise EvidenceError(f"{path}: the recorded configuration is invalid: {error}", error.hint) from None
+    return library

@@ -1,0 +1,50 @@
+"""Write a file completely or not at all."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import tempfile
+from collections.abc import Iterable
+from pathlib import Path
+
+from auditor.errors import AuditorError
+
+_STREAMS = ("/dev/std", "/dev/fd/", "/proc/")
+"""Paths of streams and devices, which cannot be replaced by a file."""
+
+
+def write_file(path: Path, pieces: Iterable[bytes], *, private: bool = False) -> None:
+    """Write a file completely or not at all. The content is written to a temporary file next to it, which then replaces
+    it. The target of a symbolic link is replaced, not the link. `private`: only the owner can read the file. Raises
+    AuditorError."""
+    temporary: str | None = None
+    try:
+        if str(path.absolute()).startswith(_STREAMS) or (path.exists() and not path.is_file()):
+            with path.open("wb") as file:
+                file.writelines(pieces)  # renaming a file over a device such as /dev/stdout would replace the device
+            return
+        path = path.resolve() if path.is_symlink() else path
+        folder = path.absolute().parent
+        descriptor, temporary = tempfile.mkstemp(prefix=f".{path.name}.", dir=folder)
+        with os.fdopen(descriptor, "wb") as file:
+            file.writelines(pieces)
+            file.flush()
+            os.fsync(file.fileno())
+        if not private:  # a temporary file is private
+            os.chmod(temporary, path.stat().st_mode & 0o7777 if path.exists() else 0o666 & ~_umask())
+        os.replace(temporary, path)
+        temporary = None
+    except OSError as error:
+        raise AuditorError(f"{path}: cannot write the file: {error.strerror or error}") from None
+    finally:
+        if temporary is not None:
+            with contextlib.suppress(OSError):
+                os.unlink(temporary)
+
+
+def _umask() -> int:
+    """Return the umask of the process."""
+    mask = os.umask(0)
+    os.umask(mask)
+    return mask

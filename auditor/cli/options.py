@@ -1,0 +1,70 @@
+"""Options that several commands share."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+import click
+
+from auditor.cli.common import WholeNumber, option, save_setting
+from auditor.model.control import SEVERITIES
+from auditor.model.notification import DESTINATIONS
+from auditor.reports import formats
+
+MAX_JOBS = 1024
+
+report_formats = option(
+    "--format",
+    "formats",
+    multiple=True,
+    metavar="NAME[=FILE]",
+    help=f"Report format, with an optional file; can be repeated. Formats: {', '.join(formats())}.",
+)
+all_findings = option(
+    "--all", "everything", is_flag=True, help="Show all findings, not only the most urgent ones (first report)."
+)
+probe = option("--probe", is_flag=True, help="Test whether clusters reject unsigned images (dry run).")
+store = option("--store", metavar="PLACE", help="Folder or bucket of the run store (default: `store` in auditor.yaml).")
+publish = option(
+    "--publish",
+    multiple=True,
+    type=click.Choice(DESTINATIONS),
+    help="Publish to GitHub as annotations, or as a pull request comment; can be repeated.",
+)
+jobs = option(
+    "--jobs",
+    metavar="N",
+    type=WholeNumber(1, MAX_JOBS),
+    callback=save_setting,
+    expose_value=False,
+    help="Parallel processes (default: usable processors).",
+)
+dask = option(
+    "--dask", metavar="URL", callback=save_setting, expose_value=False, help="Dask scheduler whose workers to use."
+)
+
+
+def verdict(command: Callable[..., Any]) -> Callable[..., Any]:
+    """Add `--exit-zero`, and the options of `Runtime` that select controls and decide the exit code."""
+    for decorate in reversed(
+        [
+            option(
+                "--fail-on", type=click.Choice(list(SEVERITIES)), help="Lowest severity that fails (default: high)."
+            ),
+            option(
+                "--control", "controls", multiple=True, metavar="GLOB", help="Controls to evaluate; can be repeated."
+            ),
+            option(
+                "--allow-unknown",
+                is_flag=False,
+                flag_value="*",
+                multiple=True,
+                metavar="[GLOB]",
+                help="Controls that may have unknown results.",
+            ),
+            option("--exit-zero", is_flag=True, help="Exit with code 0, even if controls fail."),
+        ]
+    ):
+        command = decorate(command)
+    return command

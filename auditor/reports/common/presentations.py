@@ -1,0 +1,52 @@
+"""How a report is prepared for a format. Each format declares this as `presentation`."""
+
+from __future__ import annotations
+
+from functools import cached_property
+from typing import Literal
+
+from msgspec import Struct
+
+from auditor.model.report import Report
+from auditor.reports.common import first_steps
+from auditor.reports.common.baseline import mark_existing
+from auditor.reports.common.changes import without_previous_run
+from auditor.reports.common.shared_causes import merge_causes
+
+
+class Presentation(Struct, frozen=True):
+    """The view of a report that a format receives."""
+
+    results: Literal["original", "marked", "merged", "shortened"] = "marked"
+    """The last step of `Presenter` that applies. In `original`, existing findings are failures."""
+    previous_run: bool = False
+    """Whether the format shows the differences from the previous run. Other formats do not depend on the run store."""
+
+
+class Presenter:
+    """Prepares one report for several formats. Each step includes the previous one, and runs at most once."""
+
+    def __init__(self, report: Report, *, everything: bool = False) -> None:
+        self.original, self._everything = report, everything
+
+    @cached_property
+    def marked(self) -> Report:
+        """Return the report with the status `known` for existing findings."""
+        return mark_existing(self.original)
+
+    @cached_property
+    def merged(self) -> Report:
+        """Return the report with one finding for each cause."""
+        return merge_causes(self.marked)
+
+    @cached_property
+    def shortened(self) -> Report:
+        """Return the report with a summary of less urgent controls, if it is the first report of a repository."""
+        comparison = self.original.comparison
+        is_complete = self._everything or (comparison is not None and comparison.decides)
+        return self.merged if is_complete else first_steps.shorten(self.merged)
+
+    def present(self, presentation: Presentation) -> Report:
+        """Return the report for a format."""
+        report: Report = getattr(self, presentation.results)
+        return report if presentation.previous_run else without_previous_run(report)
