@@ -12,22 +12,23 @@ from typing import Any
 
 import msgspec
 
-from auditor import collect as pipeline
-from auditor import config, package_data
+from auditor import api, config, package_data
+from auditor.api.collection import collect_project
+from auditor.api.projects import Project
 from auditor.collect.defaults import assume, with_detected_sources
 from auditor.evidence.consistency import inconsistencies
 from auditor.model import Evidence, Report
 from auditor.model.gap import contains_kind
-from auditor.policy import assemble, missing_production
 from auditor.policy import library as policies
 from auditor.policy.engine import Policies, open_engine
+from auditor.policy.evaluation import LoadedPolicies
 from auditor.policy.library import Library
 from auditor.policy.other_namespaces import controls_of_production
 from auditor.policy.parameters import resolve
 from auditor.policy.run_controls import Evaluation
 from auditor.policy.run_controls import evaluate as ask
 from auditor.readers import git_example
-from auditor.readers.http.response_store import ResponseStore
+from auditor.readers.http.response_store import ResponseStore, default_folder
 from auditor.readers.text.durations import parse_duration
 from auditor.runs.store import Store
 from auditor.runs.store.previous_run import find_previous_run
@@ -51,22 +52,26 @@ def _loaded(engine: str, data: bytes, folders: tuple[Path, ...]) -> Policies:
     return CachedPolicies(loaded) if engine == "embedded" else loaded
 
 
-def collect(folder: Path, **settings: object) -> Evidence:
-    """The evidence of a folder with its auditor.yaml, or with what is assumed without one, and with the answers of
-    servers that lie there. What it declares to be probed is tried."""
+def project(folder: Path) -> Project:
+    """Return the folder with its auditor.yaml, or with what is assumed without one, and with the shared policies."""
     path = folder / "auditor.yaml"
     configuration, assumed = with_detected_sources(config.load(path)) if path.exists() else assume(folder)
     if configuration.store is not None and (every := parse_duration(configuration.store.every)):
         store = Store(str(folder / configuration.store.place))
         last = find_previous_run(store, next(reversed(store.runs()), None), every, AS_OF)
         configuration = msgspec.structs.replace(configuration, before=last)
-    return pipeline.collect(
-        configuration,
-        library(*configuration.policies),
-        assumed=assumed,
-        answers=answering.recorded(folder),
-        **{"as_of": AS_OF, "probe": path.exists() and b"probe:" in path.read_bytes(), **settings},
-    )
+    return Project(configuration, library(*configuration.policies), assumed)
+
+
+def collect(folder: Path, *, as_of: str = AS_OF, jobs: int = 0, **settings: Any) -> Evidence:
+    """Return the evidence of a folder, with the recorded responses in it. Probes run if auditor.yaml declares them."""
+    path = folder / "auditor.yaml"
+    notes = settings.pop("notes", [])
+    with api.Runtime(as_of=as_of, jobs=jobs, on_note=notes.append) as runtime:
+        runtime.responses = answering.recorded(folder) or ResponseStore(default_folder())
+        return collect_project(
+            project(folder), runtime, **{"probe": path.exists() and b"probe:" in path.read_bytes(), **settings}
+        )
 
 
 def loaded(evidence: Evidence, engine: str = "embedded", folders: tuple[Path, ...] = ()) -> Policies:
@@ -83,14 +88,9 @@ def data(evidence: Evidence, folders: tuple[Path, ...] = ()) -> bytes:
 def demo(otherwise: Mapping[str, Any] = MappingProxyType({})) -> Evidence:
     """The evidence of the packaged organisation, as `auditor audit --demo` collects it. `otherwise`: what servers
     answer in place of what was recorded."""
-    with package_data.unpacked_demo() as folder:
-        answering.keep(ResponseStore(folder / package_data.RESPONSES, now=AS_OF), otherwise)
-        return pipeline.collect(
-            config.load(folder / config.NAME),
-            library(),
-            as_of=AS_OF,
-            answers=ResponseStore(folder / package_data.RESPONSES, replay=True),
-        )
+    with api.Runtime(demo=True) as runtime:
+        answering.keep(ResponseStore(runtime.demo_folder / package_data.RESPONSES, now=AS_OF), otherwise)
+        return api.collect(None, runtime)
 
 
 def evaluation(
@@ -110,24 +110,28 @@ def evaluation(
     return ask(evidence, asked, policies, parameters, in_production=in_production, jobs=1)
 
 
+class _SharedPolicies(LoadedPolicies):
+    """Policies that are already loaded. Their engine is named `any`, so that the reports of two engines are equal."""
+
+    def __init__(self, policies: Policies) -> None:
+        self._shared = policies
+
+    def start(self, engine):
+        pass
+
+    def identity(self, engine):
+        return {"name": "any"}
+
+    def load(self, engine, library, data):
+        return None, self._shared
+
+
 def judge(
     evidence: Evidence, engine: str = "embedded", folders: tuple[Path, ...] = (), policies: Policies | None = None
 ) -> Report:
-    """The report of the evidence; the engine is named `any`, so that reports of two engines can be compared byte for byte."""
-    known = library(*folders)
-    parameters = resolve(known.controls, evidence.configuration.controls.parameters)
-    answers, missing = evaluation(evidence, engine, folders, policies), missing_production.find(evidence)
-    if missing is not None:
-        answers, missing = missing_production.without_guesses(answers, missing, known.rules)
-    return assemble.report(
-        evidence,
-        answers,
-        known.controls,
-        parameters,
-        engine={"name": "any"},
-        policies_sha256=known.sha256,
-        no_production=missing,
-    )
+    """Return the report of the evidence, as `auditor evaluate` creates it."""
+    shared = _SharedPolicies(policies or loaded(evidence, engine, folders))
+    return api.evaluate(evidence, api.Runtime(engine=engine, jobs=1), library=library(*folders), loaded=shared)
 
 
 def audit(folder: Path, engine: str = "embedded") -> Report:

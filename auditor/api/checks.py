@@ -102,6 +102,7 @@ def _create_evaluator(
 ) -> checking.Evaluator:
     """Return the functions that load policies, collect evidence and evaluate it for each side of the change."""
     collector_cache = CollectorCache()
+    reader = collecting.Reader(workers=runtime.workers, collector_cache=collector_cache, earlier_evidence=earlier)
 
     def collect(configuration: Configuration, library: Library, assumed: list[Assumed]) -> Evidence:
         with runtime.steps("Reading") as progress:
@@ -111,10 +112,8 @@ def _create_evaluator(
                 as_of=as_of,
                 assumed=assumed,
                 answers=runtime.responses,
-                collector_cache=collector_cache,
                 progress=progress,
-                earlier_evidence=earlier,
-                workers=runtime.workers,
+                reader=reader,
             )
 
     return checking.Evaluator(

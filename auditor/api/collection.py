@@ -57,12 +57,10 @@ def collect_project(
                 assumed=assumed,
                 answers=runtime.responses,
                 probe=probe,
-                note=runtime.note,
-                cache=cache,
-                workers=workers,
+                reader=reader,
             )
 
-    workers = runtime.workers
+    reader = collecting.Reader(workers=runtime.workers, cache=cache, note=runtime.note)
     try:
         with _keeping_responses(project.configuration, runtime, cache):
             return read(project.configuration, project.assumed)
