@@ -5,7 +5,7 @@ import pytest
 from auditor.model.evidence import Unsupported
 from auditor.model.report import Reason
 from auditor.reports import markdown
-from auditor.reports.markdown.text import code, link, text
+from auditor.reports.markdown.escaping import code, link, text
 from tests.reports import minimal
 
 

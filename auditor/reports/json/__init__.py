@@ -19,7 +19,7 @@ from auditor.model.record import ORGANIZATION
 from auditor.model.report import REPORT_VERSION, Report
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.words import COMMAND
-from auditor.reports.json import sharing as json_sharing
+from auditor.reports.json import sharing
 
 suffix = ".json"
 presentation = Presentation("original", previous_run=True)
@@ -97,7 +97,7 @@ def decode(data: bytes, beside: Report | None = None) -> Report:
         raise EvidenceError(f"the report has {len(data):,} bytes, more than the limit of {MAX_BYTES:,}")
     _check_version(data)
     try:
-        report = json_sharing.decode(data, beside)
+        report = sharing.decode(data, beside)
     except msgspec.ValidationError as error:
         raise EvidenceError(
             f"not a report of this version of `auditor`: {_with_path_first(str(error))}",

@@ -36,8 +36,8 @@ from auditor.reports.common.words import (
     shorten_list,
     tally,
 )
-from auditor.reports.markdown import changes as markdown_changes
-from auditor.reports.markdown import services as markdown_services
+from auditor.reports.markdown import differences, services
+from auditor.reports.markdown.escaping import code, link, table, text
 from auditor.reports.markdown.page import (
     LONGEST,
     MOST_NAMES,
@@ -46,7 +46,6 @@ from auditor.reports.markdown.page import (
     how_to_fix,
     linked_location,
 )
-from auditor.reports.markdown.text import code, link, table, text
 
 suffix = ".md"
 presentation = Presentation("shortened", previous_run=True)
@@ -69,17 +68,15 @@ _VERDICTS = {0: "✅", 1: "❌", 3: "❓", 4: "➖"}
 def render(report: Report) -> str:
     """Return the page, with at most 65,000 bytes."""
     if (new := changes.since_previous_run(report)) is not None:
-        head = "\n\n".join(
-            filter(None, [_head(report), _family_table(report), markdown_services.overview(report, SIGNS)])
-        )
-        return fit_sections(head, [*markdown_changes.since_previous_run(report, new), *_sections(report)])
+        head = "\n\n".join(filter(None, [_head(report), _family_table(report), services.overview(report, SIGNS)]))
+        return fit_sections(head, [*differences.since_previous_run(report, new), *_sections(report)])
     if report.comparison is not None:
         sections = [replace(section, folded=True) for section in _sections(report)] if report.comparison.whole else []
-        return markdown_changes.page(report, report.comparison, sections)
+        return differences.page(report, report.comparison, sections)
     parts = [
         _head(report),
         *([] if report.shown_step else [_family_table(report)]),
-        markdown_services.overview(report, SIGNS),
+        services.overview(report, SIGNS),
     ]
     return fit_sections("\n\n".join(filter(None, parts)), _sections(report))
 
@@ -244,7 +241,7 @@ def _failure(report: Report, result: Result, risk: str) -> str:
     messages[:1] = [f"{text(own_risk)}. {message}" if own_risk != risk else message for message in messages[:1]]
     details = [text(result.about)] * bool(result.about) + messages[1:]
     lines = [f"- {resource}" + (f": {messages[0]}" if messages else ""), *(f"  - {detail}" for detail in details)]
-    lines += markdown_services.steps(report, result)
+    lines += services.steps(report, result)
     return "\n".join([*lines, *([f"  - and {remaining} more"] if remaining else [])])
 
 

@@ -8,7 +8,7 @@ from auditor.model.place import At
 from auditor.model.report import Report
 from auditor.reports.common.shared import evidence_location, page_url, shorten
 from auditor.reports.common.words import plural, split_code
-from auditor.reports.markdown.text import code, code_block, link, text
+from auditor.reports.markdown.escaping import code, code_block, link, text
 
 MOST_BYTES = 65_000
 """Maximum size of a page in UTF-8. GitHub limits comments to 65,536 characters and summaries of check runs to 65,535

@@ -10,8 +10,8 @@ from auditor.model.report import Report, Result
 from auditor.reports.common import services
 from auditor.reports.common.shared import shorten
 from auditor.reports.common.words import plural, shorten_list
+from auditor.reports.markdown.escaping import code, text
 from auditor.reports.markdown.page import LONGEST, linked_location
-from auditor.reports.markdown.text import code, text
 
 MOST_NAMES = 5
 """Maximum number of services in a row of the overview."""

@@ -14,7 +14,8 @@ from auditor.model.report import Report, Result
 from auditor.reports.common import causes, changes
 from auditor.reports.common.shared import fixes, short_reasons, shorten, web_url
 from auditor.reports.common.words import plural, sentences, shorten_list
-from auditor.reports.markdown import services as markdown_services
+from auditor.reports.markdown import services
+from auditor.reports.markdown.escaping import code, link, text
 from auditor.reports.markdown.page import (
     LONGEST,
     MOST_NAMES,
@@ -23,7 +24,6 @@ from auditor.reports.markdown.page import (
     how_to_fix,
     linked_location,
 )
-from auditor.reports.markdown.text import code, link, text
 
 SIGNS = {0: "✅", 1: "❌", 3: "❓"}
 """Exit code of the comparison -> sign."""
@@ -56,7 +56,7 @@ def page(report: Report, comparison: Comparison, audit_sections: list[Section]) 
     listed = [*(one for entry in entries if not entry.cause.fix for one in entry.differences), *ungrouped.differences]
     others = [difference for difference in listed if difference.change not in REGRESSIONS | {"fixed"}]
     sections = [
-        Section("Fewer people are needed to change production", markdown_services.fewer_people(report, comparison)),
+        Section("Fewer people are needed to change production", services.fewer_people(report, comparison)),
         Section(
             "Regressions",
             [f"\n{regression}" if number else regression for number, regression in enumerate(regressions)],
@@ -81,7 +81,7 @@ def since_previous_run(report: Report, comparison: Comparison) -> list[Section]:
         return _line(replace(difference, why=shorten(reason, LONGEST)))
 
     entries, others = causes.split(comparison)
-    lines = markdown_services.fewer_people(report, comparison)
+    lines = services.fewer_people(report, comparison)
     for entry in entries:
         listed = [] if entry.is_summarized else entry.differences
         more = [f"  - and {len(listed) - _MOST_RESULTS} more"] if len(listed) > _MOST_RESULTS else []
@@ -141,7 +141,7 @@ def _regression(report: Report, group: list[tuple[Difference, Result | None]]) -
     lines = [
         f"{title}{code(difference.control)} ({changes.NAMES[difference.change]}{advice})\n",
         *_finding_lines(report, difference, result),
-        *(markdown_services.steps(report, result) if result is not None else []),
+        *(services.steps(report, result) if result is not None else []),
         f"  - {'Resource' if len(group) == 1 else 'Resources'}: {subjects}",
         *(f"  - Cause: {_fact(fact)}" for fact in difference.facts),
     ]
