@@ -6,14 +6,35 @@ import contextlib
 import multiprocessing
 import os
 import signal
+import sys
 import tempfile
 import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import Executor, Future, ProcessPoolExecutor
+from multiprocessing.context import SpawnContext, SpawnProcess
 from pathlib import Path
+from types import ModuleType
 from typing import Any
 
 from auditor.workers.calls import call
+
+_STARTING = threading.Lock()
+
+
+class _Process(SpawnProcess):
+    """A process that does not import the main module, which could be a user's script that starts an audit."""
+
+    def start(self) -> None:
+        with _STARTING:
+            main, sys.modules["__main__"] = sys.modules["__main__"], ModuleType("__main__")
+            try:
+                super().start()
+            finally:
+                sys.modules["__main__"] = main
+
+
+class _Context(SpawnContext):
+    Process = _Process
 
 
 class LocalPool:
@@ -26,7 +47,7 @@ class LocalPool:
     @property
     def executor(self) -> Executor:
         if self._pool is None:
-            self._pool = ProcessPoolExecutor(self.jobs, multiprocessing.get_context("spawn"), _prepare_process)
+            self._pool = ProcessPoolExecutor(self.jobs, _Context(), _prepare_process)
         return self._pool
 
     @contextlib.contextmanager

@@ -4,6 +4,7 @@ import multiprocessing
 import os
 import pickle
 import signal
+import subprocess
 import sys
 from concurrent.futures import BrokenExecutor
 
@@ -158,3 +159,13 @@ def test_links_and_placeholders_are_moved_without_reading_them(tmp_path):
     packed_folders.unpack(packed_folders.pack(source), target)
     expected = {"empty": None, "link": str(tmp_path), "a.yaml": b"a: 1", "large.yaml": OMITTED_SIZE}
     assert packed_folders.pack(target) == expected
+
+
+def test_workers_do_not_run_the_script_that_starts_them(tmp_path):
+    """A script that calls `api.audit` needs no `if __name__ == "__main__"`."""
+    (tmp_path / "script.py").write_text(
+        "import operator\nfrom auditor.workers import Workers\nprint('started')\n"
+        "with Workers(2) as workers:\n    print(list(workers.map(operator.add, 1, [1, 2])))\n"
+    )
+    done = subprocess.run([sys.executable, tmp_path / "script.py"], capture_output=True, text=True, check=False)
+    assert (done.stdout, done.stderr) == ("started\n[2, 3]\n", "")
