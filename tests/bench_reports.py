@@ -17,8 +17,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from auditor import evidence as documents
-from auditor.cli.output import formats
 from auditor.model.place import source_id
+from auditor.reports import formats
 from tests import auditing, bench_page
 
 if TYPE_CHECKING:

@@ -8,9 +8,8 @@ from collections.abc import Iterable
 
 import pytest
 
-from auditor.cli.output import formats
 from auditor.model.report import Report
-from auditor.reports import html
+from auditor.reports import formats, html
 from auditor.reports import json as report_json
 from tests.reports import sample
 

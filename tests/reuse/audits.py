@@ -5,9 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from auditor import evidence
-from auditor.collect import Reader
 from auditor.model.evidence import Evidence
-from auditor.workers import Workers
 from tests import auditing
 
 
@@ -27,8 +25,7 @@ class Audits:
     def collect(self, folder: Path, jobs: int = 0, **settings: object) -> Evidence:
         """Return the evidence that was collected with the cache."""
         notes: list[str] = []
-        reader = Reader(workers=Workers(jobs), cache=self, note=notes.append)
-        collected = auditing.collect(folder, reader=reader, **settings)
+        collected = auditing.collect(folder, jobs=jobs, cache=self, notes=notes, **settings)
         self.note = "".join(notes)
         return collected
 
