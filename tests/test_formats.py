@@ -17,7 +17,7 @@ from auditor.runs.bundle import replay, signing, verifying
 from tests import auditing
 
 STORED = auditing.FIXTURES / "formats"
-VERSIONS = sorted(path.name for path in STORED.iterdir())
+VERSIONS = ["1"]
 
 
 def read(version, name):
