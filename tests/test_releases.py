@@ -62,7 +62,7 @@ def test_the_first_audit_after_an_upgrade_reports_no_change(auditor):
     """The recorded responses are complete, and the baseline still covers all findings."""
     shutil.unpack_archive(STORED / LATEST / "project.zip")
     report = json.loads(auditor(*NEXT_AUDIT).out)
-    assert (report["comparison"]["differences"], report["gaps"], report["exit_code"]) == ([], [], 0)
+    assert (report["comparison"]["differences"], report["summary"]["unknown"], report["exit_code"]) == ([], 0, 0)
     assert [entry["state"] for entry in report["known"]] == ["known"] * 9
 
 
