@@ -299,8 +299,9 @@ def _changed_fields(
             at=now.at if now is not None else None,
         )
         return
+    records = [_drop_locations(msgspec.to_builtins(fact)) for fact in (was, now)]
     for field in was.__struct_fields__:
-        old, new = (_drop_locations(msgspec.to_builtins(getattr(fact, field))) for fact in (was, now))
+        old, new = (record.get(field, "") for record in records)
         if field not in _LOCATION_FIELDS and old != new and _rename_ids(old, renamed) != new:
             before, after = _differing_parts(old, new)
             yield FactChange(

@@ -17,6 +17,7 @@ from auditor.errors import EvidenceError
 from auditor.evidence import compressed
 from auditor.evidence.compressed import PackedRecords
 from auditor.evidence.consistency import inconsistencies
+from auditor.model.earlier_messages import upgrade_fact
 from auditor.model.evidence import KINDS, SCHEMA_VERSION, Evidence, Facts
 from auditor.model.place import Source
 from auditor.model.record import Fact
@@ -159,7 +160,7 @@ def _pack(kind: type[Any], records: _Records) -> PackedRecords[Any]:
     decoder = msgspec.json.Decoder(kind)
     packed = PackedRecords(kind)
     for identity, record in records.items():
-        packed.add(identity, decoder.decode(record))
+        packed.add(identity, upgrade_fact(decoder.decode(record)))
     return packed
 
 

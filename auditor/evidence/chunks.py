@@ -21,6 +21,7 @@ import msgspec
 
 from auditor import evidence as documents
 from auditor.evidence.compressed import PackedRecords, encode
+from auditor.model.earlier_messages import upgrade_fact
 from auditor.model.evidence import KINDS, Evidence, Facts
 from auditor.model.gap import Gap
 from auditor.model.place import SourceLine
@@ -173,7 +174,7 @@ def join_evidence(tree: Tree, head: Mapping[str, Any], read: Read) -> Evidence:
                 raise msgspec.ValidationError(f"unknown fact type `{kind}`")
             facts = maps[name] if kind == name else live.setdefault(kind, PackedRecords(KINDS[kind]))
             for identity, record in _decoder(kind).decode(records).items():
-                facts.add(identity, record)
+                facts.add(identity, upgrade_fact(record))
     evidence = msgspec.json.decode(encode(fields | {"sources": {}, "gaps": []}), type=Evidence)
     return msgspec.structs.replace(evidence, gaps=_restore_order(tree, "gaps", gaps), live=Facts(**live), **maps)
 

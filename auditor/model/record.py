@@ -15,6 +15,7 @@ import msgspec
 from auditor.model.place import At
 
 Origin = Literal["file", "live", "history"]
+RemarkCause = Literal["syntax", "fixed_variable", "blocks_releases"] | msgspec.UnsetType
 ORGANIZATION = "organization"
 SEPARATORS = "/#@|"
 """Characters that can follow a path in the ID of a nested resource."""
@@ -39,6 +40,9 @@ class Remark(Record, frozen=True, kw_only=True):
 
     message: str
     """Text of the message."""
+    cause: RemarkCause = msgspec.UNSET
+    """Type of the message: a pipeline file is not valid YAML or UTF-8, a variable cannot be set for a run, or an
+    unavailable admission controller rejects all Pods. Missing for other messages."""
     at: At
 
 

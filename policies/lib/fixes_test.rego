@@ -89,7 +89,7 @@ test_a_plugin_is_told_what_to_call_images_of_main if {
 }
 
 test_a_scanner_is_told_to_fail if {
-	scan := object.union(data.lib.sample_test.scan, {"fails": false, "why": "exit code 0: a finding passes"})
+	scan := object.union(data.lib.sample_test.scan, {"fails": false, "why": "it reports", "cause": "exit_code"})
 	doc := _with_job("release/trivy-image", {"plugin": "trivy", "scans": [scan]})
 	some failure in data.controls.pipelines.scan_blocks.failures with input as doc
 	contains(failure.example, `exit-code: "1"`)

@@ -11,10 +11,11 @@ from collections.abc import Callable, Iterable, Mapping
 from fnmatch import fnmatchcase
 from typing import Any
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.workspace import join_path
+from auditor.model.facts.actions import ScanCause
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
@@ -108,12 +109,18 @@ TRIVY_SETTINGS = {
 }
 
 
+def trivy_cause(settings: Settings) -> ScanCause:
+    """Return the type of the reason that `trivy` returns."""
+    kinds = settings.parts("pkg-types", "vuln-type")
+    return "system_packages" if kinds and "library" not in kinds else UNSET
+
+
 def trivy(settings: Settings, context: JobContext, written: Mapping[str, str], *, subject: str, target: str) -> str:
     """Return why Trivy cannot find vulnerabilities of the application, "" if it can. Raises Unreadable."""
     kinds = settings.parts("pkg-types", "vuln-type")
     if any("$" in kind for kind in kinds):
         raise Unreadable("the package types to scan are set by a value that the file does not contain")
-    if kinds and "library" not in kinds:
+    if trivy_cause(settings) == "system_packages":
         return f"it scans only packages of the operating system (`{','.join(kinds)[:80]}`), not the libraries of the application"
     if "fixed" in settings.parts("ignore-status"):
         return "`ignore-status` excludes findings that have a fix"

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from msgspec import UNSET
+
 from auditor.analysis.steps.context import JobContext
-from auditor.model.facts.actions import Check, Scan, Trace
+from auditor.model.facts.actions import Check, Scan, ScanCause, Trace
 from auditor.model.place import At
 
 _CHECKS = {"vulnerabilities": "vulnerabilities", "secrets": "secrets", "misconfigurations": "lint"}
@@ -20,6 +22,7 @@ def record_scan(
     at: At,
     *,
     ignores_unfixed: bool = False,
+    cause: ScanCause = UNSET,
 ) -> None:
     """Record a scan. `why` is the reason why findings do not fail the job, "" if they do."""
     context.actions.scans.append(
@@ -32,6 +35,7 @@ def record_scan(
             ignores_unfixed=ignores_unfixed,
             target=trace,
             why=why,
+            cause=cause,
             at=at,
         )
     )

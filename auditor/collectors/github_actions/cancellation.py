@@ -20,7 +20,9 @@ def mark_cancelled_waiting(actions: Actions, lookup: Lookup) -> None:
     """Mark commands that wait for a rollout as unable to fail the job if the next run can cancel them."""
     if any(_cancels(concurrency, position) for concurrency, position in _list_groups(lookup)):
         actions.touches = [
-            replace(touch, fails=False, why=touch.why or REASON) if touch.verb == "observe" and touch.waits else touch
+            replace(touch, fails=False, why=touch.why or REASON, cause=touch.cause if touch.why else "cancelled")
+            if touch.verb == "observe" and touch.waits
+            else touch
             for touch in actions.touches
         ]
 

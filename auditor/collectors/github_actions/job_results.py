@@ -29,8 +29,10 @@ def weaken_job(actions: Actions, counts: dict[str, int], lookup: Lookup, graph: 
         weaken(actions, counts, "the job has `continue-on-error`")
     elif _can_be_skipped_by_author(lookup, graph):
         why = "a label or text of the pull request can skip the job, and GitHub counts skipped jobs as passed"
-        new = (msgspec.structs.replace(check, blocks=False, why=why) for check in actions.checks[counts["checks"] :])
-        actions.checks[counts["checks"] :] = new
+        actions.checks[counts["checks"] :] = [
+            msgspec.structs.replace(check, blocks=False, why=why, cause="skippable")
+            for check in actions.checks[counts["checks"] :]
+        ]
 
 
 def _can_be_skipped_by_author(lookup: Lookup, graph: JobGraph) -> bool:

@@ -334,9 +334,8 @@ def weaken(actions: Actions, counts: Mapping[str, int], why: str) -> None:
             fields = set(items[index].__struct_fields__)
             changes = {"fails": False} if "fails" in fields else {"blocks": False} if "blocks" in fields else {}
             if changes:
-                items[index] = msgspec.structs.replace(
-                    items[index], **changes, **({"why": why} if "why" in fields else {})
-                )
+                reason = {key: value for key, value in (("why", why), ("cause", msgspec.UNSET)) if key in fields}
+                items[index] = msgspec.structs.replace(items[index], **changes, **reason)
 
 
 def _convert_to_rollback(actions: Actions, counts: Mapping[str, int]) -> None:

@@ -6,6 +6,8 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
+from msgspec import UNSET
+
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.gocdnext import FILE_KINDS, Config, Version, files
 from auditor.collectors.gocdnext.context import PipelineContext
@@ -18,13 +20,16 @@ from auditor.collectors.gocdnext.plugins import parse_identity
 from auditor.evidence.context import CollectContext
 from auditor.model import At, Fact, Gap
 from auditor.model.facts import pipelines as facts
-from auditor.model.record import Remark
+from auditor.model.record import Remark, RemarkCause
 from auditor.readers.text import globs
 from auditor.readers.text.document import Document
 from auditor.readers.text.sentence import sentence
 
 REJECT_FOLDER = frozenset({"name-twice", "over-limit"})
 """Problems of a file because of which gocdnext rejects all files in the folder."""
+
+_CAUSES: dict[str, RemarkCause] = {"not-text": "syntax", "not-yaml": "syntax", "trigger-variable": "fixed_variable"}
+"""Code of a diagnostic -> `cause` of its remark."""
 
 
 def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:
@@ -160,7 +165,10 @@ def _file_facts(
     or ""."""
 
     def remarks(diagnostics: list[Diagnostic], field: str) -> list[Remark] | None:
-        remarks_of_field = [Remark(message=remark.message, at=locate(remark.at)) for remark in diagnostics]
+        remarks_of_field = [
+            Remark(message=entry.message, cause=_CAUSES.get(entry.code, UNSET), at=locate(entry.at))
+            for entry in diagnostics
+        ]
         return None if not remarks_of_field and field in file.incomplete_fields else remarks_of_field
 
     refused, ignored = remarks(file.refused + file.refused_on_apply, "refused"), remarks(file.ignored, "ignored")

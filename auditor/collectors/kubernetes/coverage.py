@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 
 from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption
 from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, SOMETIMES, Applicability
@@ -183,7 +183,12 @@ class Coverage:
             if rule.is_written or not any(
                 set(reasons) <= set(miss.reasons) for miss in near_misses
             ):  # report a problem of the admission controller once
-                near_misses.append(NearMiss(rule=rule.id, reasons=reasons, at=where))
+                is_partial = any(reason.attestations_only for reason in extent.why)
+                near_misses.append(
+                    NearMiss(
+                        rule=rule.id, reasons=reasons, cause="attestations_only" if is_partial else UNSET, at=where
+                    )
+                )
         return near_misses
 
     def admits_unverified(self, exemption: PossibleExemption, view: NamespaceView, pattern: str) -> bool | None:

@@ -2,6 +2,8 @@
 
 from typing import Literal
 
+from msgspec import UNSET, UnsetType
+
 from auditor.model.place import At
 from auditor.model.record import Record, Remark
 
@@ -155,6 +157,8 @@ class Touch(Record, frozen=True, kw_only=True):
     """Whether the job fails if the action fails."""
     why: str = ""
     """Reason why the job does not fail. Empty if it fails."""
+    cause: Literal["cancelled"] | UnsetType = UNSET
+    """Type of `why`: the next run can cancel the job. Missing for other reasons."""
     at: At
 
 
@@ -233,6 +237,9 @@ class Upload(Record, frozen=True, kw_only=True):
     at: At
 
 
+ScanCause = Literal["exit_code", "system_packages"] | UnsetType
+
+
 class Scan(Record, frozen=True, kw_only=True):
     """A security scan."""
 
@@ -252,6 +259,9 @@ class Scan(Record, frozen=True, kw_only=True):
     """Origin of the scanned image. Its `kind` is `none` for other scans."""
     why: str = ""
     """Reason why a finding does not fail the job. Empty if it does."""
+    cause: ScanCause = UNSET
+    """Type of `why`: the exit code is not set for findings, or only the packages of the operating system are scanned.
+    Missing for other reasons."""
     at: At
 
 
@@ -425,4 +435,6 @@ class Check(Record, frozen=True, kw_only=True):
     """Whether the job fails if the check fails."""
     why: str = ""
     """Reason why the job does not fail. Empty if it fails."""
+    cause: Literal["skippable"] | UnsetType = UNSET
+    """Type of `why`: the author of a pull request can skip the job. Missing for other reasons."""
     at: At

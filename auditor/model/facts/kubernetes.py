@@ -2,6 +2,8 @@
 
 from typing import Literal
 
+from msgspec import UNSET, UnsetType
+
 from auditor.model.place import At
 from auditor.model.record import Fact, Record, Remark
 
@@ -181,6 +183,8 @@ class AdmissionPolicy(Fact, frozen=True, kw_only=True):
     controller does not respond."""
     failure_reason: str
     """What determines `failure_policy`: a flag of the controller, the policy, the webhook or the default."""
+    ignore_set_by: Literal["policy", "flag"] | UnsetType = UNSET
+    """Whether a Kyverno policy or a flag of the Kyverno controller sets `Ignore`. Missing if neither does."""
     timeout_seconds: int
     """Timeout of the webhook."""
     defects: list[Remark]
@@ -330,6 +334,8 @@ class NearMiss(Record, frozen=True, kw_only=True):
     """ID of the rule."""
     reasons: list[str]
     """Reasons why the rule does not protect them."""
+    cause: Literal["attestations_only"] | UnsetType = UNSET
+    """Type of one of the reasons: a Kyverno rule verifies attestations, but no signature. Missing for other reasons."""
     at: At
     """Location to change."""
 

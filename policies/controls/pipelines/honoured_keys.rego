@@ -56,7 +56,7 @@ subjects contains id if some id, _ in _files
 
 failures contains {
 	"subject": id, "message": message, "at": remark.at,
-	"risk": _risk(file), "fix": _fix(file, field, remark.message),
+	"risk": _risk(file), "fix": _fix(file, field, remark),
 } if {
 	some id, file in _files
 	some field, effect in _effects(file)
@@ -90,15 +90,15 @@ _risk(file) := "GitHub rejects a workflow file, so none of its jobs run" if {
 } else := "A setting in a pipeline file does not work as written"
 
 # The remediation of the control applies to all other findings.
-_fix(file, "refused", message) := text if {
+_fix(file, "refused", remark) := text if {
 	data.lib.ci.is_github(file)
 	text := "Correct the file at this location. Until then, GitHub runs no job of it."
 } else := "Correct the file at this location. Until then, gocdnext loads no file of this folder." if {
-	regex.match("(^|[^a-z])not (valid )?(YAML|UTF-8)", message)
+	remark.cause == "syntax"
 } else := ""
 
-_fix(_, "ignored", message) := text if {
-	regex.match("^[Vv]ariable `", message)
+_fix(_, "ignored", remark) := text if {
+	remark.cause == "fixed_variable"
 	text := "Set the version to deploy here, such as `TAG: v1.4.0`, and change it for each release."
 } else := ""
 

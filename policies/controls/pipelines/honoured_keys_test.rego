@@ -49,7 +49,7 @@ test_fail_text_that_cannot_be_parsed_has_a_fix_of_its_own if {
 		"pipeline_file",
 		"o/r/.gocdnext/pr.yaml",
 		{"refused": [
-			{"message": "not YAML: a tab indents this line", "at": _line(1)},
+			{"message": "not YAML: a tab indents this line", "cause": "syntax", "at": _line(1)},
 			{"message": "`oidc` is no key", "at": _line(2)},
 		]},
 	)
@@ -62,7 +62,7 @@ test_fail_a_variable_that_nobody_can_fill_has_a_fix_of_its_own if {
 	doc := _with_fact(
 		"pipeline_file",
 		"o/r/.gocdnext/pr.yaml",
-		{"ignored": [{"message": message, "at": _line(1)}]},
+		{"ignored": [{"message": message, "cause": "fixed_variable", "at": _line(1)}]},
 	)
 	some failure in data.controls.pipelines.honoured_keys.failures with input as doc
 	startswith(failure.fix, "Set the version to deploy here")

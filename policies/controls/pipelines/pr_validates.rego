@@ -136,7 +136,7 @@ failures contains {
 }
 
 _stop(check, kind, pipeline) := [_always, ""] if {
-	contains(check.why, "can skip the job")
+	check.cause == "skippable"
 } else := [_fail, data.lib.ci.check_job(kind, pipeline)]
 
 # An effective linter, test or build in another pipeline may cover other code.  Scans cover the whole

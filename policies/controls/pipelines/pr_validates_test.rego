@@ -246,7 +246,8 @@ test_pass_a_workflow_for_every_push if {
 }
 
 test_fail_a_label_can_skip_the_tests if {
-	skipped := {"of": "tests", "blocks": false, "why": "a label can skip the job", "at": data.lib.sample_test.at}
+	at := data.lib.sample_test.at
+	skipped := {"of": "tests", "blocks": false, "why": "a label decides", "cause": "skippable", "at": at}
 	checks := [data.lib.sample_test.check(kind) | some kind in ["lint", "secrets", "vulnerabilities", "build"]]
 	doc := data.lib.github_sample_test.testing({"checks": array.concat(checks, [skipped])})
 	some failure in _github(doc)

@@ -141,7 +141,7 @@ failures contains {"subject": id, "message": message, "at": scan.at, "absent": a
 
 # A scan of certain packages, beside a complete scan for vulnerabilities in the same pipeline.
 _is_complemented(job, scan) if {
-	startswith(scan.why, "it scans only packages")
+	scan.cause == "system_packages"
 	some other_job in data.lib.pipelines.jobs(job.pipeline)
 	is_array(other_job.scans)
 	some other in other_job.scans
@@ -152,7 +152,7 @@ _is_complemented(job, scan) if {
 
 # A scan that only writes a report, beside a scan of the same image that fails the job.
 _is_complemented(job, scan) if {
-	contains(lower(scan.why), "exit code")
+	scan.cause == "exit_code"
 	scan.subject == "image"
 	scan.target.text != ""
 	some other in job.scans
@@ -168,5 +168,5 @@ _jobs[id] := job if {
 }
 
 _exit_code(id, job, scan) := data.lib.ci.scan_input(id, job, scan, "exit-code", "1") if {
-	contains(lower(object.get(scan, "why", "")), "exit code")
+	scan.cause == "exit_code"
 } else := {"fix": "", "example": ""}

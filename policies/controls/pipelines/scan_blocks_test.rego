@@ -219,7 +219,7 @@ test_fail_unfixed_must_be_judged if {
 }
 
 test_fail_action_without_exit_code if {
-	ignored := {"fails": false, "why": "without `exit-code`, the exit code is 0"}
+	ignored := {"fails": false, "why": "without `exit-code`, the exit code is 0", "cause": "exit_code"}
 	scan := object.union(data.lib.sample_test.scan, ignored)
 	doc := data.lib.github_sample_test.testing({"scans": [scan]})
 	some failure in data.controls.pipelines.scan_blocks.failures with input as doc
@@ -231,7 +231,7 @@ test_fail_action_without_exit_code if {
 
 test_pass_partial_scan_beside_a_complete_one if {
 	why := "it scans only packages of the operating system (`os`), not the libraries of the application"
-	partial := object.union(data.lib.sample_test.scan, {"fails": false, "why": why})
+	partial := object.union(data.lib.sample_test.scan, {"fails": false, "why": why, "cause": "system_packages"})
 	alone := data.lib.github_sample_test.testing({"scans": [partial]})
 	count(data.controls.pipelines.scan_blocks.failures) > 0 with input as alone
 	complete := object.union(data.lib.sample_test.scan, {"tool": "grype"})
@@ -241,7 +241,7 @@ test_pass_partial_scan_beside_a_complete_one if {
 
 _blocking := object.union(_scan, {"target": {"text": "ghcr.io/o/app@$DIGEST"}})
 
-_report := object.union(_blocking, {"fails": false, "why": "no exit code is set for findings"})
+_report := object.union(_blocking, {"fails": false, "why": "it only reports", "cause": "exit_code"})
 
 test_pass_report_beside_a_blocking_scan if {
 	count(_said(_with_job("release/trivy-image", {"scans": [_report, _blocking]}))) == 0

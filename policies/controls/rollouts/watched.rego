@@ -135,7 +135,7 @@ _statuses(deployment) := {{"job": id, "touch": touch} |
 }
 
 _weakness(touch) := "The job can end before the rollout" if {
-	contains(touch.why, "cancel-in-progress")
+	touch.cause == "cancelled"
 } else := "The job succeeds even if the rollout fails"
 
 _sound(deployment) := {watch |

@@ -206,7 +206,7 @@ test_fail_next_run_cancels_the_waiting if {
 	touch := object.union(deploy, {"name": "my-app", "waits": ""})
 	why := "`cancel-in-progress` stops the job when the next run starts"
 	waiting := {"verb": "observe", "images": [], "waits": "rollout", "fails": false, "why": why}
-	watch := object.union(touch, waiting)
+	watch := object.union_n([touch, waiting, {"cause": "cancelled"}])
 	doc := data.lib.github_sample_test.deploying({"touches": [touch, watch]})
 	some failure in data.controls.rollouts.watched.failures with input as doc
 	startswith(failure.message, "The job can end before the rollout")

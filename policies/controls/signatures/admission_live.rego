@@ -57,7 +57,7 @@ import future.keywords.not
 
 subjects contains id if some id, _ in _verifying
 
-failures contains {"subject": id, "message": message, "at": at, "risk": _risk(reasons)} if {
+failures contains {"subject": id, "message": message, "at": at, "risk": _risk(policy.not_in_force)} if {
 	some id, policy in _verifying
 	is_array(policy.not_in_force)
 	at := policy.not_in_force[0].at
@@ -65,9 +65,8 @@ failures contains {"subject": id, "message": message, "at": at, "risk": _risk(re
 	message := data.lib.admission.because(sprintf("%v does not work", [data.lib.admission.policy(id)]), reasons)
 }
 
-# A reason ends with what the failure policy does.
-_risk(reasons) := "Image verification blocks all releases" if {
-	count([reason | some reason in reasons; not contains(reason, "release is blocked")]) == 0
+_risk(problems) := "Image verification blocks all releases" if {
+	count([problem | some problem in problems; problem.cause == "blocks_releases"]) == count(problems)
 } else := "Unverified images can be deployed to production"
 
 _verifying[id] := policy if {

@@ -29,7 +29,7 @@ test_fail_says_all_reasons_at_once if {
 }
 
 test_fail_risk_is_what_the_failure_policy_does if {
-	blocked := {"message": "no replica is available, so every release is blocked", "at": _at}
+	blocked := {"message": "no replica is available", "cause": "blocks_releases", "at": _at}
 	doc := _document({"not_in_force": [blocked]})
 	some failure in data.controls.signatures.admission_live.failures with input as doc
 	failure.risk == "Image verification blocks all releases"

@@ -124,7 +124,7 @@ _near(coverage) := _meant(coverage) if count(_meant(coverage)) > 0
 _meant(coverage) := [miss |
 	is_array(coverage.near_misses)
 	some miss in coverage.near_misses
-	count([reason | some reason in miss.reasons; startswith(reason, "it verifies attestations only")]) == 0
+	object.get(miss, "cause", "") != "attestations_only"
 ]
 
 _fix(coverage) := concat(" ", [data.lib.admission.start(coverage), _instructions[_engine(coverage)]])

@@ -53,7 +53,7 @@ failures contains {
 	policy.failure_policy == "Ignore"
 	engine := object.get({"kyverno": "Kyverno", "connaisseur": "Connaisseur"}, policy.engine, policy.engine)
 	admitted := sprintf("Pods are admitted without verification if %v does not respond", [engine])
-	message := data.lib.reasons.added(admitted, _reason(policy.failure_reason))
+	message := data.lib.reasons.added(admitted, _reason(policy))
 }
 
 _verifying[id] := policy if {
@@ -68,7 +68,7 @@ _fix(policy) := concat(" ", [
 	"Remove `--forceFailurePolicyIgnore` from the arguments of the Kyverno controller.",
 	"This option overrides the failure policy of every policy.",
 ]) if {
-	_forced(policy)
+	policy.ignore_set_by == "flag"
 }
 
 _fix(policy) := "Set the failure policy to `Fail`." if _example(policy) != ""
@@ -80,22 +80,17 @@ _fix(policy) := sprintf("Set `failurePolicy: Fail` in the webhook configuration 
 default _example(_) := ""
 
 _example(policy) := "spec: {failurePolicy: Fail}" if {
-	policy.failure_reason == "the policy says Ignore"
+	policy.ignore_set_by == "policy"
 	endswith(policy.kind, "ImageValidatingPolicy")
 }
 
 _example(policy) := "spec: {webhookConfiguration: {failurePolicy: Fail}}" if {
-	policy.failure_reason == "the policy says Ignore"
+	policy.ignore_set_by == "policy"
 	policy.kind in {"ClusterPolicy", "Policy"}
 }
 
-_forced(policy) if {
+_reason(policy) := "the policy sets `failurePolicy: Ignore`" if {
+	policy.ignore_set_by == "policy"
+} else := policy.failure_reason if {
 	is_string(policy.failure_reason)
-	contains(policy.failure_reason, "--forceFailurePolicyIgnore")
-}
-
-_reason(reason) := regex.replace(reason, ` say(s?) Ignore$`, " set$1 `failurePolicy: Ignore`") if {
-	is_string(reason)
-}
-
-_reason(null) := "the failure policy is Ignore"
+} else := "the failure policy is Ignore"

@@ -52,9 +52,9 @@ test_not_applicable_policy_verifies_nothing if {
 
 test_fail_fix_is_where_the_cause_lies if {
 	every changes in [
-		{"failure_reason": "the policy says Ignore", "kind": "ClusterPolicy", "fix": "Set the failure"},
-		{"failure_reason": "the controller runs with --forceFailurePolicyIgnore", "fix": "Remove `--force"},
-		{"failure_reason": "the policy says Ignore", "kind": "ImageValidatingPolicy", "fix": "Set the failure"},
+		{"ignore_set_by": "policy", "kind": "ClusterPolicy", "fix": "Set the failure"},
+		{"ignore_set_by": "flag", "fix": "Remove `--force"},
+		{"ignore_set_by": "policy", "kind": "ImageValidatingPolicy", "fix": "Set the failure"},
 		{"failure_reason": "the webhook says Ignore", "engine": "policy-controller", "fix": "Set `failurePolicy"},
 	] {
 		given := _document(true, true, "Ignore")

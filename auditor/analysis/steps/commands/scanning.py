@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec import UNSET
+
 from auditor.analysis.steps import options, scan_exclusions
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.digest_origin import NOTHING, image_origin
@@ -9,7 +11,7 @@ from auditor.analysis.steps.options import Options
 from auditor.analysis.steps.sboms import parse_format
 from auditor.analysis.steps.scan_exclusions import TRIVY_SETTINGS, Settings, settings_file
 from auditor.analysis.steps.scanning import record_scan
-from auditor.model.facts.actions import Trace
+from auditor.model.facts.actions import ScanCause, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.word_lists import WordLists
@@ -80,7 +82,19 @@ def trivy(command: Command, context: JobContext) -> None:
             trace = image_origin(targets[0], context, command.files) if subject == "image" and targets else NOTHING
             unfixed = settings.value("ignore-unfixed").lower() in {"true", "1"} and finds == "vulnerabilities"
             reason = exit_code_reason or (exclusion if finds == "vulnerabilities" else "")
-            _record_scan(command, context, "trivy", subject, finds, severities, trace, reason, ignores_unfixed=unfixed)
+            cause = "exit_code" if exit_code_reason else scan_exclusions.trivy_cause(settings) if reason else UNSET
+            _record_scan(
+                command,
+                context,
+                "trivy",
+                subject,
+                finds,
+                severities,
+                trace,
+                reason,
+                ignores_unfixed=unfixed,
+                cause=cause,
+            )
 
 
 def _option_value(arguments: Options, *names: str) -> str:
@@ -103,9 +117,12 @@ def _record_scan(
     why: str,
     *,
     ignores_unfixed: bool = False,
+    cause: ScanCause = UNSET,
 ) -> None:
     why = why or command.weakness
-    record_scan(context, tool, subject, finds, severities, trace, why, command.at, ignores_unfixed=ignores_unfixed)
+    record_scan(
+        context, tool, subject, finds, severities, trace, why, command.at, ignores_unfixed=ignores_unfixed, cause=cause
+    )
 
 
 def grype(command: Command, context: JobContext) -> None:
@@ -153,6 +170,7 @@ def grype(command: Command, context: JobContext) -> None:
         trace,
         scan_exclusions.grype(settings, context) if level else _NO_EXIT,
         ignores_unfixed=settings.value("only-fixed") == "true",
+        cause=UNSET if level else "exit_code",
     )
 
 
@@ -193,6 +211,7 @@ def docker_scout(command: Command, context: JobContext) -> None:
             _parse_severities(arguments.last("--only-severity")),
             trace,
             "" if arguments.has("--exit-code", "-e") else _NO_EXIT,
+            cause=UNSET if arguments.has("--exit-code", "-e") else "exit_code",
         )
 
 
@@ -203,10 +222,12 @@ def secrets(command: Command, context: JobContext) -> None:
         _SECRETS,
     )
     verb, why = arguments.positional[0] if arguments.positional else "", ""
+    cause: ScanCause = UNSET
     if command.name == "gitleaks":
         if verb not in {"detect", "dir", "git", "protect", "stdin", "directory"}:
             return
-        why = "the exit code for findings is 0" if arguments.last("--exit-code") == "0" else ""
+        if arguments.last("--exit-code") == "0":
+            why, cause = "the exit code for findings is 0", "exit_code"
         if verb == "protect" or arguments.is_on("--staged", "--pre-commit"):
             why = why or "it scans only uncommitted changes, and a pipeline has none"
         source = (
@@ -232,7 +253,7 @@ def secrets(command: Command, context: JobContext) -> None:
         )
     elif verb in {"version", "help", "auth", ""}:
         return
-    _record_scan(command, context, command.name, "repository", "secrets", [], NOTHING, why)
+    _record_scan(command, context, command.name, "repository", "secrets", [], NOTHING, why, cause=cause)
 
 
 def record_other_scan(command: Command, context: JobContext) -> None:

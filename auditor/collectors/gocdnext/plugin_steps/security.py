@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec import UNSET
+
 from auditor.analysis.steps import sboms, scan_exclusions
 from auditor.analysis.steps.attesting import SigningMethod, predicate_uri, read_predicate, record_attestation
 from auditor.analysis.steps.context import remove_marks
@@ -10,7 +12,7 @@ from auditor.analysis.steps.scan_exclusions import TRIVY_SETTINGS, Settings, set
 from auditor.analysis.steps.scanning import record_scan
 from auditor.analysis.steps.storage import Sbom
 from auditor.collectors.gocdnext.plugin_steps.step import Step
-from auditor.model.facts.actions import Sign
+from auditor.model.facts.actions import ScanCause, Sign
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 
@@ -77,13 +79,17 @@ def _why_exit_code_ignores(step: Step) -> str:
     return _PASSES if code.isdecimal() and int(code) == 0 else ""
 
 
+def _exit_code_cause(step: Step) -> ScanCause:
+    return "exit_code" if _why_exit_code_ignores(step) else UNSET
+
+
 def trivy(step: Step) -> None:
     subject = {"image": "image", "fs": "filesystem", "repo": "repository", "config": "configuration"}.get(
         step.value("scan-type"), "filesystem"
     )
     severities = [part.strip().upper() for part in step.value("severity").split(",") if part.strip()]
     trace = image_origin(step.value("target"), step.context) if subject == "image" else NOTHING
-    reason = _why_exit_code_ignores(step)
+    reason, cause = _why_exit_code_ignores(step), _exit_code_cause(step)
     category = "misconfigurations" if subject == "configuration" else "vulnerabilities"
     at = step.input_location("exit-code" if reason else "target")
     if sboms.parse_format(step.value("format")) != "other":
@@ -108,6 +114,7 @@ def trivy(step: Step) -> None:
             reason = f"it does not scan for vulnerabilities (`{','.join(scanners)[:80]}`)"
         if not reason and category == "vulnerabilities":
             reason = scan_exclusions.trivy(settings, step.context, {}, subject=subject, target=step.value("target"))
+            cause = scan_exclusions.trivy_cause(settings)
             at = step.input_location("skip-dirs") if reason and "skips" in reason else at
     except Unreadable as error:
         step.context.mark_unknown(("scans", "checks"), error.reason, step.at)
@@ -122,6 +129,7 @@ def trivy(step: Step) -> None:
         reason,
         at,
         ignores_unfixed=step.value("ignore-unfixed") == "true",
+        cause=cause,
     )
 
 
@@ -149,6 +157,7 @@ def gitleaks(step: Step) -> None:
         NOTHING,
         reason,
         step.input_location("exit-code" if reason else "scan-mode"),
+        cause=_exit_code_cause(step),
     )
 
 
@@ -204,6 +213,7 @@ def nuclei(step: Step) -> None:
         NOTHING,
         reason,
         step.input_location("exit-code"),
+        cause=_exit_code_cause(step),
     )
 
 

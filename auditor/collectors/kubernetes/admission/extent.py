@@ -24,6 +24,8 @@ class Reason(Struct, frozen=True):
     """Whether the policy selects other kinds of objects."""
     partial: bool = False
     """Whether the rule is not meant to reject every object."""
+    attestations_only: bool = False
+    """Whether the rule verifies attestations, but no signature."""
 
 
 class Applicability(Struct, frozen=True):

@@ -6,6 +6,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, Literal, Protocol, cast
 
+from msgspec import UNSET, UnsetType
+
 from auditor.analysis.kubernetes.objects import Object
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.admission.attestors import TrustedAttestor
@@ -56,6 +58,7 @@ def admission_policy(
     verifies: bool,
     reaches: Applicability,
     defects: list[Remark],
+    ignore_set_by: Literal["policy", "flag"] | UnsetType = UNSET,
 ) -> Iterator[Yielded]:
     """Return the fact and gaps of a policy."""
     obj = policy.object
@@ -93,6 +96,7 @@ def admission_policy(
             verifies=verifies,
             failure_policy=failure[0],
             failure_reason=failure[1],
+            ignore_set_by=ignore_set_by,
             timeout_seconds=timeout,
             defects=defects,
             reaches_production=reaches_production,

@@ -12,7 +12,7 @@ from auditor.collectors.kubernetes.admission.selectors import requirements
 from auditor.collectors.kubernetes.engines import KYVERNO
 from auditor.collectors.kubernetes.kyverno.controller import Kyverno
 from auditor.collectors.kubernetes.kyverno.effective_action import ENFORCING, effective_actions, release
-from auditor.collectors.kubernetes.kyverno.failure_policy import failure_policy
+from auditor.collectors.kubernetes.kyverno.failure_policy import failure_policy, ignore_set_by
 from auditor.collectors.kubernetes.kyverno.image_policies.policies import ImagePolicy, effective_settings
 from auditor.collectors.kubernetes.kyverno.image_policies.verifying import enforces
 from auditor.collectors.kubernetes.kyverno.policies import Entry, Override, Policy, Rule
@@ -40,6 +40,7 @@ def policy_fact(
         verifies=verifies,
         reaches=reaches,
         defects=defects,
+        ignore_set_by=ignore_set_by(policy.failure_policy, kyverno),
     )
 
 

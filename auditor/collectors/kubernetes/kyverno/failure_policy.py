@@ -4,9 +4,18 @@ from __future__ import annotations
 
 from typing import Literal
 
+from msgspec import UNSET, UnsetType
+
 from auditor.collectors.kubernetes.kyverno.controller import Kyverno
 
 FORCED = "forceFailurePolicyIgnore"
+
+
+def ignore_set_by(policy_setting: str, kyverno: Kyverno) -> Literal["policy", "flag"] | UnsetType:
+    """Return which setting makes `Ignore` the effective failure policy."""
+    if policy_setting == "Ignore":
+        return "policy"
+    return "flag" if not kyverno.lenient and kyverno.is_set(FORCED) else UNSET
 
 
 def failure_policy(policy_setting: str, kyverno: Kyverno) -> tuple[Literal["Fail", "Ignore"] | None, str]:

@@ -37,7 +37,11 @@ def verify_rules(
     ][: not any(verifies_signature)]
     if not any(entry.signatures for entry in rule.entries):
         shortfalls.append(
-            Reason("it verifies attestations only, not the image signature", policy.at(rule.entries[0].node))
+            Reason(
+                "it verifies attestations only, not the image signature",
+                policy.at(rule.entries[0].node),
+                attestations_only=True,
+            )
         )
     extractor = rule.node.get("imageExtractors", "Pod")
     elsewhere = []

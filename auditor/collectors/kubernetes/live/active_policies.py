@@ -7,7 +7,7 @@ import base64
 from collections.abc import Callable, Iterable, Iterator
 from datetime import UTC, datetime, timedelta
 
-from msgspec import structs
+from msgspec import UNSET, structs
 
 from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble, text_of
 from auditor.analysis.kubernetes.values import items
@@ -153,7 +153,10 @@ class ActivePolicies:
         then = _THEN.get(policy.failure_policy or "", "") if receives_pods else ""
         for problem in troubles:
             if isinstance(problem, Remark):
-                yield structs.replace(problem, message=problem.message + then)
+                blocks = then and policy.failure_policy == "Fail"
+                yield structs.replace(
+                    problem, message=problem.message + then, cause="blocks_releases" if blocks else UNSET
+                )
                 then = ""
             elif problem is not None:
                 yield problem

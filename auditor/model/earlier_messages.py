@@ -1,0 +1,82 @@
+"""Derive the fields that stored documents of earlier releases lack from their messages.
+
+Only this module may decide by the wording of a message. The texts are frozen copies: do not change them when you reword
+a message, and do not add new ones.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Any, TypeVar
+
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from auditor.model.facts.attestations import AttestationCoverage
+from auditor.model.facts.kubernetes import AdmissionCoverage, AdmissionPolicy, NearMiss
+from auditor.model.facts.pipelines import Job, PipelineFile
+
+T = TypeVar("T")
+
+_SCANS = {
+    "exit_code": ("no exit code is ", "the exit code for findings is 0", "the exit code is ", "exit code 0: "),
+    "system_packages": ("it scans only packages",),
+}
+_CHECKS = {"skippable": ("a label or text of the pull request can skip the job",)}
+_TOUCHES = {"cancelled": ("`cancel-in-progress` stops it",)}
+_REFUSED = {"syntax": ("not YAML", "not UTF-8")}
+_IGNORED = {"fixed_variable": ("variable `",)}
+_IGNORE_SET_BY = {"the policy says Ignore": "policy", "the controller runs with --forceFailurePolicyIgnore": "flag"}
+
+
+def upgrade_fact(fact: T) -> T:
+    """Return a stored fact with the fields that its messages imply. Facts of this version do not change."""
+    changes = _missing_fields(fact)
+    return replace(fact, **changes) if changes else fact  # type: ignore[type-var]
+
+
+def _missing_fields(fact: object) -> dict[str, Any]:
+    if isinstance(fact, Job):
+        return {
+            "scans": _with_causes(fact.scans, "why", _SCANS),
+            "checks": _with_causes(fact.checks, "why", _CHECKS),
+            "touches": _with_causes(fact.touches, "why", _TOUCHES),
+        }
+    if isinstance(fact, PipelineFile) and fact.product == "gocdnext":
+        return {
+            "refused": _with_causes(fact.refused, "message", _REFUSED),
+            "ignored": _with_causes(fact.ignored, "message", _IGNORED),
+        }
+    if isinstance(fact, AdmissionPolicy):
+        return _missing_policy_fields(fact)
+    if isinstance(fact, AdmissionCoverage | AttestationCoverage) and fact.near_misses:
+        return {"near_misses": [_upgrade_near_miss(miss) for miss in fact.near_misses]}
+    return {}
+
+
+def _with_causes(records: list[Any] | None, field: str, beginnings: dict[str, tuple[str, ...]]) -> list[Any] | None:
+    """Return the records with a `cause`. `beginnings`: cause -> how the text in `field` begins."""
+
+    def with_cause(record: Any) -> Any:
+        text = getattr(record, field)
+        causes = [cause for cause, texts in beginnings.items() if text.startswith(texts)] if text else []
+        return replace(record, cause=causes[0]) if causes and record.cause is UNSET else record
+
+    return records and [with_cause(record) for record in records]
+
+
+def _missing_policy_fields(policy: AdmissionPolicy) -> dict[str, Any]:
+    reason = policy.failure_reason
+    set_by = _IGNORE_SET_BY.get(reason, policy.ignore_set_by)
+    problems = policy.not_in_force and [
+        replace(remark, cause="blocks_releases") if remark.message.endswith(", so every release is blocked") else remark
+        for remark in policy.not_in_force
+    ]
+    if set_by is UNSET:
+        reason = re.sub(r" say(s?) Ignore$", r" set\1 `failurePolicy: Ignore`", reason)
+    return {"failure_reason": reason, "ignore_set_by": set_by, "not_in_force": problems}
+
+
+def _upgrade_near_miss(miss: NearMiss) -> NearMiss:
+    is_for_attestations = any(reason.startswith("it verifies attestations only") for reason in miss.reasons)
+    return replace(miss, cause="attestations_only") if is_for_attestations else miss
