@@ -4,56 +4,84 @@ import future.keywords.not
 
 # The parts of fixes that depend on the CI system.  Each has one implementation in `lib.gocdnext` and one in
 # `lib.github_actions`.  Most return an instruction and the text to paste: {"fix": text, "example": text}.
+# For other CI systems, these are empty, so that reports show the remediation of the control.
 
 # A job, pipeline, pipeline file or gate of GitHub Actions.
-is_github(fact) if object.get(fact, "product", "gocdnext") == "GitHub Actions"
+is_github(fact) if system(fact) == "GitHub Actions"
+
+# The same of gocdnext.  Use it for everything that is specific to gocdnext, and `not is_github` only for
+# rules that also apply to any other CI system.
+is_gocdnext(fact) if system(fact) == "gocdnext"
+
+# The name of the CI system.
+system(fact) := object.get(fact, "product", "gocdnext")
+
+_no_advice := {"fix": "", "example": ""}
 
 # An approval gate before a job.
 approval_gate(id, job) := data.lib.github_actions.approval_gate(id, job) if {
 	is_github(job)
-} else := data.lib.gocdnext.approval_gate(id, job)
+} else := data.lib.gocdnext.approval_gate(id, job) if {
+	is_gocdnext(job)
+} else := _no_advice
 
 # Approvals by this number of people.  `minimum` is more than the approvals that the job waits for.
 more_approvals(id, job, minimum) := data.lib.github_actions.more_approvals(id, job, minimum) if {
 	is_github(job)
-} else := data.lib.gocdnext.more_approvals(job, minimum)
+} else := data.lib.gocdnext.more_approvals(job, minimum) if {
+	is_gocdnext(job)
+} else := _no_advice
 
 # Groups instead of people as approvers.  `id` is that of a job that waits for the gate.
 approver_groups(id, gate) := data.lib.github_actions.approver_groups(id, gate) if {
 	is_github(gate)
-} else := data.lib.gocdnext.approver_groups(gate)
+} else := data.lib.gocdnext.approver_groups(gate) if {
+	is_gocdnext(gate)
+} else := _no_advice
 
 # A gate that the author of the change, or the person who starts the run, cannot approve.
 second_person(id, gate) := data.lib.github_actions.second_person(id, gate) if {
 	is_github(gate)
-} else := data.lib.gocdnext.second_person(gate)
+} else := data.lib.gocdnext.second_person(gate) if {
+	is_gocdnext(gate)
+} else := _no_advice
 
 # A job that waits for another one.
 dependency(id, job, first_id, first) := data.lib.github_actions.dependency(id, job, first_id) if {
 	is_github(job)
-} else := data.lib.gocdnext.dependency(job, first)
+} else := data.lib.gocdnext.dependency(job, first) if {
+	is_gocdnext(job)
+} else := _no_advice
 
 # Only manual starts.
 manual_start(pipeline, start) := data.lib.github_actions.manual_start if {
 	is_github(pipeline)
-} else := data.lib.gocdnext.manual_start(start)
+} else := data.lib.gocdnext.manual_start(start) if {
+	is_gocdnext(pipeline)
+} else := _no_advice
 
 # The setting for only manual starts, as a part of a sentence.
-manual_setting(fact) := "`on: workflow_dispatch`" if is_github(fact)
-
-manual_setting(fact) := "`when: {event: [manual]}`" if not is_github(fact)
+manual_setting(fact) := "`on: workflow_dispatch`" if {
+	is_github(fact)
+} else := "`when: {event: [manual]}`" if {
+	is_gocdnext(fact)
+} else := "without automatic triggers"
 
 # The deployment environment of a job.
 environment(job, name) := text if {
 	is_github(job)
 	key := data.lib.github_actions.job_key(job.name)
 	text := sprintf("jobs:\n  %v:\n    environment: %v", [key, name])
-} else := sprintf("%v:\n  environment: %v", [job.name, name])
+} else := sprintf("%v:\n  environment: %v", [job.name, name]) if {
+	is_gocdnext(job)
+} else := ""
 
 # An output with the digest of the image that the job builds.
 digest_output(job, build) := data.lib.github_actions.digest_output(job) if {
 	is_github(job)
-} else := data.lib.gocdnext.digest_output(job, build)
+} else := data.lib.gocdnext.digest_output(job, build) if {
+	is_gocdnext(job)
+} else := _no_advice
 
 # A secret that a job does not need.
 withhold_secret(id, job, secret) := concat(" ", [
@@ -61,52 +89,70 @@ withhold_secret(id, job, secret) := concat(" ", [
 	"Set it only in `env` of the step that needs it.",
 ]) if {
 	is_github(job)
-} else := sprintf("Remove `%v` from `secrets` of job `%v`.", [secret, data.lib.fixes.name(id)])
+} else := sprintf("Remove `%v` from `secrets` of job `%v`.", [secret, data.lib.fixes.name(id)]) if {
+	is_gocdnext(job)
+} else := sprintf("Remove `%v` from job `%v`.", [secret, data.lib.fixes.name(id)])
 
 # A notification about failed runs.
 notification(job) := data.lib.github_actions.notification(job) if {
 	is_github(job)
-} else := {"fix": "", "example": ""}
+} else := _no_advice
 
 # An image build that does not push.
 build_only(id, job) := data.lib.github_actions.build_only(id) if {
 	is_github(job)
-} else := data.lib.gocdnext.build_only(id, job)
+} else := data.lib.gocdnext.build_only(id, job) if {
+	is_gocdnext(job)
+} else := _no_advice
 
 # An image tag with the commit.  The example is empty if the job does not use a plugin.
 commit_tag(id, job, publish) := data.lib.github_actions.commit_tag(publish) if {
 	is_github(job)
-} else := data.lib.gocdnext.commit_tag(id, job)
+} else := data.lib.gocdnext.commit_tag(id, job) if {
+	is_gocdnext(job)
+} else := ""
 
 # A job with a check for pull requests: `lint`, `secrets`, `vulnerabilities`, `tests` or `build`.
 check_job(kind, pipeline) := data.lib.github_actions.check_job(kind) if {
 	is_github(pipeline)
-} else := data.lib.gocdnext.check_job(kind, pipeline)
+} else := data.lib.gocdnext.check_job(kind, pipeline) if {
+	is_gocdnext(pipeline)
+} else := ""
 
 # An input of the plugin or action that scans.
 scan_input(id, job, scan, name, value) := data.lib.github_actions.scan_input(id, scan, name, value) if {
 	is_github(job)
-} else := data.lib.gocdnext.scan_input(id, job, name, value)
+} else := data.lib.gocdnext.scan_input(id, job, name, value) if {
+	is_gocdnext(job)
+} else := _no_advice
 
 # A check that the pipeline for the main branch passed for the released commit, before the jobs `waiting`.
 run_check(waiting, main) := data.lib.github_actions.run_check(waiting, main) if {
 	is_github(waiting[0])
-} else := data.lib.gocdnext.run_check(waiting, main)
+} else := data.lib.gocdnext.run_check(waiting, main) if {
+	is_gocdnext(waiting[0])
+} else := ""
 
 # A job that signs the image of job `build`, whose output `output` is the digest.
 signing_job(build, image, output) := data.lib.github_actions.signing_job(build, image, output) if {
 	is_github(build)
-} else := data.lib.gocdnext.signing_job(build, image, output)
+} else := data.lib.gocdnext.signing_job(build, image, output) if {
+	is_gocdnext(build)
+} else := _no_advice
 
 # A smoke test that rolls back a Helm release.
 smoke_job(job, touch) := data.lib.github_actions.smoke_job(job, touch) if {
 	is_github(job)
-} else := data.lib.gocdnext.smoke_job(job, touch)
+} else := data.lib.gocdnext.smoke_job(job, touch) if {
+	is_gocdnext(job)
+} else := ""
 
 # A command that waits for a rollout.
 watch_job(job, touch, rollout) := data.lib.github_actions.watch_job(job, touch, rollout) if {
 	is_github(job)
-} else := data.lib.gocdnext.watch_job(job, touch, rollout)
+} else := data.lib.gocdnext.watch_job(job, touch, rollout) if {
+	is_gocdnext(job)
+} else := ""
 
 # The name under which job `id` lists another job in `needs`.  For a job of GitHub Actions itself, undefined.
 needed_name(id, other_id, other) := data.lib.github_actions.needed_name(id, other_id) if is_github(other)

@@ -120,6 +120,24 @@ failures contains {"subject": id, "message": message, "at": branch.at, "absent":
 	fix := sprintf("Require `gocdnext / %v`, with the app of gocdnext as its source. %v", [name, _where(id)])
 }
 
+# The status checks of other CI systems are expected to contain the name of the pipeline.
+failures contains {"subject": id, "message": message, "at": branch.at, "absent": _absent} if {
+	some id, branch in data.lib.hosting.branches
+	_any(id)
+	names := {pipeline.name |
+		some pipeline_id, pipeline in data.lib.pipelines.pr
+		not data.lib.ci.is_github(pipeline)
+		not data.lib.ci.is_gocdnext(pipeline)
+		data.lib.scope.repository_of(pipeline_id) == split(id, "@")[0]
+	}
+	required := {lower(check.name) | some check in _required(id)}
+	count([own | some own in names; some text in required; contains(text, lower(own))]) == 0
+	some name in names
+	message := sprintf("Branch `%v` does not require the status check of its pull request pipeline, `%v`.", [
+		branch.name, name,
+	])
+}
+
 # No check of the workflows for pull requests is required.
 failures contains {"subject": id, "message": message, "at": branch.at, "absent": _absent, "fix": fix} if {
 	some id, branch in data.lib.hosting.branches
@@ -195,7 +213,7 @@ _is_required(id, job) if {
 # The names of the gocdnext pipelines for pull requests of a repository.
 _pipelines(repository) := {pipeline.name |
 	some id, pipeline in data.lib.pipelines.pr
-	not data.lib.ci.is_github(pipeline)
+	data.lib.ci.is_gocdnext(pipeline)
 	data.lib.scope.repository_of(id) == repository
 }
 

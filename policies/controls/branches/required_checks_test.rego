@@ -53,6 +53,14 @@ test_fail_anybody_may_report if {
 	count(data.controls.branches.required_checks.failures) == 1 with input as doc
 }
 
+test_fail_check_of_another_ci_system_not_required if {
+	other := {"pipeline": {id: object.union(fact, {"product": "Other"}) | some id, fact in _pipeline.pipeline}}
+	wrong := object.union(_document([_check("lint", "7001")], ["lint"]), other)
+	count(data.controls.branches.required_checks.failures) == 1 with input as wrong
+	right := object.union(_document([_check("other/pr", "7001")], ["other/pr"]), other)
+	count(data.controls.branches.required_checks.failures) == 0 with input as right
+}
+
 test_fail_check_of_the_pipeline_not_required if {
 	doc := object.union(_document([_check("lint", "7001")], ["lint"]), _pipeline)
 	count(data.controls.branches.required_checks.failures) == 1 with input as doc

@@ -134,4 +134,6 @@ _fix(held) := sprintf("%v %v", [
 		"Move steps that need it to a job that changes production or signs artifacts,",
 		"in a pipeline that no pull request starts.",
 	],
-)
+) if {
+	data.lib.ci.is_gocdnext(held.job)
+} else := data.lib.ci.withhold_secret(held.job_id, held.job, held.secret.name)

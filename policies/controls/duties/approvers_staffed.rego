@@ -50,11 +50,15 @@ failures contains {"subject": id, "message": message, "at": gate.at, "fix": fix}
 		gate.name, data.lib.words.counted(gate.required, "approval"), _who(gate.people),
 	])
 	message := concat(" ", array.concat([trouble], [remark.message | some remark in gate.not_counted]))
-	fix := sprintf("On the gocdnext server, add %v to %v. %v", [
-		_people(gate.required - count(gate.people)), data.lib.gocdnext.approvers(gate),
-		"An approver needs an enabled account with the role `maintainer`, and must not write changes.",
-	])
+	fix := _fix(gate, _people(gate.required - count(gate.people)))
 }
+
+_fix(gate, people) := sprintf("On the gocdnext server, add %v to %v. %v", [
+	people, data.lib.gocdnext.approvers(gate),
+	"An approver needs an enabled account with the role `maintainer`, and must not write changes.",
+]) if {
+	data.lib.ci.is_gocdnext(gate)
+} else := sprintf("Add %v to the approvers.", [people])
 
 _gates[id] := gate if {
 	some id, gate in input.server_gate

@@ -117,7 +117,9 @@ _empty(gate) := [["names a group with an empty name, which has no members", ""] 
 _by_variable(gate) := [[text, ""] |
 	some group in gate.groups
 	contains(group, "$")
-	text := sprintf("names the group `%v`, but gocdnext does not replace variables in group names", [group])
+	text := sprintf("names the group `%v`, but %v does not replace variables in group names", [
+		group, data.lib.ci.system(gate),
+	])
 ]
 
 _by_name(gate) := [[text, _impostor] |

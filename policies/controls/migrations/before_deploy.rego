@@ -143,9 +143,9 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 	)
 }
 
-_gate(id, job) := data.lib.ci.approval_gate(id, job).fix if data.lib.ci.is_github(job)
-
-_gate(_, job) := "Add an approval gate in an earlier stage of the pipeline." if not data.lib.ci.is_github(job)
+_gate(id, job) := data.lib.ci.approval_gate(id, job).fix if {
+	data.lib.ci.is_github(job)
+} else := "Add an approval gate in an earlier stage of the pipeline."
 
 # A job that only reverts migrations runs after the deployment, if at all.
 _advances(job) if {

@@ -84,10 +84,10 @@ _is_production(job) if {
 }
 
 # The remediation of the control applies if no environment is configured by its full name.
-_fix(job) := "Declare the production environment in the job itself." if {
-	data.lib.ci.is_github(job)
+_fix(job) := "Declare the production environment in the job itself. The name is case-sensitive." if {
+	data.lib.ci.is_gocdnext(job)
 	count(_environments) > 0
-} else := "Declare the production environment in the job itself. The name is case-sensitive." if {
+} else := "Declare the production environment in the job itself." if {
 	count(_environments) > 0
 } else := ""
 

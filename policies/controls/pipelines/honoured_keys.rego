@@ -75,9 +75,9 @@ _effects(file) := {
 	"ignored": "The setting does not work as written",
 }
 
-_product(file) := "GitHub" if data.lib.ci.is_github(file)
-
-_product(file) := "gocdnext" if not data.lib.ci.is_github(file)
+_product(file) := "GitHub" if {
+	data.lib.ci.is_github(file)
+} else := data.lib.ci.system(file)
 
 # One risk for all findings of a file: the most serious one.
 _risk(file) := "GitHub rejects a workflow file, so none of its jobs run" if {
@@ -85,6 +85,10 @@ _risk(file) := "GitHub rejects a workflow file, so none of its jobs run" if {
 	is_array(file.refused)
 	count(file.refused) > 0
 } else := "gocdnext rejects a pipeline file and keeps running earlier versions" if {
+	data.lib.ci.is_gocdnext(file)
+	is_array(file.refused)
+	count(file.refused) > 0
+} else := "The CI system rejects a pipeline file" if {
 	is_array(file.refused)
 	count(file.refused) > 0
 } else := "A setting in a pipeline file does not work as written"
@@ -94,6 +98,7 @@ _fix(file, "refused", remark) := text if {
 	data.lib.ci.is_github(file)
 	text := "Correct the file at this location. Until then, GitHub runs no job of it."
 } else := "Correct the file at this location. Until then, gocdnext loads no file of this folder." if {
+	data.lib.ci.is_gocdnext(file)
 	remark.cause == "syntax"
 } else := ""
 

@@ -354,4 +354,6 @@ _runs_on_main(pipeline) if {
 
 _at_commit(job) := "Create the tag at the commit of the run (`$GITHUB_SHA`)." if {
 	data.lib.ci.is_github(job)
-} else := "Create the tag at the commit of the run: `revision: ${CI_COMMIT_SHA}`."
+} else := "Create the tag at the commit of the run: `revision: ${CI_COMMIT_SHA}`." if {
+	data.lib.ci.is_gocdnext(job)
+} else := "Create the tag at the commit of the run."

@@ -82,12 +82,12 @@ package controls.pipelines.pr_validates
 
 import future.keywords.not
 
-subjects contains id if some id, _ in _gocdnext
+subjects contains id if some id, _ in _separate
 
 subjects contains repository if some repository, _ in _github
 
-# Pipelines of gocdnext that run for pull requests.
-_gocdnext[id] := pipeline if {
+# Pipelines that run for pull requests.  Except in GitHub Actions, each has its own result.
+_separate[id] := pipeline if {
 	some id, pipeline in data.lib.pipelines.pr
 	not data.lib.ci.is_github(pipeline)
 }
@@ -106,7 +106,7 @@ _github[repository] := input.pipeline[sort(ids)[0]] if {
 }
 
 # Result -> the pipeline at which missing checks are reported.
-_evaluated[id] := pipeline if some id, pipeline in _gocdnext
+_evaluated[id] := pipeline if some id, pipeline in _separate
 
 _evaluated[id] := pipeline if some id, pipeline in _github
 
@@ -145,7 +145,7 @@ failures contains {
 	"subject": id, "message": message, "at": check.at, "absent": _own,
 	"fix": _fail, "example": data.lib.ci.check_job(check.of, pipeline),
 } if {
-	some id, pipeline in _gocdnext
+	some id, pipeline in _separate
 	some check in _checks_of[id]
 	check.blocks == false
 	check.of in {"lint", "tests", "build"}
@@ -168,7 +168,7 @@ _blocks(check, kind) if {
 }
 
 failures contains {"subject": id, "message": message, "at": start.at, "fix": _unfiltered} if {
-	some id, pipeline in _gocdnext
+	some id, pipeline in _separate
 	some start in _filtered(pipeline)
 	message := sprintf("Pipeline `%v` runs only for changes to %v, so other pull requests are not checked.", [
 		data.lib.pipelines.name(id), _paths(start),

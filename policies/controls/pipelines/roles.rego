@@ -88,12 +88,13 @@ _expected(repository) if repository.has_pipelines == true
 failures contains {
 	"subject": id, "message": role.message, "at": repository.at,
 	"absent": array.concat(role.absent, ["repository.other_pipelines"]),
-	"fix": role.fix, "example": role.example,
+	"fix": advice.fix, "example": advice.example,
 } if {
 	some id, repository in _repositories
 	not id in _using_github
 	some name, role in _roles
 	not _played(name, id)
+	advice := _advice(id, role)
 }
 
 failures contains {
@@ -108,7 +109,18 @@ failures contains {
 	absent := ["pipeline.starts", "job.checks", "repository.other_pipelines"]
 }
 
-# Repositories that have workflows of GitHub Actions, and no pipelines of gocdnext.
+# The examples are for gocdnext.
+_advice(id, role) := role if {
+	not id in _using_others
+} else := {"fix": "", "example": ""}
+
+_using_others contains data.lib.scope.repository_of(path) if {
+	some path, pipeline in input.pipeline
+	not data.lib.ci.is_github(pipeline)
+	not data.lib.ci.is_gocdnext(pipeline)
+}
+
+# Repositories that have workflows of GitHub Actions, and no pipelines of another CI system.
 _using_github contains id if {
 	some id, _ in _repositories
 	pipelines := [pipeline | some path, pipeline in input.pipeline; data.lib.scope.repository_of(path) == id]

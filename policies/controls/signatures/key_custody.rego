@@ -156,8 +156,12 @@ _uses(job) := [use |
 
 _new_key(job) := "Sign without a key (`id-token: write`), and do not trust the old key anymore." if {
 	data.lib.ci.is_github(job)
-} else := "Create a new key, store it as a secret, and pass it to the job as `key-content`."
+} else := "Create a new key, store it as a secret, and pass it to the job as `key-content`." if {
+	data.lib.ci.is_gocdnext(job)
+} else := "Create a new key, and store it as a secret."
 
 _other_host(job) := "Run the job on a GitHub-hosted runner, because other jobs can use this machine." if {
 	data.lib.ci.is_github(job)
-} else := "Remove `docker: true` from the job. If a build needs it, sign in a separate job."
+} else := "Remove `docker: true` from the job. If a build needs it, sign in a separate job." if {
+	data.lib.ci.is_gocdnext(job)
+} else := "Sign on a machine that other jobs cannot use."
