@@ -9,6 +9,9 @@ from importlib.machinery import ModuleSpec
 from types import ModuleType
 
 NAMES = {
+    "auditor.elsewhere": "auditor.collect.baseline_evidence",
+    "auditor.http.answers": "auditor.readers.http.response_store",
+    "auditor.repeating": "auditor.collect.cache",
     "auditor.http": "auditor.readers.http",
     "auditor.reports.shared": "auditor.reports.common.shared",
     "auditor.reports.view": "auditor.reports.common.view",
@@ -22,6 +25,9 @@ NAMES = {
 """Earlier name -> current name, also for the modules of a package."""
 
 MEMBERS = {
+    "auditor.elsewhere": {"Given": "BaselineEvidence"},
+    "auditor.http.answers": {"Answers": "ResponseStore"},
+    "auditor.repeating": {"Again": "CollectorCache"},
     "auditor.http.client": {"Client.decoded": "decode", "Unanswered": "RequestError"},
     "auditor.http.errors": {"Unanswered": "RequestError"},
 }

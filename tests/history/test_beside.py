@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 
-from auditor.api.store.history import Runs
+from auditor.api.store.runs import Runs
 from auditor.model.configuration import StoreSettings
 from auditor.model.run import Tree
 from auditor.runs.history import Names, past
@@ -15,7 +15,7 @@ from tests.reports import minimal
 
 
 @pytest.mark.parametrize("lost", ["contents", "reports"])
-def test_unreadable_runs_do_not_stop_the_audit(tmp_path, capsys, lost):
+def test_unreadable_runs_do_not_stop_the_audit(tmp_path, caplog, lost):
     """The report states that earlier runs are missing."""
     kept = HistoryStore(tmp_path / "runs")
     fields = {} if lost == "contents" else {"schema_version": "0"}
@@ -25,7 +25,7 @@ def test_unreadable_runs_do_not_stop_the_audit(tmp_path, capsys, lost):
     report = minimal.make([gate("fail")])
     runs = Runs(kept.store, StoreSettings(place="runs"), kept.store.runs()[-1])
     assert runs.with_earlier_runs(report, auditing.demo(), auditing.library()) == report
-    assert "The report does not include earlier runs" in capsys.readouterr().err
+    assert "The report does not include earlier runs" in caplog.text
 
 
 def test_report_and_history_show_the_same_days(tmp_path):

@@ -10,10 +10,9 @@ import sys
 from datetime import date, timedelta
 from pathlib import Path
 
-import click
-
 from auditor import collect, config
-from auditor.api.store.history import Runs
+from auditor.api import Runtime
+from auditor.api.store.runs import Runs
 from auditor.model.report import Report
 from auditor.policy import evaluation
 from auditor.runs.store import Store
@@ -85,12 +84,10 @@ def audit(folder: Path, as_of: str, loaded: evaluation.LoadedPolicies) -> Report
     library, configuration = auditing.library(), config.load(folder / config.NAME)
     assert configuration.store is not None
     store = Store(str(folder / configuration.store.place))
-    runs = Runs(store, configuration.store, next(reversed(store.runs()), None))
-    with click.Context(click.Command("audit")) as context:
-        context.meta["auditor.as_of"] = as_of
-        evidence = collect.collect(runs.with_previous_schedule(configuration), library, as_of=as_of)
-        report = runs.with_earlier_runs(evaluation.evaluate(evidence, library, loaded=loaded), evidence, library)
-        runs.save(report, evidence, library)
+    runs = Runs(store, configuration.store, next(reversed(store.runs()), None), Runtime(as_of=as_of))
+    evidence = collect.collect(runs.with_previous_schedule(configuration), library, as_of=as_of)
+    report = runs.with_earlier_runs(evaluation.evaluate(evidence, library, loaded=loaded), evidence, library)
+    runs.save(report, evidence, library)
     return report
 
 

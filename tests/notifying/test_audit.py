@@ -8,11 +8,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from auditor.api import projects as running
-from auditor.api.notify import events as run_events
-from auditor.api.notify import overdue as store_check
-from auditor.api.store import history as storing
+from auditor.api import audits
+from auditor.api.notify import events, overdue
 from auditor.api.store.first_run import find_similar_store
+from auditor.api.store.runs import Runs
 from auditor.cli import output, store
 from auditor.errors import AuditorError, StoreError
 from auditor.model.configuration import StoreSettings
@@ -38,7 +37,7 @@ def raising(error):
 
 
 def test_internal_error_is_sent_without_its_text(organization, monkeypatch):
-    monkeypatch.setattr(running, "collect", raising(KeyError("hunter2")))
+    monkeypatch.setattr(audits, "collect_project", raising(KeyError("hunter2")))
     (message,) = organization.next_run()
     assert (organization.outcome.code, message["text"]) == (2, "my-org: the audit could not run")
     assert message["causes"][0]["text"] == "Internal error (KeyError)"
@@ -48,7 +47,7 @@ def test_internal_error_is_sent_without_its_text(organization, monkeypatch):
 def test_error_contains_no_secrets(organization, monkeypatch):
     monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", "hunter2-hunter2")
     text = f"hunter2-hunter2 https://hunter2@example.com/a?sig=hunter2 {organization.webhook.url}{SECRET}"
-    monkeypatch.setattr(running, "collect", raising(StoreError(text, text)))
+    monkeypatch.setattr(audits, "collect_project", raising(StoreError(text, text)))
     sent = json.dumps(organization.next_run())
     assert "example.com" in sent
     assert "hunter2" not in sent
@@ -56,14 +55,14 @@ def test_error_contains_no_secrets(organization, monkeypatch):
 
 
 def test_sigterm_is_sent_but_ctrl_c_is_not(organization, monkeypatch):
-    monkeypatch.setattr(running, "collect", lambda *_, **__: signal.raise_signal(signal.SIGTERM))
+    monkeypatch.setattr(audits, "collect_project", lambda *_, **__: signal.raise_signal(signal.SIGTERM))
     handler = signal.signal(signal.SIGTERM, signal.SIG_DFL)
     try:
         (message,) = organization.next_run()
     finally:
         signal.signal(signal.SIGTERM, handler)
     assert (organization.outcome.code, message["causes"][0]["text"]) == (143, "The audit was stopped by SIGTERM")
-    monkeypatch.setattr(running, "collect", raising(KeyboardInterrupt()))
+    monkeypatch.setattr(audits, "collect_project", raising(KeyboardInterrupt()))
     assert organization.next_run() == []
 
 
@@ -160,7 +159,7 @@ def test_reading_creates_no_store(organization, command):
 
 def test_overdue_run_is_sent_once_a_day(organization, monkeypatch):
     def check(time):
-        for module in (store, store_check):
+        for module in (store, overdue):
             monkeypatch.setattr(module, "now", lambda: time)
         return effects(organization.command("store", "check", "--store", organization.store))
 
@@ -184,6 +183,6 @@ def test_store_with_a_similar_path_is_found(tmp_path, typo):
 def test_control_with_an_error_is_sent_in_each_run():
     """Unlike a finding, it is also sent if the previous run had it."""
     report = minimal.make([gate("error")])
-    runs = storing.Runs(None, StoreSettings(place="runs"), None)
-    (event,) = run_events.find_events(runs, report, SimpleNamespace(schedule={}), [])
+    runs = Runs(None, StoreSettings(place="runs"), None)
+    (event,) = events.find_events(runs, report, SimpleNamespace(schedule={}), [])
     assert (event.effect, event.headline) == ("audit failed", "1 control could not be evaluated")

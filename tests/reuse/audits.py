@@ -22,10 +22,10 @@ class Audits:
     def save(self, name: str, data: bytes) -> None:
         self.objects[name] = data
 
-    def collect(self, folder: Path, **settings: object) -> Evidence:
+    def collect(self, folder: Path, jobs: int = 0, **settings: object) -> Evidence:
         """Return the evidence that was collected with the cache."""
         notes: list[str] = []
-        collected = auditing.collect(folder, cache=self, note=notes.append, **settings)
+        collected = auditing.collect(folder, jobs=jobs, cache=self, notes=notes, **settings)
         self.note = "".join(notes)
         return collected
 

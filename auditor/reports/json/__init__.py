@@ -17,10 +17,12 @@ from auditor.errors import EvidenceError
 from auditor.evidence.chunks import hash_pieces
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import REPORT_VERSION, Report
+from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.words import COMMAND
-from auditor.reports.json import sharing as json_sharing
+from auditor.reports.json import sharing
 
 suffix = ".json"
+presentation = Presentation("original", previous_run=True)
 
 OPTIONAL = frozenset({"comparison", "history", "imported", "known", "no_production", "services", "shown_step", "world"})
 """Fields that are left out if they are empty."""
@@ -95,7 +97,7 @@ def decode(data: bytes, beside: Report | None = None) -> Report:
         raise EvidenceError(f"the report has {len(data):,} bytes, more than the limit of {MAX_BYTES:,}")
     _check_version(data)
     try:
-        report = json_sharing.decode(data, beside)
+        report = sharing.decode(data, beside)
     except msgspec.ValidationError as error:
         raise EvidenceError(
             f"not a report of this version of `auditor`: {_with_path_first(str(error))}",
