@@ -15,6 +15,7 @@ from msgspec.structs import replace
 from auditor.model.facts.attestations import AttestationCoverage
 from auditor.model.facts.kubernetes import AdmissionCoverage, AdmissionPolicy, NearMiss
 from auditor.model.facts.pipelines import Job, PipelineFile
+from auditor.model.gap import Gap
 
 T = TypeVar("T")
 
@@ -33,6 +34,11 @@ def upgrade_fact(fact: T) -> T:
     """Return a stored fact with the fields that its messages imply. Facts of this version do not change."""
     changes = _missing_fields(fact)
     return replace(fact, **changes) if changes else fact  # type: ignore[type-var]
+
+
+def is_former_gap(gap: Gap) -> bool:
+    """Return whether only earlier releases reported this gap."""
+    return gap.reason.startswith("GitHub keeps records of bypassed rules for one month")
 
 
 def _missing_fields(fact: object) -> dict[str, Any]:

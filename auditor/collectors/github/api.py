@@ -148,11 +148,12 @@ class Api:
         if value.get("errors") or not isinstance(value.get("data"), dict):
             errors = limits.errors(value)
             message = redact.remove_secrets(str(errors[0].get("message", ""))[:200]) if errors else ""
-            hint = self.permission_hint(needs, message) if any(map(is_permission_error, errors)) else RETRY_HINT
+            is_refused = any(map(is_permission_error, errors))
             raise RequestError(
                 sentence(f"GitHub returned incomplete data for the query `{name}`: {message or 'no reason given'}"),
-                hint,
+                self.permission_hint(needs, message) if is_refused else RETRY_HINT,
                 source=recorded.source,
+                is_temporary=not is_refused,
                 too_large=limits.is_query_too_large(errors),
             )
         if answer.follows != follows and not self.context.answers.replay:

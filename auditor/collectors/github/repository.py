@@ -15,7 +15,6 @@ from auditor.collectors.github.api import Api, encode_path
 from auditor.collectors.github.collaborators import Collaborators
 from auditor.model import Fact, Gap
 from auditor.model.place import At
-from auditor.readers.http.client import UNRECORDED
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text import redact
 from auditor.readers.text.json_locations import ResponseDocument
@@ -272,7 +271,7 @@ def build_gap(kind: str, path: str, error: RequestError) -> Gap:
         hint=error.hint,
         source=error.source,
         origin="history" if kind.startswith(_HISTORY) else "live",
-        unconfigured=kind.startswith(_ACCESS) and error.reason.startswith(UNRECORDED),
+        unconfigured=kind.startswith(_ACCESS) and bool(error.unrecorded),
     )
 
 

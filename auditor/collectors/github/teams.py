@@ -61,7 +61,8 @@ def _explain_missing(people: People, error: RequestError) -> RequestError:
     except RequestError:
         return error
     hint = "If the team was deleted, remove it from the settings. To read a secret team, use a GitHub App."
-    return RequestError(error.reason, people.repository.api.mark_access_hint(hint), source=error.source)
+    hint = people.repository.api.mark_access_hint(hint)
+    return RequestError(error.reason, hint, source=error.source, unrecorded=error.unrecorded)
 
 
 def _build_team(pages: list[ResponseDocument], number: int = 0, *, complete: bool | None = True) -> Team:

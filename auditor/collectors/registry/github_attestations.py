@@ -13,7 +13,6 @@ from auditor.model.facts.images import Image, ImageAttestation
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import Fact
-from auditor.readers.http.client import UNRECORDED
 from auditor.readers.http.errors import RequestError
 from auditor.readers.oci.attachments import MAX_REASONS
 from auditor.readers.oci.facts import attachment_facts
@@ -78,7 +77,7 @@ class GithubAttestations:
 
 
 def _is_unrecorded_list(error: RequestError) -> bool:
-    return error.reason.startswith(UNRECORDED) and "/attestations/sha256:" in error.reason
+    return "/attestations/sha256:" in error.unrecorded
 
 
 def _attestations(items: list[Item]) -> Iterator[ImageAttestation]:

@@ -45,8 +45,6 @@ ATTEMPTS = 5
 ATTEMPTS_TIMED_OUT = 3
 """Attempts for a query that timed out on the server. Fewer, because it probably takes as long the next time."""
 RETRY_HINT = "Run the command again later."
-UNRECORDED = "The recorded responses do not contain"
-"""The beginning of the reason that a replay gives for a request without a recorded response."""
 _NO_FOLDER = Path(os.devnull)
 """The folder of a client that does not store responses."""
 _SERVER_ERRORS = frozenset({500, 502, 503, 504})
@@ -300,9 +298,10 @@ class Client:
                     "Record the responses again with `--record`, or restore the files.",
                 )
             if stored is None or (request.version and not request.path_has_version):
-                raise RequestError(
-                    f"{UNRECORDED} {_path_of(request.key)}.", "Record the responses again with `--record`."
-                )
+                path = _path_of(request.key)
+                reason = f"The recorded responses do not contain {path}."
+                self.answers.unrecorded.add(reason)
+                raise RequestError(reason, "Record the responses again with `--record`.", unrecorded=path)
             return self._check_status(stored) if request.is_repeatable else stored
         if self.answers.offline:
             raise RequestError(

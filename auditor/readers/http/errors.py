@@ -21,6 +21,8 @@ class RequestError(Exception):
     - `too_large`: the response was too large. A request for fewer entries may succeed.
     - `is_unreachable`: the server was unreachable in all attempts.
     - `is_stopped`: the client sends no more requests, because of a rate limit or rejected credentials.
+    - `is_temporary`: the server reported an error that may not occur again.
+    - `unrecorded`: the path of the request if a replay has no response for it, or "".
     """
 
     def __init__(
@@ -34,8 +36,11 @@ class RequestError(Exception):
         too_large: bool = False,
         is_unreachable: bool = False,
         is_stopped: bool = False,
+        is_temporary: bool = False,
+        unrecorded: str = "",
     ) -> None:
         super().__init__(reason)
         self.reason, self.hint = reason, hint
         self.status, self.message, self.source, self.too_large = status, message, source, too_large
         self.is_unreachable, self.is_stopped = is_unreachable, is_stopped
+        self.is_temporary, self.unrecorded = is_temporary, unrecorded

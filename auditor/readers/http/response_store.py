@@ -110,6 +110,10 @@ class ResponseStore(Struct, frozen=True):
     can collect several times, such as for both sides of a change, and must use the same version of each file."""
     checkpoints: dict[str, bool] = {}
     """Key of a stored checkpoint of this run -> whether a later run has to continue from it."""
+    unrecorded: set[str] = set()
+    """Reasons of the errors for requests without a response in a replay. They identify the resulting gaps."""
+    redacted: set[str] = set()
+    """The same for content that does not match its digest, because a secret was removed from it."""
 
     def latest_time(self) -> str:
         """Return when the latest response was received, or "" if there is none."""

@@ -22,6 +22,7 @@ from auditor.readers.oci.accounts import HUB, NO_ACCOUNT, Account
 from auditor.readers.oci.login import Host, Login
 from auditor.readers.oci.models import INDEXES, Manifest
 from auditor.readers.oci.strict_json import InvalidContent, get_list, get_text, is_digest, parse_object
+from auditor.readers.text.redact import MARK
 
 MAX_MANIFEST = 4 * 1024 * 1024
 MAX_TAGS = 1000
@@ -30,7 +31,6 @@ MAX_CONCURRENT = 8
 """Requests that may run against one registry at the same time."""
 MAX_FAILURES = 3
 """After this number of consecutive requests without a response, no more requests are sent to the registry."""
-DIGEST_MISMATCH = "does not match its digest."
 """The end of the reason for content that does not match its digest."""
 MAX_MISSING_LISTS = 3
 """After this number of responses for an unknown path, the referrers of an owner's images are not requested again."""
@@ -90,6 +90,13 @@ class Registry:
         """Return immutable content. The path must end in its digest. Raises RequestError."""
         with self._count_failures():
             return self._client.get_content(path, digest)
+
+    def mismatch_error(self, answer: StoredResponse) -> RequestError:
+        """Return the error for content that does not match its digest."""
+        reason = f"{self.uri(answer)} does not match its digest."
+        if MARK.encode() in answer.body:
+            self._client.answers.redacted.add(reason)
+        return RequestError(reason)
 
     def has_stored_content(self, path: str, digest: str, size: int) -> bool:
         """Return whether content with this digest is stored locally, and record it as used by this run."""
@@ -220,7 +227,7 @@ class Repository:
         digest = _digest(answer)
         # like other clients, ignore the header `Docker-Content-Digest`, because it is wrong in some registries
         if is_digest(reference) and digest != reference:
-            raise RequestError(f"{uri} {DIGEST_MISMATCH}")
+            raise self._registry.mismatch_error(answer)
         if len(answer.body) > MAX_MANIFEST:
             raise RequestError(f"{uri} has {len(answer.body)} bytes, more than the limit of {MAX_MANIFEST}.")
         try:
@@ -235,7 +242,7 @@ class Repository:
         if answer.status != 200:
             raise self._registry.error_for(answer)
         if _digest(answer) != digest:
-            raise RequestError(f"{self._registry.uri(answer)} {DIGEST_MISMATCH}")
+            raise self._registry.mismatch_error(answer)
         return answer.body
 
     def has_stored_blob(self, digest: str, size: int) -> bool:

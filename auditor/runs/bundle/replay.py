@@ -30,13 +30,12 @@ from auditor.errors import AuditorError
 from auditor.evidence.compressed import encode
 from auditor.evidence.context import CollectContext
 from auditor.model.comparison import FactChange
+from auditor.model.earlier_messages import is_former_gap
 from auditor.model.evidence import KINDS, Evidence, Facts, can_be_in_files
 from auditor.model.gap import Gap, contains_kind
 from auditor.model.record import is_within
-from auditor.readers.http.client import UNRECORDED
 from auditor.readers.http.response_store import ResponseStore
-from auditor.readers.oci.client import DIGEST_MISMATCH
-from auditor.readers.text.redact import MARK
+from auditor.readers.text.redact import MARK, remove_secrets
 from auditor.runs.store.configuration import referenced_files
 
 FILES, ANSWERS, EVIDENCE = "files", "answers", "evidence.json"
@@ -69,9 +68,6 @@ WORDED_FIELDS = frozenset(
     {("image_signature", "fault"), ("image_attestation", "fault"), ("image_attestation", "problems")}
 )
 """Fields with messages that each version can word differently. Only their presence is compared."""
-
-FORMER_GAPS = ("GitHub keeps records of bypassed rules for one month",)
-"""How the reasons of gaps begin that only earlier versions reported."""
 
 
 class ReplayResult(Struct, kw_only=True):
@@ -107,7 +103,7 @@ def replay(folder: Path, unavailable: Collection[str] = ()) -> ReplayResult:
     """Replay the responses in a folder, and compare the facts with the evidence in it. `unavailable` contains the
     collectors that cannot run here."""
     evidence = documents.decode((folder / EVIDENCE).read_bytes())
-    path = folder / FILES / config.NAME
+    path, answers = folder / FILES / config.NAME, ResponseStore(folder / ANSWERS, replay=True)
     try:
         configuration = config.load(path, alone=True)
         server_sources = [entry for entry in configuration.sources if entry.collector in servers()]
@@ -115,20 +111,17 @@ def replay(folder: Path, unavailable: Collection[str] = ()) -> ReplayResult:
             create_tasks(replace(configuration, sources=server_sources))  # an invalid source is still an error
             server_sources = [entry for entry in server_sources if entry.collector not in omitted]
             evidence = _without_collectors(evidence, omitted)
-        collected = _collect(evidence, replace(configuration, sources=server_sources), folder)
+        collected = _collect(evidence, replace(configuration, sources=server_sources), folder / FILES, answers)
     except AuditorError as error:
         return ReplayResult(error=f"its configuration is invalid: {str(error).replace(f'{folder}/{FILES}/', '')}")
     if collected.stopped:
         return ReplayResult(error=INTERNAL_ERROR)
     missing_files = [name for name in referenced_files(configuration) if not (path.parent / name).is_file()]
-    missing_files += [
-        gap.reason for gap in collected.gaps if _is_redacted(gap.reason, ResponseStore(folder / ANSWERS, replay=True))
-    ]
     if any(task.compares_with_git for task in create_tasks(replace(configuration, sources=server_sources))):
-        comparison = _Comparison(_without_git(evidence, collected), collected, missing_files)
+        comparison = _Comparison(_without_git(evidence, collected), collected, missing_files, answers)
         comparison.skip(WITHOUT_GIT)
     else:
-        comparison = _Comparison(evidence, collected, missing_files)
+        comparison = _Comparison(evidence, collected, missing_files, answers)
     data = path.read_bytes()
     if MARK.encode() not in data and hashlib.sha256(data).hexdigest() != evidence.configuration.sha256:
         comparison.add_difference(f"the hash of {config.NAME} does not match the evidence", firm=True)
@@ -145,17 +138,18 @@ def _without_collectors(evidence: Evidence, names: Collection[str]) -> Evidence:
     return replace(evidence, **facts, gaps=[gap for gap in evidence.gaps if gap.kind.partition(".")[0] not in facts])
 
 
-def _collect(evidence: Evidence, configuration: config.Configuration, folder: Path) -> EvidenceBuilder:
+def _collect(
+    evidence: Evidence, configuration: config.Configuration, root: Path, answers: ResponseStore
+) -> EvidenceBuilder:
     """Run the collectors as in an audit. The list of production images comes from the evidence. Raises
     ConfigurationError."""
-    root = folder / FILES
     context = CollectContext(
         root,
         evidence.as_of,
         configuration.scope,
         rule_paths={"configuration": [root / config.NAME]},
         period=evidence.period,
-        answers=ResponseStore(folder / ANSWERS, replay=True),
+        answers=answers,
     )
     builder, tasks = EvidenceBuilder(), create_tasks(configuration)
     context = steps.with_attestation_sources(context, tasks)
@@ -192,17 +186,23 @@ def _without_git(evidence: Evidence, replayed: EvidenceBuilder) -> Evidence:
 class _Comparison:
     """Compares the facts and gaps from servers in the evidence with those from the replay."""
 
-    def __init__(self, evidence: Evidence, replayed: EvidenceBuilder, missing_files: list[str]) -> None:
+    def __init__(
+        self,
+        evidence: Evidence,
+        replayed: EvidenceBuilder,
+        missing_files: list[str],
+        answers: ResponseStore | None = None,
+    ) -> None:
         """Compare the documents. `missing_files` contains texts in the reasons of gaps that refer to files which are not
-        available."""
+        available. `answers` are the responses that were replayed."""
+        unrecorded_reasons = tuple({*answers.unrecorded, *map(remove_secrets, answers.unrecorded)}) if answers else ()
+        redacted_reasons = tuple(answers.redacted) if answers else ()
         self._evidence, self._replayed = evidence, replayed
         self._result = ReplayResult(facts=sum(len(getattr(evidence, kind)) for kind in SERVER_KINDS))
         recorded_gaps = {
             (gap.kind, gap.path): gap
             for gap in evidence.gaps
-            if _comes_from_server(gap)
-            and not _is_caused_by_file(gap, evidence)
-            and not gap.reason.startswith(FORMER_GAPS)
+            if _comes_from_server(gap) and not _is_caused_by_file(gap, evidence) and not is_former_gap(gap)
         }
         new_gaps = {
             (gap.kind, gap.path): gap
@@ -211,19 +211,20 @@ class _Comparison:
         }
         additional_gaps = [gap for key, gap in new_gaps.items() if key not in recorded_gaps]
         # a request that failed in the run, such as at the rate limit, has no recorded response
-        unrecorded = {(gap.kind, gap.path) for gap in replayed.gaps if gap.reason.startswith(UNRECORDED)}
+        unrecorded = {(gap.kind, gap.path) for gap in replayed.gaps if gap.reason.startswith(unrecorded_reasons)}
         self._resolved_gaps = [
             gap for key, gap in recorded_gaps.items() if key not in new_gaps and key not in unrecorded
         ]
         self._missing_responses = [
             gap
             for gap in additional_gaps
-            if gap.reason.startswith(UNRECORDED) or any(name in gap.reason for name in missing_files)
+            if gap.reason.startswith(unrecorded_reasons)
+            or any(text in gap.reason for text in (*missing_files, *redacted_reasons))
         ]
         if evidence.observed:
             self.skip(CLUSTERS)
         for gap in self._missing_responses:
-            self.skip(REDACTED if gap.reason.endswith(DIGEST_MISMATCH) else gap.reason)
+            self.skip(REDACTED if gap.reason.endswith(redacted_reasons) else gap.reason)
         # the list of images may be based on workloads and charts that became unreadable later
         self._has_vague_images = any(gap.kind.partition(".")[0] in {"workload", "chart"} for gap in evidence.gaps)
         self._has_redacted_ids = any(MARK in identity for kind in SERVER_KINDS for identity in replayed.facts[kind])
@@ -280,18 +281,6 @@ class _Comparison:
     def result(self) -> ReplayResult:
         """Return the result of the comparison."""
         return self._result
-
-
-def _is_redacted(reason: str, answers: ResponseStore) -> bool:
-    """Return whether the digest of a content does not match because a secret was removed from it."""
-    if not reason.endswith(DIGEST_MISMATCH):
-        return False
-    path = reason.removesuffix(DIGEST_MISMATCH).strip().partition("/v2/")[2]
-    for file in (answers.folder / "requests").glob("*.json"):
-        request = str(msgspec.json.decode(file.read_bytes())["request"])
-        if request.endswith(f"/v2/{path}") and (response := answers.find(request)) is not None:
-            return MARK.encode() in response.body
-    return False
 
 
 def _comes_from_server(gap: Gap) -> bool:

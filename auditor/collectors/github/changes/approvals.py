@@ -19,7 +19,6 @@ from auditor.collectors.github.people import is_machine_account
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.facts.hosting import Approval
 from auditor.model.readings import Review
-from auditor.readers.http.client import UNRECORDED
 from auditor.readers.http.errors import RequestError
 
 DELETED_ACCOUNT = "a deleted account"
@@ -132,7 +131,7 @@ def _evaluate_reviews(
             approvals.append(approval)
         else:
             error = access.find_error(pull, approval.by)
-            if error and error.reason.startswith(UNRECORDED) and (has_access or access.has_pushed(approval.by)):
+            if error and error.unrecorded and (has_access or access.has_pushed(approval.by)):
                 unrecorded.append(approval)
             if is_decisive:
                 doubts.append(_explain_doubt(approval.by, has_access=has_access))

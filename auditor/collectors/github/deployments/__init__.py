@@ -22,7 +22,6 @@ from auditor.collectors.github.repository import GithubRepository, Item, build_g
 from auditor.model.evidence import Period
 from auditor.model.facts.deployments import Deployment, DeploymentApproval, OtherReview
 from auditor.model.facts.hosting import UNKNOWN_ACCOUNT, Environment
-from auditor.readers.http.client import UNRECORDED
 from auditor.readers.http.errors import RequestError
 
 _NO_ACCOUNT = RequestError(
@@ -48,8 +47,9 @@ def read(repository: GithubRepository) -> Iterator[Item]:
             return
     except RequestError as error:
         # Responses that an earlier version recorded keep their exit code.
-        is_unrecorded = error.reason.startswith(UNRECORDED)
-        yield msgspec.structs.replace(build_gap("deployment", repository.name, error), unconfigured=is_unrecorded)
+        yield msgspec.structs.replace(
+            build_gap("deployment", repository.name, error), unconfigured=bool(error.unrecorded)
+        )
         return
     runs, graph = Runs(repository, period), CommitGraph(repository)
     for identity, environment in environments.list_facts(repository):

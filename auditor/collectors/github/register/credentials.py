@@ -14,7 +14,6 @@ from auditor.collectors.github.register.requests import Interrupted, Interruptin
 from auditor.collectors.github.repositories import EXCLUDE, ConfiguredRepository, list_repositories, read_available
 from auditor.errors import UsageError
 from auditor.evidence.context import CollectContext
-from auditor.readers.http.client import UNRECORDED
 from auditor.readers.http.errors import RequestError
 
 notes = logging.getLogger("auditor.notes")
@@ -78,7 +77,7 @@ class OwnerCredentials:
                     lists.append(read_available(api, self._owner))
             except Interrupted as stop:
                 # recorded responses contain lists only for the numbers that were set
-                if _is_refusal(api, stop) or stop.error.reason.startswith(UNRECORDED):
+                if _is_refusal(api, stop) or stop.error.unrecorded:
                     refusals.append(stop.error)
                 else:
                     stops.append(stop)

@@ -89,7 +89,7 @@ class InterruptingApi(Api):
             if self._outage is not None:
                 raise self._outage from None
             # An error without a source had no usable response. After a timeout, the caller tries a smaller query.
-            if not error.too_large and (not error.source or error.hint == RETRY_HINT or error.status >= 500):
+            if not error.too_large and (not error.source or error.is_temporary or error.status >= 500):
                 raise Interrupted(error) from None
             raise
 

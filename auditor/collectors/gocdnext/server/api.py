@@ -161,6 +161,8 @@ class Api(Responses):
             if error.is_unreachable or self._failures[kind] >= MAX_FAILURES:
                 self._errors["" if error.is_unreachable else kind] = error
         missing = Missing(error.reason.replace(self.client.server.key_prefix + ROOT, ROOT), error.hint)
+        if error.unrecorded:
+            self.client.answers.unrecorded.add(missing.reason)
         self.temporary_errors.append(missing)
         raise missing
 
@@ -175,7 +177,9 @@ class Api(Responses):
     def decode(self, answer: StoredResponse, path: str, page: str = "") -> ResponseDocument:
         """Return the JSON of a successful response. Raises Missing."""
         if answer.status != 200:
-            raise Missing(*_explain_status(answer.status, path), self.record(answer, {"status": answer.status}).source)
+            source = self.record(answer, {"status": answer.status}).source
+            needs_admin = answer.status in {401, 403} and path.startswith("/admin/")
+            raise Missing(*_explain_status(answer.status, path), source, needs_admin=needs_admin)
         try:
             return self.record(answer, self.client.decode(answer), page)
         except RequestError:

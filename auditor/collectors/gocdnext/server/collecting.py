@@ -72,5 +72,5 @@ def collect_admin_file(config: Config, context: CollectContext) -> bytes:
     try:
         return admin_file.write(server.admin_server(), server.api.url)
     except Missing as error:
-        hint = f"Set {TOKEN} to a token with the role `admin`." if "admin_file" in error.hint else error.hint
+        hint = f"Set {TOKEN} to a token with the role `admin`." if error.needs_admin else error.hint
         raise UsageError(error.reason, hint) from None

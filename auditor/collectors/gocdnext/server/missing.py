@@ -13,11 +13,12 @@ T = TypeVar("T")
 
 
 class Missing(Exception):
-    """Evidence is missing. `reason` and `hint` are sentences, and `source` is the ID of the source that shows it."""
+    """Evidence is missing. `reason` and `hint` are sentences, and `source` is the ID of the source that shows it.
+    `needs_admin`: the server rejected a request for administrators."""
 
-    def __init__(self, reason: str, hint: str = "", source: str = "") -> None:
+    def __init__(self, reason: str, hint: str = "", source: str = "", *, needs_admin: bool = False) -> None:
         super().__init__(reason)
-        self.reason, self.hint, self.source = reason, hint, source
+        self.reason, self.hint, self.source, self.needs_admin = reason, hint, source, needs_admin
 
     @classmethod
     def in_git(cls, what: str, error: Unreadable) -> Missing:
