@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.api.collection import collect_project
@@ -64,6 +65,7 @@ def _failures(report: Report, place: RepositoryRoot) -> Iterator[Known]:
                 subject=shorten_subject(result.subject, place),
                 since=report.as_of[:10],
                 findings=sorted(finding.message for finding in result.findings),
+                people=next((finding.people for finding in result.findings), UNSET),
             )
 
 

@@ -13,7 +13,7 @@ from auditor.browser.webcrypto import WebCrypto
 from auditor.model.bundle import Check
 from auditor.readers.oci import trust
 from auditor.runs.bundle import keyless, pages, replay, signing
-from auditor.runs.bundle.archive import NOT_CHECKED_HERE, NotCheckedHere
+from auditor.runs.bundle.archive import NotCheckedHere
 from auditor.runs.bundle.primitives import Primitives
 
 _NATIVE_COLLECTORS = ("registry",)
@@ -58,11 +58,6 @@ def reword(text: str) -> str:
     return text
 
 
-def is_not_checked_here(check: Check) -> bool:
-    """Return whether only the command line can complete a check."""
-    return check.state == "not checked" and check.said.endswith(f"{NOT_CHECKED_HERE}.")
-
-
 class PagePrimitives(Primitives):
     """The operations for one bundle in a browser."""
 
@@ -92,5 +87,5 @@ class PagePrimitives(Primitives):
         return self.crypto.is_waiting()
 
     def reword(self, check: Check) -> Check:
-        hint = self._hint if is_not_checked_here(check) else reword(check.hint)
+        hint = self._hint if check.needs_command else reword(check.hint)
         return replace(check, said=reword(check.said), hint=hint)

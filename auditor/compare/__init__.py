@@ -326,9 +326,9 @@ def _classify(
     """Return the type of change, None if there is none, and its reason."""
     before, after = (was.status if was else None), (now.status if now else None)
     if now is not None and after == "fail":
-        if before != "fail":
+        if was is None or before != "fail":
             return "newly failing", ""
-        return compare_failures(now, new_findings, new_messages), ""
+        return compare_failures(was, now, new_findings, new_messages), ""
     if after in _UNDETERMINED:
         expected = (
             was is None

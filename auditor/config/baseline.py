@@ -93,6 +93,8 @@ def _render_entry(entry: Known) -> Iterator[str]:
         yield f"    aspect: {entry.aspect}"
     yield f"    subject: {quote(entry.subject)}"
     yield f"    since: {entry.since}"
+    if entry.people:
+        yield f"    people: {entry.people}"
     yield "    findings:"
     yield from (f"      - {quote(message)}" for message in entry.findings)
 

@@ -3,7 +3,7 @@
 
 from typing import Annotated, Any, Literal
 
-from msgspec import Meta
+from msgspec import UNSET, Meta, UnsetType
 
 from auditor.model.assessment import Sample
 from auditor.model.configuration import ManagementResponse
@@ -90,6 +90,8 @@ class Check(Record, frozen=True, kw_only=True):
     """Affected files or runs, if there are several."""
     hint: str = ""
     """What to do about it."""
+    needs_command: bool | UnsetType = UNSET
+    """`true` if `verify.html` cannot complete the check, but `auditor verify` can. Otherwise missing."""
 
 
 class Verification(Record, frozen=True, kw_only=True):

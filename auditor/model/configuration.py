@@ -226,6 +226,8 @@ class KnownFailure(Record, frozen=True, kw_only=True):
     """Date when the finding was added (YYYY-MM-DD)."""
     findings: list[str]
     """Messages of the finding. If there are more of them, the finding is a regression."""
+    people: int | msgspec.UnsetType = msgspec.UNSET
+    """For `duties.two_people_at_least`, the number of people who are enough. Only a lower number is a regression."""
 
     @property
     def key(self) -> Key:

@@ -13,9 +13,11 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.model.facts.attestations import AttestationCoverage
+from auditor.model.facts.hosting import HostedCodeOwners
 from auditor.model.facts.kubernetes import AdmissionCoverage, AdmissionPolicy, NearMiss
 from auditor.model.facts.pipelines import Job, PipelineFile
 from auditor.model.gap import Gap
+from auditor.model.report import Finding
 
 T = TypeVar("T")
 
@@ -36,6 +38,12 @@ def upgrade_fact(fact: T) -> T:
     return replace(fact, **changes) if changes else fact  # type: ignore[type-var]
 
 
+def count_people(finding: Finding) -> int:
+    """Return `people` of a finding in a report or baseline, 0 if it has no such number."""
+    match = re.match(r"\d{1,3}(?= (?:person|people) )", finding.message)
+    return finding.people or (int(match[0]) if match else 0)
+
+
 def is_former_gap(gap: Gap) -> bool:
     """Return whether only earlier releases reported this gap."""
     return gap.reason.startswith("GitHub keeps records of bypassed rules for one month")
@@ -53,6 +61,9 @@ def _missing_fields(fact: object) -> dict[str, Any]:
             "refused": _with_causes(fact.refused, "message", _REFUSED),
             "ignored": _with_causes(fact.ignored, "message", _IGNORED),
         }
+    if isinstance(fact, HostedCodeOwners) and fact.invalid_lines is UNSET:
+        lines = (re.match(r"line (\d{1,9}):", error.message) for error in fact.errors or ())
+        return {"invalid_lines": [int(line[1]) for line in lines if line] or UNSET}
     if isinstance(fact, AdmissionPolicy):
         return _missing_policy_fields(fact)
     if isinstance(fact, AdmissionCoverage | AttestationCoverage) and fact.near_misses:

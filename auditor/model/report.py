@@ -5,6 +5,8 @@ import hashlib
 from collections.abc import Sequence
 from typing import Any, Literal
 
+from msgspec import UNSET, UnsetType
+
 from auditor.model.comparison import Comparison
 from auditor.model.configuration import Known, Scope, WaiverSpec
 from auditor.model.control import (
@@ -58,6 +60,8 @@ class Finding(Record, frozen=True, kw_only=True):
     """Lines of the source. Empty if there is nothing to quote."""
     excerpt_start: int = 0
     """Number of the first line in `excerpt`."""
+    people: int | UnsetType = UNSET
+    """Number of people who are enough to change production. Only findings of `duties.two_people_at_least` have it."""
 
     @property
     def whole_fix(self) -> str:

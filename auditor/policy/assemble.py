@@ -129,10 +129,14 @@ def _services(evidence: Evidence, results: list[Result]) -> dict[str, Service]:
 
 
 def _with_number(result: Result, services: Mapping[str, Service]) -> Result:
-    """Return a result. If a service passes, its description states the number and what was not evaluated."""
-    if result.control != PEOPLE_CONTROL or result.status != "pass" or result.subject not in services:
+    """Return a result with the number of people of its service: in its findings if it fails, or in its description,
+    with what was not evaluated, if it passes."""
+    if result.control != PEOPLE_CONTROL or result.status not in {"pass", "fail"} or result.subject not in services:
         return result
     service = services[result.subject]
+    if result.status == "fail":
+        findings = [msgspec.structs.replace(finding, people=service.most) for finding in result.findings]
+        return msgspec.structs.replace(result, findings=findings)
     about = f"A change needs at least {service.least} {'person' if service.least == 1 else 'people'}."
     limits = f" Not evaluated: {'; '.join(service.not_evaluated)}." if service.not_evaluated else ""
     return msgspec.structs.replace(result, about=about + limits)

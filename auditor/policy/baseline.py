@@ -44,8 +44,9 @@ def _state(entry: Known, current: Result | None, report: Report) -> State:
         return "mended" if evaluated and not hidden else "open"
     if current.status != "fail":
         return "open" if current.status in {"unknown", "error"} else "mended"
-    previous = replace(current, findings=[Finding(message=message, at=At(source="")) for message in entry.findings])
-    return "worse" if compare_failures(current, *changed_findings(previous, current)) == "worse" else "known"
+    findings = [Finding(message=message, at=At(source=""), people=entry.people) for message in entry.findings]
+    previous = replace(current, findings=findings)
+    return "worse" if compare_failures(previous, current, *changed_findings(previous, current)) == "worse" else "known"
 
 
 def exit_code(report: Report) -> int:

@@ -6,10 +6,8 @@ from collections import Counter
 from typing import Literal
 
 from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.earlier_messages import count_people
 from auditor.model.report import Result
-from auditor.readers.text.regex import compile_lazily
-
-_NUMBER = compile_lazily(r"\d{1,3}(?= (?:person|people) )")
 
 
 def changed_findings(previous: Result | None, current: Result | None) -> tuple[list[int], list[str]]:
@@ -26,17 +24,19 @@ def changed_findings(previous: Result | None, current: Result | None) -> tuple[l
     return new, sorted(previous_messages.elements())
 
 
-def compare_failures(current: Result, new: list[int], fixed: list[str]) -> Literal["worse", "fails otherwise"] | None:
+def compare_failures(
+    previous: Result, current: Result, new: list[int], fixed: list[str]
+) -> Literal["worse", "fails otherwise"] | None:
     """Compare two failed results of a resource. Return `worse`, `fails otherwise` if it has different findings, or None
-    if nothing got worse.
+    if nothing got worse. `new` and `fixed` come from `changed_findings`.
 
     A finding that replaces another is worse if it contains all words of the other message and more. For the number
     of people, only a lower number is worse: many paths can prove the same number.
     """
-    if current.control == PEOPLE_CONTROL and len(new) == len(fixed) == 1:
-        now, before = _NUMBER.match(current.findings[new[0]].message), _NUMBER.match(fixed[0])
+    if current.control == PEOPLE_CONTROL and len(previous.findings) == len(current.findings) == 1:
+        now, before = count_people(current.findings[0]), count_people(previous.findings[0])
         if now and before:
-            return "worse" if int(now[0]) < int(before[0]) else None
+            return "worse" if now < before else None
     if len(new) > len(fixed):
         return "worse"
     new_messages = [set(current.findings[number].message.split()) for number in new]

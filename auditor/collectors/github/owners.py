@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec import UNSET
+
 from auditor.collectors.github.repository import GithubRepository, Item
 from auditor.model.facts.hosting import HostedCodeOwners
 from auditor.model.record import Remark
@@ -35,6 +37,8 @@ def read(repository: GithubRepository) -> Iterator[Item]:
         )
         for at, error in response.each("errors", show="line")
     ]
+    lines = [str(error.get("line")) for _, error in response.each("errors", show="line")][:_MAX_ERRORS]
+    invalid = [int(line) for line in lines if line.isdecimal()]
     more = (
         [Remark(message=f"{len(errors) - _MAX_ERRORS} more errors", at=errors[_MAX_ERRORS].at)]
         if len(errors) > _MAX_ERRORS
@@ -42,5 +46,7 @@ def read(repository: GithubRepository) -> Iterator[Item]:
     )
     yield (
         f"{repository.name}/CODEOWNERS",
-        HostedCodeOwners(at=response.at(), origin="live", errors=errors[:_MAX_ERRORS] + more),
+        HostedCodeOwners(
+            at=response.at(), origin="live", errors=errors[:_MAX_ERRORS] + more, invalid_lines=invalid or UNSET
+        ),
     )

@@ -3,6 +3,8 @@ requirements of all rules, so a rule that could not be read can only add require
 
 from typing import Annotated, Literal
 
+from msgspec import UNSET, UnsetType
+
 from auditor.model.place import At
 from auditor.model.record import Fact, Record, Remark, deprecated
 
@@ -100,6 +102,8 @@ class HostedCodeOwners(Fact, frozen=True, kw_only=True):
 
     errors: list[Remark] | None
     """Lines that GitHub ignores, and owners without write access."""
+    invalid_lines: list[int] | UnsetType = UNSET
+    """Numbers of the lines in `errors`. Missing if there are none."""
 
 
 class PossibleBypass(Record, frozen=True, kw_only=True):

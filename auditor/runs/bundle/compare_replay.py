@@ -140,7 +140,9 @@ def _summarize(results: Mapping[int, ReplayResult], same: int, left: int, withou
     message += f". {plural(same, 'other run')} had the same responses, or none." if same else "."
     if reasons := dict.fromkeys(result.not_checked for result in results.values() if result.not_checked):
         said = f"{message} {' '.join(reasons)} {NOT_CHECKED_HERE}."
-        return Check(what=WHAT, state="not checked", said=said, details=reevaluate.shorten_list(details))
+        return Check(
+            what=WHAT, state="not checked", said=said, details=reevaluate.shorten_list(details), needs_command=True
+        )
     if not details:
         return Check(what=WHAT, state="proven", said=message)
     hint = _HINT if differing else ""

@@ -177,7 +177,7 @@ def _run_check(bundle: _BundleChecks, name: str) -> Check | None:
     except InvalidBundle as error:
         return Check(what=name, state="wrong", said=error.message, details=error.details, hint=error.hint)
     except NotCheckedHere as error:
-        return Check(what=name, state="not checked", said=f"{error} {NOT_CHECKED_HERE}.")
+        return Check(what=name, state="not checked", said=f"{error} {NOT_CHECKED_HERE}.", needs_command=True)
     return check
 
 

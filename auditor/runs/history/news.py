@@ -79,7 +79,7 @@ def _classify_failure(old: StoredResult | None, new: StoredResult | None) -> Tur
         for result in (old, new)
         if result is not None
     ]
-    return compare_failures(results[-1], *changed_findings(*results)) if len(results) == 2 else None
+    return compare_failures(results[0], results[1], *changed_findings(*results)) if len(results) == 2 else None
 
 
 def _never_known_controls(timeline: Timeline) -> set[tuple[str, str]]:

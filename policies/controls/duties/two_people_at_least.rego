@@ -60,7 +60,6 @@ subjects contains id if {
 	some id, _ in input.service
 }
 
-# The message starts with the number, because comparisons with a baseline read it there.
 failures contains {
 	"subject": id, "message": message, "at": path.at,
 	"risk": _risk(service.most), "fix": _fix(service.fixes),

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from functools import cache
 
 from msgspec import Struct
@@ -14,8 +13,6 @@ from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.branches import Branches
 from auditor.model.facts.repository import CodeOwners
 from auditor.model.place import At
-
-_LINE = re.compile(r"line (\d+):")
 
 
 class FileOwners(Struct, frozen=True):
@@ -47,8 +44,7 @@ class RepositoryOwners:
             unread = unread or doubt(f"The code owners of {name} were not read.", hint, unconfigured=True)
             return FileOwners((self._unknown("a code owner", unread, writers.at),), unread)
         in_folder = [entry for entry in file.pipelines or () if f"/{folder}/" in f"/{entry.example}"] if folder else []
-        errors = [error.message for error in (hosted and hosted.errors) or ()]
-        invalid = {int(match[1]) for error in errors if (match := _LINE.match(error))}
+        invalid = set((hosted and hosted.invalid_lines) or ())
         kinds = ("hosted_code_owners", "hosted_repository", "hosted_repository.code_owners_enforced")
         unread = audit.gaps(self._branches.repository, *kinds)
         owners = list[Group | None]()
