@@ -21,7 +21,7 @@ import msgspec
 
 from auditor import evidence as documents
 from auditor.evidence.compressed import PackedRecords, encode
-from auditor.model.earlier_messages import upgrade_fact
+from auditor.model.earlier_messages import upgrade_fact, upgrade_report
 from auditor.model.evidence import KINDS, Evidence, Facts
 from auditor.model.gap import Gap
 from auditor.model.place import SourceLine
@@ -210,7 +210,7 @@ def join_report(
         numbered = _GAP_HASH.sub(lambda match: f'"gap":{numbers[match[1].decode()]}'.encode(), data)
         results = msgspec.json.decode(numbered, type=list[Result])
         results_by_part.append([same if (same := shared.get(result.key)) == result else result for result in results])
-    report = msgspec.json.decode(encode(fields | {"sources": {}}), type=Report)
+    report = upgrade_report(msgspec.json.decode(encode(fields | {"sources": {}}), type=Report))
     return msgspec.structs.replace(
         report,
         sources=dict(sorted(sources.items())),

@@ -250,6 +250,10 @@ class AspectTest(Record, frozen=True, kw_only=True):
     """Aspect that was tested."""
     why_not: str = ""
     """Reason why the last run did not evaluate it. Empty if it did."""
+    missing: list[str] = []
+    """Sources or options of which it requires one, if this is the reason."""
+    is_excluded: bool = False
+    """Whether the reason is that the configuration excludes the control."""
     items: list[Item] = []
     """Population."""
     outside: int = 0

@@ -17,7 +17,7 @@ from auditor.model.facts.hosting import HostedCodeOwners
 from auditor.model.facts.kubernetes import AdmissionCoverage, AdmissionPolicy, NearMiss
 from auditor.model.facts.pipelines import Job, PipelineFile
 from auditor.model.gap import Gap
-from auditor.model.report import Finding
+from auditor.model.report import AskedControl, Finding, Report
 
 T = TypeVar("T")
 
@@ -30,12 +30,19 @@ _TOUCHES = {"cancelled": ("`cancel-in-progress` stops it",)}
 _REFUSED = {"syntax": ("not YAML", "not UTF-8")}
 _IGNORED = {"fixed_variable": ("variable `",)}
 _IGNORE_SET_BY = {"the policy says Ignore": "policy", "the controller runs with --forceFailurePolicyIgnore": "flag"}
+_EXCLUDED_BY = {"not selected": "select", "ignored": "ignore"}
+_REQUIRES = r"requires (.*)|no source answers it: (.*)|(.*) would answer"
 
 
 def upgrade_fact(fact: T) -> T:
     """Return a stored fact with the fields that its messages imply. Facts of this version do not change."""
     changes = _missing_fields(fact)
     return replace(fact, **changes) if changes else fact  # type: ignore[type-var]
+
+
+def upgrade_report(report: Report) -> Report:
+    """Return a stored report with the fields that the reasons of its controls imply."""
+    return replace(report, controls={name: _upgrade_control(control) for name, control in report.controls.items()})
 
 
 def count_people(finding: Finding) -> int:
@@ -47,6 +54,18 @@ def count_people(finding: Finding) -> int:
 def is_former_gap(gap: Gap) -> bool:
     """Return whether only earlier releases reported this gap."""
     return gap.reason.startswith("GitHub keeps records of bypassed rules for one month")
+
+
+def _upgrade_control(control: AskedControl) -> AskedControl:
+    if control.missing or control.excluded_by or not control.reason:
+        return control
+    missing = {
+        aspect: next(filter(None, match.groups()), "another source").split(" or ")
+        for aspect, reason in control.reason.items()
+        if (match := re.fullmatch(_REQUIRES, reason))
+    }
+    keys = (key for reason in control.reason.values() for text, key in _EXCLUDED_BY.items() if reason.startswith(text))
+    return replace(control, missing=missing or UNSET, excluded_by=next(keys, UNSET))
 
 
 def _missing_fields(fact: object) -> dict[str, Any]:

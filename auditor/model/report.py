@@ -187,10 +187,18 @@ class AskedControl(Record, frozen=True, kw_only=True):
     """Aspects that were evaluated."""
     reason: dict[str, str] = {}
     """Aspect -> reason why it was not evaluated."""
+    missing: dict[str, list[str]] | UnsetType = UNSET
+    """Aspect -> sources or options of which it requires one, such as `sources.github`. Missing if no aspect lacks one."""
+    excluded_by: Literal["select", "ignore"] | UnsetType = UNSET
+    """Key under `controls` in auditor.yaml that excludes the control. Missing if none does."""
     population: Population
     """Number of evaluated resources."""
     enforced: bool = True
     """Whether findings affect the exit code. `false` if the control only gives advice."""
+
+    def missing_for(self, aspect: str) -> list[str]:
+        """Return the sources or options of which an aspect requires one, [] if it lacks none."""
+        return (self.missing or {}).get(aspect, [])
 
     @property
     def max_days(self) -> int | None:

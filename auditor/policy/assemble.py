@@ -159,7 +159,7 @@ def _reported_control(
     values: Mapping[str, Any],
     ci_systems: Collection[str],
 ) -> AskedControl:
-    skipped = {aspect: skip.reason for aspect, skip in evaluation.skipped.get(control.id, {}).items()}
+    skipped = evaluation.skipped.get(control.id, {})
     count = max((entry.population for entry in evaluation.results if entry.control.id == control.id), default=0)
     how = (
         control.subjects_description
@@ -192,7 +192,10 @@ def _reported_control(
         added_in=control.added_in,
         file=control.path,
         assessed=[aspect for aspect in control.aspects if aspect not in skipped],
-        reason=skipped,
+        reason={aspect: skip.reason for aspect, skip in skipped.items()},
+        missing={aspect: list(map(str, skip.missing)) for aspect, skip in skipped.items() if skip.missing}
+        or msgspec.UNSET,
+        excluded_by=next((skip.excluded_by for skip in skipped.values() if skip.excluded_by), msgspec.UNSET),
         population=Population(count=count, how=how),
         enforced=selection.is_enforced(control, evidence.configuration.controls, evidence.as_of),
     )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
 from fnmatch import fnmatchcase
+from typing import Literal
 
 from msgspec import Struct
 
@@ -20,6 +21,8 @@ class Skip(Struct, frozen=True):
     reason: str
     missing: tuple[str, ...] = ()
     """The sources or options of which one is required, such as `sources.kubernetes`."""
+    excluded_by: Literal["select", "ignore"] | None = None
+    """The key under `controls` that excludes the control."""
 
     def without(self, names: Collection[str]) -> Skip | None:
         """Return it without the alternatives that are one of these sources or its `url`; None if no other remains. An
@@ -67,9 +70,9 @@ def find_skip(
     """Return why an aspect is not evaluated, or None if it is. `readable`: the fact types that the sources read, None
     for all that they support."""
     if not matches_any(control.id, selection.select):
-        return Skip("not selected (controls.select)")
+        return Skip("not selected (controls.select)", excluded_by="select")
     if matches_any(control.id, selection.ignore):
-        return Skip("ignored (controls.ignore)")
+        return Skip("ignored (controls.ignore)", excluded_by="ignore")
     if not control.sources:
         return None
     aspects = list(assessable) if control.sees_all() and aspect != "implementation" else [aspect]

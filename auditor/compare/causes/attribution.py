@@ -97,11 +97,11 @@ class Attribution(Struct, frozen=True, dict=True):
         if was_evaluated == is_evaluated:
             return causes[0] if causes and case.difference.subject == "*" else None
         skipped = old if is_evaluated else new
-        reason = skipped.reason.get(aspect, "") if skipped is not None else ""
         if causes:
-            setting = reason.partition("(")[2].removesuffix(")")
-            return next((cause for cause in causes if f"`{setting}`" in cause.text), causes[0])
-        sources = [rule.cause for rule in self._general_rules if rule.source and f"sources.{rule.source}" in reason]
+            setting = f"`controls.{skipped.excluded_by if skipped else ''}`"
+            return next((cause for cause in causes if setting in cause.text), causes[0])
+        missing = " ".join(skipped.missing_for(aspect)) if skipped else ""
+        sources = [rule.cause for rule in self._general_rules if rule.source and f"sources.{rule.source}" in missing]
         return sources[0] if len(sources) == 1 else None
 
     def _waiver(self, case: Case) -> Cause | None:

@@ -144,11 +144,7 @@ def _listed(report: Report, key: str) -> set[str]:
             for name, control in report.controls.items()
             if not control.enforced and control.effective_on <= report.as_of[:10]
         }
-    skipped = {
-        name
-        for name, control in report.controls.items()
-        if any(f"(controls.{key})" in reason for reason in control.reason.values())
-    }
+    skipped = {name for name, control in report.controls.items() if control.excluded_by == key}
     return report.controls.keys() - skipped if key == "select" else skipped
 
 

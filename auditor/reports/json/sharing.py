@@ -12,6 +12,7 @@ from typing import Any
 import msgspec
 from msgspec.structs import asdict, force_setattr
 
+from auditor.model.earlier_messages import upgrade_report
 from auditor.model.facts.services import Service
 from auditor.model.place import SourceLine
 from auditor.model.report import Report, Result
@@ -39,7 +40,7 @@ def decode(data: bytes, beside: Report | None = None) -> Report:
         }
     except msgspec.ValidationError:
         return msgspec.json.decode(data, type=Report)  # raises the error with its complete path
-    return Report(**asdict(outline) | members)
+    return upgrade_report(Report(**asdict(outline) | members))
 
 
 def _results(entries: list[msgspec.Raw], existing: list[Result]) -> Iterator[Result]:

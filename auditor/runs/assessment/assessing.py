@@ -8,7 +8,7 @@ from functools import partial
 from itertools import count
 from typing import Any
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor import __version__
@@ -201,7 +201,12 @@ class _EvidenceBuilder:
         """Return the results of one aspect, with numbered findings and the selected sample."""
         result = summarize_aspect(aspect, self.results.get((name, aspect), {}), self.run_results, self.period.contains)
         if aspect not in control.assessed:
-            result = replace(result, why_not=control.reason.get(aspect, "requires another source"))
+            result = replace(
+                result,
+                why_not=control.reason.get(aspect, "requires another source"),
+                missing=control.missing_for(aspect) if aspect in control.reason else ["another source"],
+                is_excluded=bool(control.excluded_by),
+            )
         responses = find_responses(name, result.deviations, result.items, self.responses)
         deviations = [
             replace(deviation, number=next(self.number), deployed=self.find_deployments(deviation), responses=matching)
@@ -245,7 +250,11 @@ def _load_controls(store: Store, timeline: Timeline, reader: Reader, last: Loade
         for name in names:
             reason = f"no run after {timeline.reference(number).as_of[:10]} evaluated it"
             controls[name] = replace(
-                old_controls[name], assessed=[], reason=dict.fromkeys(old_controls[name].aspects, reason)
+                old_controls[name],
+                assessed=[],
+                reason=dict.fromkeys(old_controls[name].aspects, reason),
+                missing=UNSET,
+                excluded_by=UNSET,
             )
     return controls
 

@@ -81,8 +81,6 @@ _SOURCES = {
     "terraform": "Terraform files",
 }
 _SOURCE = re.compile(r"\bsources\.(\w+(?:\.\w+)*)")
-_MISSING = re.compile(r"requires (.*)|no source answers it: (.*)|(.*) would answer")
-"""Formats of the reason for a missing source. The last two occur in reports of older versions."""
 
 
 def is_soc2(assessment: Assessment) -> bool:
@@ -180,12 +178,10 @@ def evaluates_events(control: ControlEvidence) -> bool:
 
 def explain_not_evaluated(test: AspectTest) -> str:
     """Return why an aspect was not evaluated."""
-    reason = one_line(test.why_not)
-    if missing := _MISSING.fullmatch(reason):
-        source = next(filter(None, missing.groups()), "another source")
+    if source := one_line(" or ".join(test.missing)):
         source_names = _SOURCE.sub(lambda match: _SOURCES.get(match[1], match[0]), source)
         return f"it requires {source_names}, which is not configured"
-    return "the configuration excludes it" if reason.startswith(("ignored", "not selected")) else reason
+    return "the configuration excludes it" if test.is_excluded else one_line(test.why_not)
 
 
 def format_runs(first: Seen, last: Seen) -> str:
