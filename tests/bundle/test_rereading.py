@@ -10,6 +10,7 @@ import msgspec
 import pytest
 
 from auditor import config, evidence
+from auditor.collect import collect
 from auditor.evidence.chunks import hash_pieces
 from auditor.readers.http.response_store import ResponseStore, StoredResponse
 from auditor.readers.text import files
@@ -32,7 +33,7 @@ def collect_base(base="github"):
         here = auditing.lay(auditing.FIXTURES / "base" / base, None, Path(folder) / "here")
         configuration = config.load(here / config.NAME)
         answers = msgspec.structs.replace(answering.recorded(here) or ResponseStore(here / ".answers"), used={})
-        result = auditing.pipeline.collect(configuration, auditing.library(), as_of=auditing.AS_OF, answers=answers)
+        result = collect(configuration, auditing.library(), as_of=auditing.AS_OF, answers=answers)
         used = {
             name: msgspec.structs.replace(response, body=answers.read_body(response))
             for name, response in answers.used.items()
