@@ -56,7 +56,7 @@ subjects contains id if some id, _ in _files
 
 failures contains {
 	"subject": id, "message": message, "at": remark.at,
-	"risk": _risk(file), "fix": _fix(file, field, remark.message),
+	"risk": _risk(file), "fix": _fix(file, field, remark),
 } if {
 	some id, file in _files
 	some field, effect in _effects(file)
@@ -75,9 +75,9 @@ _effects(file) := {
 	"ignored": "The setting does not work as written",
 }
 
-_product(file) := "GitHub" if data.lib.ci.is_github(file)
-
-_product(file) := "gocdnext" if not data.lib.ci.is_github(file)
+_product(file) := "GitHub" if {
+	data.lib.ci.is_github(file)
+} else := data.lib.ci.system(file)
 
 # One risk for all findings of a file: the most serious one.
 _risk(file) := "GitHub rejects a workflow file, so none of its jobs run" if {
@@ -85,20 +85,25 @@ _risk(file) := "GitHub rejects a workflow file, so none of its jobs run" if {
 	is_array(file.refused)
 	count(file.refused) > 0
 } else := "gocdnext rejects a pipeline file and keeps running earlier versions" if {
+	data.lib.ci.is_gocdnext(file)
+	is_array(file.refused)
+	count(file.refused) > 0
+} else := "The CI system rejects a pipeline file" if {
 	is_array(file.refused)
 	count(file.refused) > 0
 } else := "A setting in a pipeline file does not work as written"
 
 # The remediation of the control applies to all other findings.
-_fix(file, "refused", message) := text if {
+_fix(file, "refused", remark) := text if {
 	data.lib.ci.is_github(file)
 	text := "Correct the file at this location. Until then, GitHub runs no job of it."
 } else := "Correct the file at this location. Until then, gocdnext loads no file of this folder." if {
-	regex.match("(^|[^a-z])not (valid )?(YAML|UTF-8)", message)
+	data.lib.ci.is_gocdnext(file)
+	remark.cause == "syntax"
 } else := ""
 
-_fix(_, "ignored", message) := text if {
-	regex.match("^[Vv]ariable `", message)
+_fix(_, "ignored", remark) := text if {
+	remark.cause == "fixed_variable"
 	text := "Set the version to deploy here, such as `TAG: v1.4.0`, and change it for each release."
 } else := ""
 
