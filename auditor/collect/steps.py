@@ -132,8 +132,10 @@ def resolve_references(context: CollectContext, gathered: EvidenceBuilder, *, de
         gathered.hosted_repositories, {place.name: place.remote for place in context.places}, declared
     )
     gathered.replace_facts(resolve.resolve_role_exposures(facts, list(gathered.gaps), hosting, context.scope))
-    if _has_workflows(gathered):
-        gathered.replace_facts(resolve.resolve_handovers(facts, gathered.gaps, gathered.sources, hosting, context))
+    has_workflows = _has_workflows(gathered)
+    repositories = resolve.AuditedRepositories(context, hosting, gathered.sources)
+    gathered.replace_facts(resolve.resolve_handovers(facts, gathered.gaps, repositories, has_workflows=has_workflows))
+    if has_workflows:
         gathered.replace_facts(resolve.find_unread_attestations(facts, list(gathered.gaps), context.scope))
     gathered.gaps, gates = resolve.resolve_server_gates(facts["gate"], facts["server_gate"], gathered.gaps)
     gathered.replace_facts(gates)

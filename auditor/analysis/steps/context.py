@@ -267,9 +267,6 @@ class JobContext(Struct, kw_only=True):
     """Returns all references in a text, in order."""
     resolves_in_scripts: bool = True
     """Whether the CI product replaces expressions in scripts."""
-    orders_steps: bool = False
-    """Whether the analysis follows images through the steps of the job. An image on the machine is then the one that the
-    job built, and a copied image counts as scanned and signed if earlier steps did this."""
     find_script: Callable[[str], Script | None] = lambda _: None
     """Returns a script of the repository by its path. Raises Unreadable."""
     read_values: Callable[[str], dict[str, str] | None] = lambda _: None

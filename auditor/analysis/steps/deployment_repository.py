@@ -21,7 +21,14 @@ _URL = compile_lazily(r"(?:[a-z+]+://[^/]*/|[^/]*@[^/]*:|[\w-]+\.[\w.-]+/(?=.*/)
 _WORD = compile_lazily(r"[A-Za-z][\w-]{2,60}")
 _OWN = ("${{ github.repository }}", "${GITHUB_REPOSITORY}", "$GITHUB_REPOSITORY", "{owner}/{repo}", ":owner/:repo")
 _OWNERS = ("${{ github.repository_owner }}", "${GITHUB_REPOSITORY_OWNER}", "{owner}")
-_OWN_BRANCHES = ("HEAD", "${{ github.ref }}", "${{ github.ref_name }}", "${GITHUB_REF}", "${GITHUB_REF_NAME}")
+_OWN_REFS = (
+    "HEAD",
+    "${{ github.ref }}",
+    "${{ github.ref_name }}",
+    "${GITHUB_REF}",
+    "${GITHUB_REF_NAME}",
+    "${CI_BRANCH}",
+)
 _USUAL_BRANCHES = frozenset({"", "main", "master"})
 
 
@@ -38,7 +45,7 @@ def repository_name(written: str, context: JobContext) -> str:
 
 def branch_name(ref: str) -> str:
     """Return the name of a branch, "" for the branch of the run."""
-    return "" if ref in _OWN_BRANCHES else remove_marks(ref).removeprefix("refs/heads/")[:200]
+    return "" if ref in _OWN_REFS else remove_marks(ref).removeprefix("refs/heads/")[:200]
 
 
 def record_checkout(

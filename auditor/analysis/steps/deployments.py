@@ -88,7 +88,7 @@ def image_setting(command: Command, word: str, key: str, value: str, context: Jo
         return ImageSetting(key=str(key), form="tag", trace=trace, at=at)
     if last in {"image", "repository", "imageref", "image_ref"} or last.endswith("image"):
         setting = reference_setting(command, word, key, value, context)
-        is_name = last == "repository" and not any(split(value)[1:]) and context.orders_steps
+        is_name = last == "repository" and not any(split(value)[1:])
         return None if setting is None or (is_name and setting.trace.kind not in SOUND) else setting
     return None
 

@@ -33,7 +33,7 @@ _BARE = compile_lazily(r"[0-9a-f]{64}")
 _PIPE = compile_lazily(r" \|\|? ")
 _LINE = compile_lazily(r"(?:export )?([\w-]+)(?:=|: )(.*)")
 _RUN_VARIABLE = compile_lazily(r"\$\{GITHUB_(\w+)\}")
-_CONSTANT = compile_lazily(r"\$\{\{ ((?:github|inputs|vars)\.[\w.-]+) \}\}")  # the same value in all steps
+_CONSTANT = compile_lazily(r"\$\{\{ ((?:github|inputs|vars)\.[\w.-]+) \}\}|\$\{(CI_\w+)\}")  # the same in all steps
 _ARCHIVES = ("docker-archive:", "docker-daemon:", "oci:", "oci-archive:", "dir:")
 _READERS = frozenset({"cat", "head", "tail", "jq", "yq", "grep", "cut", "awk", "sed", "tr", "sort", "xargs"})
 
@@ -43,15 +43,11 @@ def image_origin(text: str, context: JobContext, files: Files = NO_FILES) -> Tra
     name, tag, digest = split(text)
     if digest:
         return _with_text(find_origin(digest, context, files), text)
-    if context.orders_steps and context.actions.local_images.get(text) == "(built)" and not _is_pushed(text, context):
+    if context.actions.local_images.get(text) == "(built)" and text not in context.actions.pushed_references:
         return _trace("build", text, context.identity)
     if tag or not is_reference(name):
         return _trace("tag", text)
     return _with_text(find_origin(name, context, files), text)
-
-
-def _is_pushed(image: str, context: JobContext) -> bool:
-    return image in context.actions.pushed_references
 
 
 def digest_origin(text: str, context: JobContext, files: Files = NO_FILES) -> Trace:
@@ -73,7 +69,7 @@ def find_origin(text: str, context: JobContext, files: Files = NO_FILES, depth: 
         return _trace("unresolved", text)
     if is_digest(value) or _BARE.fullmatch(value):
         return _trace("literal", text)
-    if context.orders_steps and (origin := _collection_origin(value, context, files, depth)) is not None:
+    if (origin := _collection_origin(value, context, files, depth)) is not None:
         return origin
     if value.startswith(("sha256:$", "sha512:$")):
         value = value.partition(":")[2]
@@ -133,7 +129,7 @@ def _is_exhausted(count: int, context: JobContext) -> bool:
 def _reference_origin(reference: Reference, context: JobContext, depth: int) -> Trace:
     if reference.form == "output" and reference.resolved and reference.job in context.earlier_jobs:
         return _earlier_output(reference, context)
-    if reference.form == "other" and context.orders_steps:
+    if reference.form == "other" and reference.resolved:
         return _expression_origin(reference.name, context, depth)
     if reference.form != "variable":
         return _trace("unresolved", reference.text)
@@ -141,8 +137,6 @@ def _reference_origin(reference: Reference, context: JobContext, depth: int) -> 
         return _trace("other", reference.text)
     if reference.name not in context.variables and context.actions.sourced_origin is not None:
         return context.actions.sourced_origin
-    if not context.orders_steps:
-        return _trace("input", reference.text)
     if reference.text.startswith("${{ env.") and (values := context.variables.get(reference.name)):  # from GITHUB_ENV
         return origins.weakest(find_origin(value, context, context.actions.files, depth + 2) for value in values)
     is_computed = reference.name.startswith("matrix.") or reference.name == "stdin"  # `stdin`: the input of `xargs`
@@ -152,13 +146,10 @@ def _reference_origin(reference: Reference, context: JobContext, depth: int) -> 
 def _earlier_output(reference: Reference, context: JobContext) -> Trace:
     """Return the origin of an output of another job or step. A path in a JSON document can follow its name."""
     earlier = context.earlier_jobs[reference.job]
-    if not context.orders_steps:
-        missing = _trace("artifact", "", context.identity) if earlier.has_unknown_outputs else _trace("unresolved", "")
-        return earlier.outputs.get(reference.name, missing)
     name, _, path = reference.name.lower().partition(".")
     outputs = {key.lower(): origin for key, origin in earlier.outputs.items()}
     if name in outputs:
-        return origins.select_path(outputs[name], path)
+        return origins.select_path(earlier.outputs.get(reference.name, outputs[name]), path)
     matching = [origin for key, origin in outputs.items() if key != ANY_OUTPUT and matches(name, key)]
     if not matching:
         return UNKNOWN if earlier.has_unknown_outputs or ANY_OUTPUT in outputs else _trace("unresolved", reference.text)
@@ -189,21 +180,21 @@ def _pipe_origin(inner: str, context: JobContext, files: Files, depth: int) -> T
             if text:
                 origin = find_origin(text, context, files, depth + 1)
                 return origins.select_mentioned(origin, inner.replace(segment, "", 1))
-        if reads_registry(words) or (context.orders_steps and registry_lookups.is_push(words)):
+        if reads_registry(words) or registry_lookups.is_push(words):
             is_id = registry_lookups.selects_image_id(inner)
             return _trace("other", inner) if is_id else _registry_origin(words, context, files, depth)
-        if context.orders_steps and words[1:4] == ["buildx", "imagetools", "create"] and context.actions.publishes:
+        if words[1:4] == ["buildx", "imagetools", "create"] and context.actions.publishes:
             return _published_origin(context.actions.publishes[-1], context, is_local=True)
         if name in {"ko", "kaniko", "executor", "buildah"} or words[:2] == ["docker", "build"]:
             return _trace("build", inner, context.identity)
-        if context.orders_steps and name in {"ls", "find", "basename"}:
+        if name in {"ls", "find", "basename"}:
             path = next((word for word in words[1:] if not word.startswith("-")), ".")
             return _names_origin(path if "*" in path else f"{path}/**", context, depth)
-        for word in words[1:] if name in _READERS or not context.orders_steps else ():
+        for word in words[1:] if name in _READERS else ():
             content = file_origin(word.strip("'\"<"), context, files, depth)
             if content is not None:
                 return origins.select_mentioned(content, inner.replace(word, "", 1))
-    return UNKNOWN if context.orders_steps and _is_unknown_pipe(inner, context) else _trace("other", inner)
+    return UNKNOWN if _is_unknown_pipe(inner, context) else _trace("other", inner)
 
 
 def _is_unknown_pipe(inner: str, context: JobContext) -> bool:
@@ -242,8 +233,6 @@ def _registry_origin(words: list[str], context: JobContext, files: Files, depth:
         and f"{name}:{tag}" in context.actions.pushed_references[push_counts[repetition] :]
     ):
         return _trace("other", f"{name}:{tag}, before it was pushed again")
-    if not context.orders_steps:
-        return find_built_image(name, tag, context) or _trace("tag", reference)
     publish = _find_publication(name, tag, context)
     if publish is not None:
         return _published_origin(publish, context, is_local=registry_lookups.is_local(words))
@@ -256,7 +245,7 @@ def _may_be_published(reference: str, context: JobContext) -> bool:
     """Return whether the job may have published a tag under a name that its scripts compute."""
 
     def with_wildcards(text: str) -> str:
-        return _CONSTANT.sub(r"\1", _normalize(text))
+        return _CONSTANT.sub(r"\1\2", _normalize(text))
 
     return any(
         matches(with_wildcards(reference), with_wildcards(f"{item.image}:{item.tag}" if item.tag else item.image))
@@ -330,7 +319,7 @@ def _names_origin(pattern: str, context: JobContext, depth: int) -> Trace:
 
 def file_origin(path: str, context: JobContext, files: Files, depth: int = 0) -> Trace | None:
     """Return the origin of the content of a file, None if the file is unknown."""
-    if context.orders_steps and not path.startswith("-"):
+    if not path.startswith("-"):
         stored_files = context.actions.storage.find(locate_file(path, context))
         with_content = [file for file in stored_files.values() if file.text != ""][:MAX_FILES]
         if with_content:

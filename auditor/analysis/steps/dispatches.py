@@ -58,8 +58,6 @@ def _find_environment(names: list[str]) -> str:
 
 def record_dispatch_request(command: Command, context: JobContext) -> bool:
     """Record a request of `gh api` or `curl` that starts a workflow. Return False for other requests."""
-    if not context.orders_steps:
-        return False
     for word in command.words[1:]:
         if (match := _ENDPOINT.search(mask_references(word))) is not None:
             values = find_arguments(command)

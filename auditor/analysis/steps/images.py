@@ -96,7 +96,7 @@ def record_publication(
     actions, earlier = context.actions, list[At]()
     if defaulted and is_reference(image):
         tag, defaulted = "", False  # the variable contains the tag
-    if context.orders_steps and by == "promotion":
+    if by == "promotion":
         for done in (actions.scans, actions.signs, actions.attests):
             earlier += [action.at for action in done]
     publication = Publish(

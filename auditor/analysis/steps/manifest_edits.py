@@ -39,8 +39,6 @@ def record_image_edit(command: Command, context: JobContext) -> None:
 
 def record_manifest_command(command: Command, context: JobContext) -> bool:
     """Record other commands that change manifests or the current folder. Return whether this is their only effect."""
-    if not context.orders_steps:
-        return False
     if command.name in {"cd", "pushd"} and context.actions.checkouts and command.words[1:] not in ([], ["-"]):
         context.actions.current["folder"] = workspace_path(command.words[-1], context)
         return True
@@ -55,7 +53,8 @@ def record_manifest_command(command: Command, context: JobContext) -> bool:
     for file in _list_replaced_manifests(command, context):
         _add_edit(file, [], context)
     for file in [file for file in command.writes if file.endswith(_MANIFESTS) or "$" in file]:
-        if values := [] if "GITHUB_" in file else _find_values(command, [*command.words[1:], command.stdin]):
+        is_output = "GITHUB_" in file or file == context.output_file
+        if not is_output and (values := _find_values(command, [*command.words[1:], command.stdin])):
             record_values(command, file, values, context)
     return command.name == "kubectl" and "--local" in command.words
 
@@ -81,7 +80,7 @@ def record_values(command: Command, file: str, values: list[tuple[str, str, str]
 
 
 def _add_edit(file: str, images: list[ImageSetting | None], context: JobContext) -> None:
-    if context.orders_steps and len(context.actions.edits) < _MAX_EDITS:
+    if len(context.actions.edits) < _MAX_EDITS:
         context.actions.edits.append(Edit(workspace_path(file, context), tuple(filter(None, images))))
 
 

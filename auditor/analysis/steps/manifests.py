@@ -61,7 +61,7 @@ def applied_images(
     applied = AppliedManifests()
     folders = arguments.all("-k", "--kustomize")
     if command.stdin.startswith(("$(kustomize build", "$(kubectl kustomize")) and " | " not in command.stdin:
-        folders += _kustomize_folder(split_words(command.stdin[2:-1]), context)
+        folders += _kustomize_folder(split_words(command.stdin[2:-1]))
     if folders:
         return _images_from_kustomization(folders, command, context)
     is_template = command.stdin.startswith("$(helm template ") and " | " not in command.stdin
@@ -102,10 +102,9 @@ def unknown_setting(file: str, command: Command) -> ImageSetting:
     return ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=str(file)[:300]), at=command.at)
 
 
-def _kustomize_folder(words: list[str], context: JobContext) -> list[str]:
+def _kustomize_folder(words: list[str]) -> list[str]:
     """Return the folder of `kustomize build` or `kubectl kustomize` as a list."""
-    folders = options.parse(words[2:], _KUSTOMIZE_OPTIONS).positional[:1]
-    return folders or (["."] if context.orders_steps else [])
+    return options.parse(words[2:], _KUSTOMIZE_OPTIONS).positional[:1] or ["."]
 
 
 def rendered_images(
@@ -121,7 +120,7 @@ def rendered_images(
     if command.name == "helm":
         return dict.fromkeys(targets, template_images(command.words, command, context))
     try:
-        effect_and_images = _images_from_kustomization(_kustomize_folder(command.words, context), command, context)
+        effect_and_images = _images_from_kustomization(_kustomize_folder(command.words), command, context)
     except Unreadable:
         return {}
     return (
@@ -225,7 +224,7 @@ def _images_from_kustomization(
         if not _read_kustomization(
             file_text.candidate_paths(folder, context)[0], command, context, applied, replaced, 0
         ):
-            return ("deploy", edits) if edits and context.orders_steps else None
+            return ("deploy", edits) if edits else None
     names = {split(image)[0] for image in applied.images}
     settings, covered = list[ImageSetting](), set[str]()
     for setting in {_edited_image(image): image for image in edits}.values():

@@ -9,7 +9,6 @@ from collections.abc import Callable, Mapping
 import msgspec
 
 from auditor.analysis.steps import origins, sboms, written_files
-from auditor.analysis.steps.commands import interpret
 from auditor.analysis.steps.context import UNRESOLVED, JobContext
 from auditor.analysis.steps.digest_origin import ANY_OUTPUT, NOTHING, UNKNOWN, file_origin, locate_file, output_origin
 from auditor.analysis.steps.leaked_secrets import record_disclosures
@@ -81,19 +80,18 @@ def _record_script(state: State, context: JobContext) -> None:
         context.actions.sourced_origin = origin or (UNKNOWN if is_unknown else Trace(kind="other"))
     context.actions.storage.outside_folder = ""
     for command in state.commands:
-        (written_files.interpret_with_files if context.orders_steps else interpret)(command, context)
+        written_files.interpret_with_files(command, context)
     record_disclosures(state, context)
     unknown = {remark.at for remark in context.actions.unknown_effects}
     context.actions.storage.ran_unknown_program = bool(state.unread or context.actions.unreadable_reason) or any(
         command.at in unknown for command in state.commands
     )
-    context.actions.files = written_files.finish_script(context, state.files) if context.orders_steps else state.files
+    context.actions.files = written_files.finish_script(context, state.files)
     sboms.update_written_sboms(context, state.files)
-    values = dict(_parse_assignments(state.files.get(context.output_file, "")))
+    values = read_outputs(context, context.output_file) if context.outputs else {}
     for alias, variable in context.outputs.items():
         if variable in values:
-            trace = _value_origin(values[variable], context, state.files)
-            context.actions.outputs[alias] = trace
+            trace = context.actions.outputs[alias] = values[variable][1]
             name_output(alias, trace, context)
         elif context.actions.unknown_effects and _DIGEST.search(f"{alias} {variable}"):
             # The unknown command may build the image and set this output.

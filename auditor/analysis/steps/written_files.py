@@ -1,4 +1,4 @@
-"""Record which files the commands of a script write, in CI products whose jobs exchange files step by step."""
+"""Record which files the commands of a script write."""
 
 from __future__ import annotations
 
@@ -28,7 +28,8 @@ def interpret_with_files(command: Command, context: JobContext) -> None:
     files.has_loaded_images |= command.name in {"docker", "podman"} and "load" in operands[:2]
     actions.digest_files = {}  # to see the files of this command, which can have the names of earlier ones
     interpret(command, context)
-    written = {name: JobFile(name=name) for name in command.writes if not name.startswith(_STREAMS)}
+    names = [name for name in command.writes if not name.startswith(_STREAMS) and name != context.output_file]
+    written = {name: JobFile(name=name) for name in names}
     written |= {name: JobFile(name=name) for name, sbom in actions.sboms.items() if sboms.get(name) is not sbom}
     for name, kind in actions.digest_files.items():
         written[name] = JobFile(origin=written_origin(kind, command, context))

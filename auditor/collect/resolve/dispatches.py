@@ -72,7 +72,10 @@ class _Workflows:
             for prefix in prefixes(gap.path) if gap.kind == "pipeline" and not gap.unapplied else ():
                 self._unread.setdefault(prefix, gap)
         self._pipelines: dict[str, dict[str, Pipeline]] = {}
+        self._starts: dict[str, list[Start]] = {}
+        """Pipeline of any CI system -> its triggers, without those that dispatches add."""
         for identity, pipeline in facts["pipeline"].items():
+            self._starts[identity] = pipeline.starts or []
             if pipeline.product == "GitHub Actions":
                 self._pipelines.setdefault(identity.partition("#")[0], {})[identity] = pipeline
         self.jobs: dict[str, list[str]] = {}
@@ -167,7 +170,7 @@ class _Workflows:
     def _find_causes(self, link: _Link, seen: set[str]) -> list[str]:
         """Return the events that start a sender, also through other dispatches. Adds the visited pipelines to `seen`."""
         pipeline = link.job.pipeline
-        starts = self._pipelines[pipeline.partition("#")[0]][pipeline].starts or ()
+        starts = self._starts.get(pipeline, ())
         causes = [str(start.cause) for start in starts if start.cause not in {None, "call"} and not start.sender]
         if pipeline not in seen:
             seen.add(pipeline)

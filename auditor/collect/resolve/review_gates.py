@@ -14,6 +14,7 @@ from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.environment_gates import PULL_REQUEST
 from auditor.collect.resolve.gaps import GapIndex, build_gap
 from auditor.collect.resolve.hosting import COMMAND
+from auditor.evidence.compressed import candidates
 from auditor.model.facts.actions import Commit, Merge, Touch
 from auditor.model.facts.hosting import Reviews
 from auditor.model.facts.pipelines import Gate, Job
@@ -62,7 +63,7 @@ def resolve_review_gates(
 def _merges_by_job(facts: Mapping[str, Any]) -> dict[str, list[Merge]]:
     """Return the approvals and merges of pull requests that each job and the jobs after it perform."""
     merges: dict[str, list[Merge]] = {}
-    for identity, job in facts["job"].items():
+    for identity, job in candidates(facts["job"], "how", "approval", "bypass"):
         for name in {identity, *job.after, *job.needs} if job.merges else ():
             merges.setdefault(name, []).extend(job.merges)
     return merges
@@ -82,7 +83,11 @@ def _find_other_change(identity: str, job: Job, changes: list[Touch]) -> Gap | N
         for touch in job.touches or ()
         if touch.namespace is None and touch.verb != "observe" and touch not in changes
     ]
-    if job.id_tokens or {secret.name for secret in job.secrets} - {touch.credential for touch in changes}:
+    if (
+        job.id_tokens
+        or job.cluster
+        or {secret.name for secret in job.secrets} - {touch.credential for touch in changes}
+    ):
         places += [remark.at for remark in job.unread if suggests_deployment(remark.message)]
     reason = "The job opens a pull request, but this step may change production without it."
     return build_gap("", identity, places[0], reason, "Move the step to another job.") if places else None
@@ -141,7 +146,7 @@ def _find_unread(
     if branch in facts["branch"]:
         return None
     if "$" in branch:
-        hint = "Write the names of the repository and the branch into the workflow."
+        hint = "Write the names of the repository and the branch into the pipeline."
         return build_gap("", job, touch.at, f"{start}, because a variable names the target.", hint)
     reason = f"{start}, because the rules of this branch on GitHub were not read."
     if target in facts["hosted_repository"] and touch.commits[0].branch:
@@ -186,7 +191,9 @@ def _add_gate(
 ) -> Iterator[tuple[str, Job | Gate] | Gap]:
     """Yield a job with the gate of its pull request, if there is one or may be one."""
     name = identity + PULL_REQUEST
-    if not review.required and (review.unread is None or job.gates is None):
+    others = [facts["gate"].get(gate) for gate in job.gates or ()]
+    has_quorum = any(gate is not None and (gate.required or 0) > 1 for gate in others)  # unread rules do not hide it
+    if not review.required and (review.unread is None or job.gates is None or has_quorum):
         yield identity, job
         return
     if review.unread is not None and not review.required and not job.gates:

@@ -138,7 +138,7 @@ def call_outputs(
     """Return the outputs of a called workflow. `done`: what its jobs pass on, by their IDs."""
     called = next((nodes[name].workflow for name in node.called if name in nodes), None)
     trigger = called.trigger("workflow_call") if called is not None else None
-    context = JobContext(identity="", variables={}, workspace=workspace, earlier_jobs=done, orders_steps=True)
+    context = JobContext(identity="", variables={}, workspace=workspace, earlier_jobs=done)
     context.references = reference_finder(f"{pipeline}/{node.id}", context)
     outputs = trigger.outputs if trigger is not None else {}
     return Actions(outputs={name: output_origin(text.text, context) for name, text in outputs.items()})

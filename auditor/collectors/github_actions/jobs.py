@@ -157,7 +157,6 @@ def _analyze(
         earlier_jobs=done,
         tag_variables=_tag_variables(pipeline),
         read_values=repository.read_values,
-        orders_steps=True,
     )
     context.references = reference_finder(identity, context)
     files = JobFiles(workspace=repository.workspace, find_own_action=repository.find_action, others=repository.others)

@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from msgspec import Struct
 
 from auditor.analysis.production.declared import matches_any
-from auditor.analysis.steps.context import Actions, Artifacts, JobContext, Reference, TagKind
+from auditor.analysis.steps.context import Actions, Artifacts, Checkout, JobContext, Reference, TagKind
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.gocdnext import Version, expressions
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Position, Text
@@ -96,6 +96,7 @@ def job_context(job: Job, pipeline_context: PipelineContext, done: Mapping[str, 
         resolves_in_scripts=pipeline_context.version == "documented",
         find_script=pipeline_context.find_script,
         read_values=pipeline_context.read_values,
+        actions=Actions(checkouts={".": Checkout(".")}),  # the agent checks out the repository for every job
     )
     context.variables = {name: tuple(map(context.fill, values)) for name, values in context.variables.items()}
     return context
@@ -136,10 +137,10 @@ def _references(job: Job, pipeline_context: PipelineContext) -> Callable[[str], 
     jobs, needs = pipeline_context.pipeline.jobs, {need.text for need in job.needs}
 
     def resolve_reference(reference: expressions.Reference) -> Reference:
+        if reference.form == "other":  # gocdnext evaluates no expressions
+            return Reference("other", reference.raw, reference.start, reference.name, resolved=False)
         if reference.form != "output":
-            return Reference(
-                "other" if reference.form == "other" else "variable", reference.raw, reference.start, reference.name
-            )
+            return Reference("variable", reference.raw, reference.start, reference.name)
         other = jobs.get(reference.job)
         resolved = (
             other is not None

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from auditor.analysis.production.names import names_other_environment
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.unknown_effects import HINT, find_unknown_deployment
 from auditor.collectors.gocdnext.pipeline import Job, Position
+from auditor.model.facts.actions import Touch
 from auditor.model.place import At
 
 TOOL = "gocdnext"
@@ -36,7 +38,7 @@ def record_markers(job: Job, context: JobContext, locate: Callable[[Position], A
         )
     elif deploy is not None and not has_changes:
         record_touch(context, locate(deploy.at), "deploy", TOOL)
-    elif has_changes or deploy is not None:
+    elif deploy is not None or (has_changes and not all(map(_is_incidental, actions.touches))):
         return
     elif job.environment is not None and job.environment.text.strip():
         only_observes = bool(actions.touches) and not actions.unknown_effects
@@ -52,6 +54,13 @@ def record_markers(job: Job, context: JobContext, locate: Callable[[Position], A
         record_touch(context, locate(job.cluster.at), "change", TOOL)
     elif actions.unknown_effects and not actions.unreadable_reason:
         _mark_effects_unknown(context)
+
+
+def _is_incidental(touch: Touch) -> bool:
+    """Return whether an effect only reads, or commits to another environment in the job's own repository. Such an
+    effect does not explain why the job has credentials."""
+    is_own_commit = any(not commit.repository for commit in touch.commits)
+    return touch.verb == "observe" or (is_own_commit and names_other_environment(touch.environment))
 
 
 def _mark_effects_unknown(context: JobContext) -> None:

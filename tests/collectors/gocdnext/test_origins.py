@@ -40,9 +40,9 @@ def test_an_output_of_a_build_is_traced_to_it(does, digest, expected):
 
 def test_a_build_names_the_output_with_its_digest(collect):
     """`digest_output` is written by the script, and `declared_output` is not."""
-    text = "stages: [s]\njobs:\n  b:\n    stage: s\n    image: a\n    outputs: {digest: IMAGE_DIGEST}\n    script: ['docker build -t a/b:1 .', '%s']\n"
+    text = "stages: [s]\njobs:\n  b:\n    stage: s\n    image: a\n    outputs: {digest: IMAGE_DIGEST}\n    script: ['docker build --push -t a/b:1.0.0 .', '%s']\n"
     written = (
-        collect({"p.yaml": text % "echo IMAGE_DIGEST=$(crane digest a/b:1) >> $GOCDNEXT_OUTPUT_FILE"})
+        collect({"p.yaml": text % "echo IMAGE_DIGEST=$(crane digest a/b:1.0.0) >> $GOCDNEXT_OUTPUT_FILE"})
         .job("b")
         .builds[0]
     )
@@ -72,9 +72,8 @@ def test_what_buildx_hands_on(does, reference, needs, version, kind):
 
 def test_expressions_in_scripts_are_text_in_version_093(does):
     """`${{ }}` in a script is only resolved in the documented version. In a variable, it always is."""
-    others = "b: {stage: s, image: a, outputs: {d: D}, script: ['docker build -t a/b:1 --push .', 'echo D=$(crane digest a/b:1) >> $GOCDNEXT_OUTPUT_FILE']}"
+    others = "b: {stage: s, image: a, outputs: {d: D}, script: ['docker build -t a/b:1.0.0 --push .', 'echo D=$(crane digest a/b:1.0.0) >> $GOCDNEXT_OUTPUT_FILE']}"
     direct = "needs: [b]\nimage: a\nscript: ['helm upgrade a b --set image.digest=${{ needs.b.outputs.d }}']"
-    others = others.replace("docker build -t a/b:1 --push .", "docker buildx build -t a/b:1 --push .")
     assert deployed(does(direct, "0.93", others=others))[0] == "unresolved"
     assert deployed(does(direct, "documented", others=others)) == ("build", "b")
     variable = "needs: [b]\nimage: a\nvariables: {D: '${{ needs.b.outputs.d }}'}\nscript: ['helm upgrade a b --set image.digest=$D']"

@@ -131,14 +131,14 @@ def _effect_and_images(
             "deploy",
             list(context.actions.image_settings)
             or _images_from_sed(command, context)
-            or _images_of_unread_files(arguments.all("-f", "--filename"), command, context),
+            or _images_of_unread_files(arguments.all("-f", "--filename"), command),
         )
     return "change", []
 
 
-def _images_of_unread_files(names: list[str], command: Command, context: JobContext) -> list[ImageSetting]:
+def _images_of_unread_files(names: list[str], command: Command) -> list[ImageSetting]:
     """Return an unknown image for files that were not read, because they can contain any image."""
-    return [manifests.unknown_setting(names[0], command)] if names and context.orders_steps else []
+    return [manifests.unknown_setting(names[0], command)] if names else []
 
 
 def _images_from_sed(command: Command, context: JobContext) -> list[ImageSetting]:
@@ -283,7 +283,7 @@ def helmfile(command: Command, context: JobContext) -> None:
         key, equals, text = value.partition("=")
         image = image_setting(command, value, key, text, context) if equals else None
         images += [image] if image is not None else []
-    images = images or _images_of_unread_files(arguments.all("-f", "--file") or ["helmfile.yaml"], command, context)
+    images = images or _images_of_unread_files(arguments.all("-f", "--file") or ["helmfile.yaml"], command)
     record_touch(
         context,
         command.at,

@@ -5,7 +5,6 @@ from __future__ import annotations
 from auditor.analysis.steps import deployment_repository as repositories
 from auditor.analysis.steps import dispatches, options, tags
 from auditor.analysis.steps.context import Checkout, JobContext
-from auditor.analysis.steps.deployments import record_touch
 from auditor.model.facts.actions import TagCreation
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
@@ -84,10 +83,6 @@ def _push_branch(command: Command, operands: list[str], checkout: Checkout, cont
     """Record the push of a branch. `operands`: the remote and the refs."""
     url = next((word for word in operands[:1] if "://" in word or "@" in word), "")
     credentials = context.secrets_in(" ".join(command.words))
-    if not context.orders_steps:
-        if url or context.actions.has_cloned:
-            record_touch(context, command.at, "change", "git", credentials=credentials)
-        return
     ref = "".join(operands[1:2]).lstrip("+").rpartition(":")[2]
     target = checkout._replace(
         repository=repositories.repository_name(url, context) if url else checkout.repository,
@@ -123,7 +118,7 @@ def normalize_revision(revision: str) -> str:
 def gh(command: Command, context: JobContext) -> None:
     """Record tags, releases, pull requests and workflow runs that gh, glab or hub create."""
     words = [word for word in command.words[1:] if word not in {"-R", "--repo"}]
-    if context.orders_steps and _record_github_command(command, context):
+    if _record_github_command(command, context):
         return
     if words[:2] == ["release", "create"]:
         arguments = options.parse(
@@ -203,7 +198,7 @@ def record_api_request(command: Command, context: JobContext) -> bool:
 
 def _record_file_update(command: Command, context: JobContext) -> bool:
     """Record a request that commits a YAML file to another repository. Return False for other requests."""
-    if not context.orders_steps or _PUT.isdisjoint(command.words):
+    if _PUT.isdisjoint(command.words):
         return False
     for word in command.words[1:]:
         match = _YAML_CONTENTS.search(word)

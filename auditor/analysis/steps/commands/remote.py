@@ -72,7 +72,7 @@ def terraform(command: Command, context: JobContext) -> None:
         verb = "observe"
     if verb == "change" and _is_configuration_only(arguments.last("-chdir") or context.folder, context):
         verb = "observe"
-    images = terraform_variables.find_images(command, context) if context.orders_steps else []
+    images = terraform_variables.find_images(command, context)
     if verb:
         record_touch(
             context,

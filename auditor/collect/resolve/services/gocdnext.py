@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Fix, Gate, Job, Unread
+from auditor.collect.resolve.environment_gates import PULL_REQUEST
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.ci_server import CiServer
 from auditor.collect.resolve.services.gocdnext_tokens import list_trusts
@@ -24,8 +25,10 @@ from auditor.model.facts.federation import FederationTrust
 from auditor.model.place import At
 
 
-def add_gocdnext_job(paths: ServicePaths, item: SelectedJob, repository: Repository, server: CiServer) -> None:
-    """Add each kind of run of a job."""
+def add_gocdnext_job(
+    paths: ServicePaths, item: SelectedJob, repository: Repository, server: CiServer, later: tuple[Gate, ...]
+) -> None:
+    """Add each kind of run of a job. `later`: gates in another repository that follow it."""
     branches, pipeline = repository.branches, repository.pipelines.get(item.job.pipeline)
     folder = pipeline.file.removeprefix(f"{repository.name}/").rpartition("/")[0] if pipeline is not None else ""
     if item.job.id_tokens and not list_trusts(repository.name, repository.audit):
@@ -55,7 +58,7 @@ def add_gocdnext_job(paths: ServicePaths, item: SelectedJob, repository: Reposit
     if (setting := server.find_request_definitions()) is not None and not item.credential:
         jobs += _with_request_definition(template, *setting, item, repository)
     for job in jobs:
-        for owned in repository.with_owners(job, folder or "."):
+        for owned in repository.with_owners(replace(job, gates=(*job.gates, *later)), folder or "."):
             paths.add(owned, item.job.pipeline)
 
 
@@ -101,6 +104,8 @@ def _list_gates(
     audit, job = repository.audit, item.job
     gates = list(server.enforced)
     for identity in job.gates if job.gates is not None else [item.identity]:
+        if identity.endswith(PULL_REQUEST):
+            continue
         fact: pipelines.Gate | None = audit.facts["gate"].get(identity)
         unread = audit.gaps_around(identity, "gate", "gate.required", "job.gates")
         if fact is None or fact.required is None:

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Job, Unread
+from auditor.analysis.people.permissions import Gate, Job, Unread
 from auditor.collect.resolve.services import ci_server, clusters
 from auditor.collect.resolve.services.accounts import Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
@@ -27,6 +27,8 @@ from auditor.model.facts.services import UNREAD_FILES, Administrators
 _UNREAD_PIPELINES = ("pipeline", "job", "repository.other_pipelines")
 _IMAGES = "who can publish the images that are deployed"
 _UNHELD = "who can use the machine accounts and Apps that no person lists in `scope.people`"
+_GatedJob = tuple[SelectedJob, tuple[Gate, ...]]
+"""A job, and the gates in another repository that follow it."""
 
 
 class PathFinder:
@@ -54,14 +56,16 @@ class PathFinder:
             return paths
         paths.at = locations[0] if locations else None
         repository = Repository(audit, self.accounts, name, paths.at or next(iter(senders.values())).at)
-        self._add_jobs(paths, selected, repository)
-        dispatches = self._add_dispatches(paths, senders, repository)
+        dispatches = self._follow_dispatches(paths, senders)
+        self._add_jobs(
+            paths, [*((item, self._handovers.find_review(item)) for item in selected), *dispatches], repository
+        )
         self._gitops.add_paths(paths, selected, jobs, repository)
         if unread := (*unread, *self._gitops.unread.get("", ())):
             source = repository.branches.resolve(ANY_REF)[0]
             paths.add(Job(name=UNREAD_FILES, source=source, trigger=ON_PUSH, unread=unread, at=repository.at))
         _add_tag_creations(paths, jobs, repository)
-        paths.unread = self._explain_possible(name, [*selected, *dispatches], unread)
+        paths.unread = self._explain_possible(name, [*selected, *(item for item, _ in dispatches)], unread)
         if paths.at is not None and paths.namespaces:
             paths.direct += self._clusters.list_access(paths.namespaces, paths.at)
             paths.not_evaluated.update([] if self._clusters.is_evaluated else [clusters.NOT_EVALUATED])
@@ -81,17 +85,17 @@ class PathFinder:
             possible = [item for item, rating in zip(possible, ratings, strict=True) if rating == best]
         return (*(gap for item in possible for gap in item.unread), *unread)
 
-    def _add_jobs(self, paths: ServicePaths, selected: list[SelectedJob], repository: Repository) -> None:
-        in_gocdnext = {item.job.pipeline for item in selected if item.job.product == "gocdnext"}
+    def _add_jobs(self, paths: ServicePaths, selected: list[_GatedJob], repository: Repository) -> None:
+        in_gocdnext = {item.job.pipeline for item, _ in selected if item.job.product == "gocdnext"}
         server = ci_server.CiServer(repository, in_gocdnext) if in_gocdnext else None
-        for item in selected:
+        for item, later in selected:
             paths.namespaces.update(clusters.list_namespaces(item.changes, self._audit.scope))
             if any(image.trace.kind in {"tag", "input"} for touch in item.changes for image in touch.images):
                 paths.not_evaluated.add(_IMAGES)
             if server is not None and item.job.product == "gocdnext":
-                add_gocdnext_job(paths, item, repository, server)
+                add_gocdnext_job(paths, item, repository, server, later)
             else:
-                add_workflow_job(paths, item, repository, self._credentials, self._handovers.find_review(item))
+                add_workflow_job(paths, item, repository, self._credentials, later)
         if server is None:
             return
         people = self.accounts.list_people(server.role("admin", repository.at))
@@ -102,19 +106,16 @@ class PathFinder:
         else:
             paths.not_evaluated.add(ci_server.NOT_EVALUATED)
 
-    def _add_dispatches(
-        self, paths: ServicePaths, senders: Mapping[str, pipelines.Job], repository: Repository
-    ) -> list[SelectedJob]:
-        """Add the jobs that start a deployment in another repository, and return them."""
+    def _follow_dispatches(self, paths: ServicePaths, senders: Mapping[str, pipelines.Job]) -> list[_GatedJob]:
+        """Return the jobs that start a deployment in another repository, and add the namespaces that it changes."""
         added = []
         for identity, job in senders.items():
             for dispatch in job.dispatches:
                 for gates, unread, changes in self._handovers.follow(identity, dispatch):
                     sender = SelectedJob(identity, replace(job, authentication="secret"), unread=unread)
-                    add_workflow_job(paths, sender, repository, self._credentials, gates)
                     paths.namespaces.update(clusters.list_namespaces(changes, self._audit.scope))
                     paths.at = paths.at or (None if unread else job.at)
-                    added.append(sender)
+                    added.append((sender, gates))
         return added
 
 
