@@ -33,16 +33,15 @@ from auditor.model.facts.actions import (
     TagCreation,
     Touch,
     Trace,
+    UnknownCommand,
+    UnknownRun,
     Upload,
 )
 from auditor.model.facts.federation import CloudLogin
 from auditor.model.place import At
-from auditor.model.record import Remark
 from auditor.readers.shell.state import Command, Script
 from auditor.readers.text.regex import compile_lazily
 
-STARTS_CONTAINERS = "the target of "
-"""Start of the message about commands such as `docker compose up`, whose target is unknown."""
 READABLE = "Make it readable for the user who runs the audit."
 
 # Marks an expression that the CI product does not replace.
@@ -227,7 +226,7 @@ class Actions(Struct):
     has_tunnel: bool = False
     """Whether a service may be available at a local address of the job."""
 
-    unknown_effects: list[Remark] = []
+    unknown_effects: list[UnknownCommand] = []
     """Commands whose effect is unknown."""
     unknown_lists: dict[str, UnknownList] = {}
     """Name of a list above -> why it is unknown."""
@@ -235,6 +234,8 @@ class Actions(Struct):
     """Why all actions are unknown, "" if they are known."""
     unreadable_at: At | None = None
     unreadable_hint: str = ""
+    unreadable_script: str = ""
+    """The path of the called script that could not be read, "" if there is another reason."""
 
 
 class JobContext(Struct, kw_only=True):
@@ -382,9 +383,13 @@ class JobContext(Struct, kw_only=True):
         for name in lists:
             self.actions.unknown_lists.setdefault(name, UnknownList(reason, at, hint))
 
-    def add_unknown_effect(self, message: str, at: At) -> None:
+    def add_unknown_command(self, command: str, at: At, kind: str = "") -> None:
+        """Record a command about which nothing is known. `kind`: a noun for its message, such as `action`."""
+        self.add_unknown_effect(f"the effect of {kind and f'the {kind} '}`{command}` is unknown", at, command)
+
+    def add_unknown_effect(self, message: str, at: At, command: str, runs: UnknownRun = "") -> None:
         """Record a command whose effect is unknown."""
-        remark = Remark(message=remove_marks(message), at=at)
+        remark = UnknownCommand(message=remove_marks(message), at=at, command=remove_marks(command), runs=runs)
         if remark not in self.actions.unknown_effects and len(self.actions.unknown_effects) < 100:
             self.actions.unknown_effects.append(remark)
 

@@ -109,7 +109,7 @@ def record_pull_request(context: JobContext, at: At, checkout: Checkout, tool: s
         _record_commit(context, at, commit, checkout, edits, is_foreign=bool(checkout.repository))
     elif checkout.repository:
         message = f"{checkout.repository[:100]} changes, after the pull request of `{tool}` is merged"
-        context.add_unknown_effect(message, at)
+        context.add_unknown_effect(message, at, checkout.repository[:100])
 
 
 def record_merge(context: JobContext, at: At, how: Literal["approval", "bypass"], repository: str = "") -> None:
@@ -134,7 +134,7 @@ def _edits_in(checkout: Checkout, context: JobContext) -> list[Edit]:
 
 def _may_edit_production(context: JobContext) -> bool:
     """Return whether an unknown command of the job names production, as `python promote.py production` does."""
-    words = (word for effect in context.actions.unknown_effects for word in _WORD.findall(effect.message))
+    words = (word for effect in context.actions.unknown_effects for word in _WORD.findall(effect.command))
     return any(map(names_production, words))
 
 

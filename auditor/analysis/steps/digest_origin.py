@@ -201,7 +201,7 @@ def _is_unknown_pipe(inner: str, context: JobContext) -> bool:
     """Return whether a pipe runs an unknown program, or reads a file that is unknown."""
     actions = context.actions
     words = split_words(_PIPE.split(inner)[0])
-    if words and any(f"`{' '.join(words)[:60]}" in remark.message for remark in actions.unknown_effects):
+    if words and any(effect.command.startswith(" ".join(words)[:60]) for effect in actions.unknown_effects):
         return True
     if program_name(words) == "jq" and ".outputs." in inner:
         return True

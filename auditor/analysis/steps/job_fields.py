@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator, Mapping
 from operator import attrgetter
 from typing import Any
 
-from auditor.analysis.steps.context import REGISTRY, STARTS_CONTAINERS, Actions
+from auditor.analysis.steps.context import REGISTRY, Actions
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import Remark
@@ -112,11 +112,5 @@ def _find_unknown_publication(actions: Actions, secrets: Collection[str]) -> Rem
     registry."""
     if actions.publishes or not any(map(REGISTRY.search, secrets)):
         return None
-    return next(
-        (
-            remark
-            for remark in actions.unknown_effects
-            if _PUBLISHES.search(remark.message) and not remark.message.startswith(STARTS_CONTAINERS)
-        ),
-        None,
-    )
+    effects = (effect for effect in actions.unknown_effects if effect.runs != "containers")
+    return next((effect for effect in effects if effect.runs == "push" or _PUBLISHES.search(effect.command)), None)

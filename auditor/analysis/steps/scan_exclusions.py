@@ -121,14 +121,14 @@ def trivy(settings: Settings, context: JobContext, written: Mapping[str, str], *
     text = context.read_text(policy, written) if policy else ""
     if text and _IGNORES_ALL.search(text):
         return f"the policy {policy[:120]} ignores all findings"
-    skipped = settings.parts("skip-dirs") + settings.parts("skip-files")
-    return _skipped_application(skipped, context, subject) or (
+    return trivy_skips(settings, context, subject) or (
         missed_dependencies(target, context) if subject == "filesystem" else ""
     )
 
 
-def _skipped_application(patterns: list[str], context: JobContext, subject: str) -> str:
-    """Return a message if the patterns exclude the application, otherwise ""."""
+def trivy_skips(settings: Settings, context: JobContext, subject: str) -> str:
+    """Return a message if the skipped folders and files contain the application, otherwise ""."""
+    patterns = settings.parts("skip-dirs") + settings.parts("skip-files")
     for pattern in patterns:
         if matches_all_files(pattern, context):
             return f"it skips everything (`{pattern}`)"

@@ -44,9 +44,16 @@ def run_script(
     known_variables = {
         name: values for name, values in context.variables.items() if any(values) and name not in context.secrets
     }
+
+    def read_script(path: str) -> Script | None:
+        context.actions.unreadable_script = path
+        script = (find_script or context.find_script)(path)
+        context.actions.unreadable_script = ""
+        return script
+
     state = State(
         locate=locate,
-        find_script=find_script or context.find_script,
+        find_script=read_script,
         resolve_expression=context.resolve_expression,
         variables=known_variables,
         files=dict(context.actions.files),
@@ -69,8 +76,8 @@ def _mark_unreadable(context: JobContext, reason: str, at: At) -> None:
 
 def _record_script(state: State, context: JobContext) -> None:
     """Record the effects of all commands, then the outputs of the job."""
-    for message, at in state.unread:
-        context.add_unknown_effect(message, at)
+    for message, at, text, is_hidden in state.unread:
+        context.add_unknown_effect(message, at, text, "hidden" if is_hidden else "")
     if state.sourced_files:
         origin = next(
             (trace for path in state.sourced_files if (trace := file_origin(path, context, state.files)) is not None),

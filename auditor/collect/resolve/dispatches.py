@@ -20,10 +20,10 @@ from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.commit_targets import UNKNOWN_TARGET
 from auditor.collect.resolve.environment_gates import PULL_REQUEST
 from auditor.collect.resolve.gaps import GapIndex, build_gap
-from auditor.model.facts.actions import Dispatch, ImageSetting, Touch, Trace
+from auditor.model.facts.actions import Dispatch, ImageSetting, Touch, Trace, UnknownCommand
 from auditor.model.facts.pipelines import Job, Pipeline, Start
 from auditor.model.gap import Gap
-from auditor.model.record import Remark, container_of, prefixes
+from auditor.model.record import container_of, prefixes
 
 _RECEIVED = re.compile(r"\b(?:inputs|client_payload)(?:\.[\w-]+)*\.([\w-]+)")
 _TRACED = frozenset({"build", "check", "promotion"})
@@ -216,7 +216,7 @@ def _mark_unknown(
     touch = Touch(
         verb="change", tool=dispatch.event, namespace=None, environment="", cluster="", credential="", at=dispatch.at
     )
-    unread = [*job.unread, Remark(message=reason, at=dispatch.at)]
+    unread = [*job.unread, UnknownCommand(message=reason, at=dispatch.at, command=dispatch.event, runs="deployment")]
     if job.gates == [identity + PULL_REQUEST] and job.approved is not None:  # the review does not cover the dispatch
         job = replace(job, gates=None)
         yield build_gap("job.gates", identity, dispatch.at, reason, hint)

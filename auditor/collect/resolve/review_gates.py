@@ -9,7 +9,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.production.declared import on_production
-from auditor.analysis.steps.unknown_effects import suggests_deployment
+from auditor.analysis.steps.unknown_effects import may_deploy
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.environment_gates import PULL_REQUEST
 from auditor.collect.resolve.gaps import GapIndex, build_gap
@@ -88,7 +88,7 @@ def _find_other_change(identity: str, job: Job, changes: list[Touch]) -> Gap | N
         or job.cluster
         or {secret.name for secret in job.secrets} - {touch.credential for touch in changes}
     ):
-        places += [remark.at for remark in job.unread if suggests_deployment(remark.message)]
+        places += [remark.at for remark in job.unread if may_deploy(remark)]
     reason = "The job opens a pull request, but this step may change production without it."
     return build_gap("", identity, places[0], reason, "Move the step to another job.") if places else None
 

@@ -9,11 +9,11 @@ from msgspec import Struct
 from auditor.analysis.production.names import names_other_environment
 from auditor.analysis.steps.context import REGISTRY, REPORTING, JobContext
 from auditor.analysis.steps.leaked_secrets import is_public_name
-from auditor.analysis.steps.unknown_effects import HINT, suggests_deployment
+from auditor.analysis.steps.unknown_effects import HINT, may_deploy
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.secrets import AUTOMATIC, secret_names
 from auditor.collectors.github_actions.workflow import Step
-from auditor.model.record import Remark
+from auditor.model.facts.actions import UnknownCommand
 
 _DEPLOYING_JOB = re.compile(r"deploy|prod|rollout|promote", re.IGNORECASE)
 
@@ -24,21 +24,21 @@ class PossibleDeployment(Struct):
     context: JobContext
     job: str
     """ID and name of the job."""
-    remark: Remark | None = None
+    remark: UnknownCommand | None = None
     credential: str = ""
     is_declared: bool = False
     """Whether the credential is a production secret in the configuration."""
-    hints: dict[Remark, str] = {}
+    hints: dict[UnknownCommand, str] = {}
     """What to do about an unknown command, if this is more specific than HINT."""
 
-    def add(self, step: Step, lookup: Lookup, effects: list[Remark]) -> None:
+    def add(self, step: Step, lookup: Lookup, effects: list[UnknownCommand]) -> None:
         """Add the unknown commands of a step. Only credentials that this step has access to count."""
         environment = self.context.environment
         if not effects or self.is_declared or (environment and names_other_environment(environment)):
             return
         secrets = available_secrets(step, lookup)
         declared = sorted(secrets & self.context.production_secrets)
-        suspicious = next((remark for remark in effects if suggests_deployment(remark.message)), None)
+        suspicious = next(filter(may_deploy, effects), None)
         if declared:
             self.remark, self.credential, self.is_declared = suspicious or effects[0], declared[0], True
         elif self.remark is None and (suspicious is not None or _DEPLOYING_JOB.search(self.job)):

@@ -141,9 +141,7 @@ class StepReader(Struct, kw_only=True):
         errexit, pipefail = _SHELLS.get(shell, ("-e" in shell, "pipefail" in shell))
         if shell and shell.split()[0] not in {"bash", "sh"}:
             first = next((line.strip() for line in script.text.splitlines() if line.strip()), "")
-            self.context.add_unknown_effect(
-                f"the effect of the {shell[:40]} script `{first[:60]}` is unknown", script.at
-            )
+            self.context.add_unknown_command(first[:60], script.at, f"{shell[:40]} script")
             self._set_outputs(step, lookup, {}, has_unknown_outputs=True)
             return
         self.runs_request_code |= request_code.switches_to_request(script.text, lookup)
@@ -155,8 +153,9 @@ class StepReader(Struct, kw_only=True):
         self.values.allow_defaults(script.text, lookup)
         run_script(text, script.locate, self.context, errexit=errexit, pipefail=pipefail)
         if actions.unreadable_reason:  # the effects of other steps are still known
-            self.context.add_unknown_effect(actions.unreadable_reason, actions.unreadable_at or script.at)
-            actions.unreadable_reason, actions.unreadable_at = "", None
+            at, command = actions.unreadable_at or script.at, actions.unreadable_script or "run"
+            self.context.add_unknown_effect(actions.unreadable_reason, at, command)
+            actions.unreadable_reason, actions.unreadable_at, actions.unreadable_script = "", None, ""
         origins = {name: origin for name, (_, origin) in read_outputs(self.context, OUTPUTS).items()}
         self._set_outputs(step, lookup, origins)
         is_optional = self._in_optional_action or can_be_skipped(step, lookup)
@@ -180,7 +179,7 @@ class StepReader(Struct, kw_only=True):
             return
         if uses.text.startswith("docker://"):
             self._add_image(container_image(uses.text, "image", uses.at))
-            self.context.add_unknown_effect(f"the effect of the container `{uses.text[:120]}` is unknown", uses.at)
+            self.context.add_unknown_command(uses.text[:120], uses.at, "container")
             self._note_scan(uses)
             return
         name, _, reference = uses.text.partition("@")
@@ -227,7 +226,7 @@ class StepReader(Struct, kw_only=True):
             self._run_composite_action(step, definition, lookup, level)
             return ""
         if not known_actions.run_action(action):
-            self.context.add_unknown_effect(f"the effect of the action `{uses.text[:120]}` is unknown", uses.at)
+            self.context.add_unknown_command(uses.text[:120], uses.at, "action")
             self._note_scan(uses)
         self._set_outputs(step, lookup, action.outputs, has_unknown_outputs=not action.outputs)
         for output, text in action.values.items():
@@ -272,7 +271,7 @@ class StepReader(Struct, kw_only=True):
             self.unread_action = self.unread_action or uses
         if action is None or action.using != "composite":
             self._set_outputs(step, lookup, {}, has_unknown_outputs=True)
-            self.context.add_unknown_effect(f"the effect of the action `{uses.text[:120]}` is unknown", uses.at)
+            self.context.add_unknown_command(uses.text[:120], uses.at, "action")
             return
         self._run_composite_action(step, action, lookup, level)
 

@@ -33,7 +33,7 @@ def record_unread_call(lookup: Lookup, context: JobContext, declarations: Mappin
         return
     if known_actions.run_action(_describe_call(lookup, context, node.job.at)):
         return
-    context.add_unknown_effect(node.problem, at)
+    context.add_unknown_effect(node.problem, at, node.job.uses.text[:200])
     file_name = name.rpartition("/")[2]
     if _HARMLESS_CALL.search(file_name) and not suggests_deployment(file_name):
         return

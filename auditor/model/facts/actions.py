@@ -85,6 +85,19 @@ class Commit(Record, frozen=True, kw_only=True):
     """How the pipeline avoids the review of the pull request, as in `merges`. Empty if it does not."""
 
 
+UnknownRun = Literal["", "hidden", "push", "containers", "deployment"]
+
+
+class UnknownCommand(Remark, frozen=True, kw_only=True, omit_defaults=True):
+    """A command, action or plugin whose effect cannot be determined from the files."""
+
+    command: str = ""
+    """Its text or name, as far as `message` contains it."""
+    runs: UnknownRun = ""
+    """What else is known: it runs commands whose text is `hidden`, a `push` of images, `containers` at an unknown
+    target, or a `deployment` in another system."""
+
+
 class Merge(Record, frozen=True, kw_only=True):
     """An action that gets a pull request merged without a review by a person."""
 

@@ -24,6 +24,7 @@ from auditor.model.facts.actions import (
     Smoke,
     TagCreation,
     Touch,
+    UnknownCommand,
     Upload,
 )
 from auditor.model.facts.federation import CloudLogin
@@ -218,7 +219,7 @@ class Job(Fact, frozen=True, kw_only=True):
     """How the job authenticates when it changes external systems. `none`: it changes none; `secret`: with a secret;
     `identity`: with an OIDC token; `kubeconfig`, `token`, `in_cluster`: with the credentials that the server has for
     the cluster. `null` if only the server or the agent has this information."""
-    unread: list[Remark] = []
+    unread: list[UnknownCommand] = []
     """Commands whose effect cannot be determined from the files, such as a variable that is used as a command."""
 
 

@@ -230,7 +230,7 @@ def _run_eval(text: str, at: At, context: Context, state: State) -> str:
         except ShellError:
             pass
     set_from_text(text, context, state)
-    state.add_unread(f"the commands that `eval {text[:80]}` runs are unknown", at)
+    state.add_unread(f"the commands that `eval {text[:80]}` runs are unknown", at, f"eval {text[:80]}")
     return ""
 
 
@@ -288,7 +288,7 @@ def _run_shell(words: list[str], stdin: str, at: At, context: Context, state: St
     elif not arguments and stdin and "$(" not in stdin:
         text = stdin
     if not text or text.startswith("$"):
-        state.add_unread(f"the commands that `{' '.join(words)[:80]}` runs are unknown", at)
+        state.add_unread(f"the commands that `{' '.join(words)[:80]}` runs are unknown", at, " ".join(words)[:80])
         return ""
     with branches.local_certainty(state, inherits=False):
         return _run_in_new_shell(Script(text, lambda _: at), "e" in flags, context, state)
@@ -314,7 +314,8 @@ def _find_script(state: State, path: str) -> Script | None:
 
 def _run_script_file(script: Script, words: list[str], at: At, context: Context, state: State) -> str:
     if script.text in state.in_files or len(state.in_files) >= MAX_FILES:
-        state.add_unread(f"the script {words[0]} is not evaluated, because scripts call each other", at)
+        message = f"the script {words[0]} is not evaluated, because scripts call each other"
+        state.add_unread(message, at, words[0], is_hidden=False)
         return ""
     before = set_arguments(words[1:], state)
     state.in_files.append(script.text)

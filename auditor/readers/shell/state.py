@@ -143,8 +143,8 @@ class State(Struct):
     commands: list[Command] = []
     started_programs: list[tuple[list[str], At]] = []
     """The arguments of programs that start others, such as `env`, `sh -c` and `xargs`."""
-    unread: list[tuple[str, At]] = []
-    """Commands that cannot be evaluated, as messages for users."""
+    unread: list[tuple[str, At, str, bool]] = []
+    """Commands that cannot be evaluated: a message for users, and the other arguments of `add_unread`."""
     sourced_files: list[str] = []
     """Files with variables that the script reads with `source`."""
     aliases: dict[str, str] = {}
@@ -210,6 +210,7 @@ class State(Struct):
         """Mark variables and files as used by a command, so that the next change copies them."""
         self._shared = True
 
-    def add_unread(self, message: str, at: At) -> None:
+    def add_unread(self, message: str, at: At, command: str, *, is_hidden: bool = True) -> None:
+        """Record a command that is not evaluated. `is_hidden`: the text of the commands that it runs is unknown."""
         if len(self.unread) < 200:
-            self.unread.append((message, at))
+            self.unread.append((message, at, command, is_hidden))

@@ -57,6 +57,10 @@ class TextError(Exception):
         self.message, self.line, self.column, self.limit = message, line, column, limit
 
 
+class EncodingError(TextError):
+    """The text is not in a supported encoding."""
+
+
 class Node(msgspec.Struct, gc=False):
     """A value in a document, with its position."""
 
@@ -137,7 +141,7 @@ def decode(data: bytes) -> str:
         return data.decode(encoding)
     except UnicodeDecodeError as error:
         line, column = data.count(b"\n", 0, error.start) + 1, error.start - data.rfind(b"\n", 0, error.start)
-        raise TextError(
+        raise EncodingError(
             f"not UTF-8 (byte 0x{data[error.start]:02X}); save the file as UTF-8", line, column, limit=True
         ) from None
 
@@ -145,7 +149,7 @@ def decode(data: bytes) -> str:
 def decode_utf8(data: bytes) -> str:
     """Decode a file of a product that supports only UTF-8. Raises TextError like `decode`, and for UTF-16."""
     if data[:2] in _UTF16:
-        raise TextError("the file is UTF-16, which is not supported here; save it as UTF-8", 1, 1, limit=True)
+        raise EncodingError("the file is UTF-16, which is not supported here; save it as UTF-8", 1, 1, limit=True)
     return decode(data)
 
 

@@ -198,14 +198,14 @@ def _run_other_program(command: Command, context: JobContext) -> None:
         _record_request(command, context)
     elif _TESTS.search(name):
         smoke_tests.record_probe(command, context, name)
-        context.add_unknown_effect(f"the effect of `{text}` is unknown", command.at)
+        context.add_unknown_command(text, command.at)
     elif name.startswith("$"):
-        context.add_unknown_effect(f"the command `{text}` is a variable", command.at)
+        context.add_unknown_effect(f"the command `{text}` is a variable", command.at, text, "hidden")
     elif name in _INTERPRETERS and name not in {"npm", "yarn", "pnpm"}:
         if not {"--version", "-V", "-v"} & set(command.words[1:]) and len(command.words) > 1:
-            context.add_unknown_effect(f"the effect of `{text}` is unknown", command.at)
+            context.add_unknown_command(text, command.at)
     elif (name in {"npm", "yarn", "pnpm", "bundle", "cargo", "uv"} and len(command.words) > 2) or name not in HARMLESS:
-        context.add_unknown_effect(f"the effect of `{text}` is unknown", command.at)
+        context.add_unknown_command(text, command.at)
 
 
 def _record_request(command: Command, context: JobContext) -> None:
@@ -262,6 +262,6 @@ def _record_sent_request(command: Command, text: str, context: JobContext) -> No
     elif is_git_host and "/releases" in text:
         git.record_creation(command, context, command.name, "release")
     elif is_git_host or not secrets or ("webhook" in text and "deploy" not in text):
-        context.add_unknown_effect("the effect of the request with `curl` is unknown", command.at)
+        context.add_unknown_effect("the effect of the request with `curl` is unknown", command.at, "curl")
     else:
         record_touch(context, command.at, "change", "curl", credentials=secrets)

@@ -80,9 +80,9 @@ def record_check(command: Command, context: JobContext) -> bool:
         word.rsplit(":", 1)[-1] in {"jib", "build-image", "bootBuildImage"} or word.startswith("jib:build")
         for word in words
     ):
-        context.add_unknown_effect(
-            f"the image that `{' '.join(command.words)[:80]}` pushes is not specified in the pipeline", command.at
-        )
+        text = " ".join(command.words)[:80]
+        message = f"the image that `{text}` pushes is not specified in the pipeline"
+        context.add_unknown_effect(message, command.at, text, "push")
     for kind in kinds:
         _add_check(kind, command, context)
     if "lint" not in kinds and {"sonar", "sonarqube"} & {word.rsplit(":", 1)[-1] for word in words}:

@@ -88,7 +88,7 @@ def kubectl(command: Command, context: JobContext) -> None:
     elif verb == "patch":
         effect, images = _images_from_patch(arguments, command, context)
     elif verb.startswith("$"):
-        context.add_unknown_effect(f"the effect of `kubectl {verb}` is unknown", command.at)
+        context.add_unknown_command(f"kubectl {verb}", command.at)
     sets_image = "set image" if [verb, *operands[:1]] == ["set", "image"] else ""
     record_deployment(
         command, context, arguments, effect, "kubectl", images=images, waits=waits, command_text=sets_image
@@ -147,7 +147,10 @@ def _images_from_sed(command: Command, context: JobContext) -> list[ImageSetting
     images = []
     for word in split_words(command.stdin[2:-1]) if command.stdin.startswith("$(") and "sed " in command.stdin else []:
         parts = word.strip("'\"").split(word.strip("'\"")[1:2] or " ")
-        if parts[0] == "s" and len(parts) == 4 and "@" in parts[2]:
+        if parts[0] != "s" or len(parts) != 4:
+            continue
+        replaces_image = ("@" in parts[1] or parts[1].lower() == "image") and ":" in parts[2] and " " not in parts[2]
+        if "@" in parts[2] or replaces_image:
             image = reference_setting(command, word, parts[1], parts[2], context)
             images += [image] if image is not None else []
     return images

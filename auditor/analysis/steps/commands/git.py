@@ -143,10 +143,11 @@ def gh(command: Command, context: JobContext) -> None:
         elif "/releases" in text and writes:
             record_creation(command, context, command.name, "release")
         elif writes:
-            context.add_unknown_effect(f"the effect of `{command.name} api` is unknown", command.at)
+            context.add_unknown_command(f"{command.name} api", command.at)
     elif words[:2] == ["workflow", "run"]:
+        text = f"{command.name} workflow run"
         context.add_unknown_effect(
-            f"the workflow that `{command.name} workflow run` starts is not defined in the pipeline", command.at
+            f"the workflow that `{text}` starts is not defined in the pipeline", command.at, text
         )
 
 

@@ -31,7 +31,7 @@ def helm(command: Command, context: JobContext) -> None:
         verb, operands = operands[0], operands[1:]
     if verb not in _VERBS and verb not in _READS:
         if verb.startswith("$"):
-            context.add_unknown_effect(f"the effect of `helm {verb}` is unknown", command.at)
+            context.add_unknown_command(f"helm {verb}", command.at)
         elif verb == "repo" and operands[:1] == ["add"] and len(operands) > 2:
             context.actions.current[f"charts of {operands[1]}"] = operands[2]
         return

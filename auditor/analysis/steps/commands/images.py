@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from auditor.analysis.steps import options
-from auditor.analysis.steps.context import STARTS_CONTAINERS, JobContext
+from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.images import record_builds, record_copy, record_push
 from auditor.analysis.steps.uploading import record_cache_export
@@ -66,9 +66,7 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
     elif verb == "buildx bake" and "--push" in operands:
         for file in options.parse(operands, _BUILD).all("--metadata-file"):
             context.actions.digest_files[file] = "build"
-        context.add_unknown_effect(
-            "the images that `docker buildx bake` pushes are not specified in the pipeline", command.at
-        )
+        _record_unknown_push("docker buildx bake", command, context)
     elif verb == "manifest push":
         arguments = options.parse(operands, frozenset())
         record_push(command, arguments.positional[-1] if arguments.positional else "", context)
@@ -82,13 +80,17 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
         "create",
         "scale",
     } & set(operands[:3]):
-        written = f"`{command.name} {verb} {' '.join(operands[:2])}`"
-        context.add_unknown_effect(
-            f"the images that {written} pushes are not specified in the pipeline"
-            if "push" in operands[:3]
-            else f"{STARTS_CONTAINERS}{written} is not specified in the pipeline",
-            command.at,
-        )
+        text = f"{command.name} {verb} {' '.join(operands[:2])}"
+        if "push" in operands[:3]:
+            _record_unknown_push(text, command, context)
+        else:
+            message = f"the target of `{text}` is not specified in the pipeline"
+            context.add_unknown_effect(message, command.at, text, "containers")
+
+
+def _record_unknown_push(text: str, command: Command, context: JobContext) -> None:
+    message = f"the images that `{text}` pushes are not specified in the pipeline"
+    context.add_unknown_effect(message, command.at, text, "push")
 
 
 def _build(command: Command, words: list[str], context: JobContext) -> None:
@@ -137,7 +139,7 @@ def _run_container(command: Command, words: list[str], context: JobContext, run_
     inner = words[index + 1 :]
     is_shell = bool(inner) and inner[0].rsplit("/", 1)[-1] in {"sh", "bash"}
     if is_shell or run_tool is None or not run_tool(command, name, inner, context):
-        context.add_unknown_effect(f"the effect of the container {words[index]} is unknown", command.at)
+        context.add_unknown_effect(f"the effect of the container {words[index]} is unknown", command.at, words[index])
 
 
 def kaniko(command: Command, context: JobContext) -> None:

@@ -49,7 +49,8 @@ def _record_delegation(step: ActionStep, destination: str, *details: str) -> Non
             why=step.why,
         )
     else:
-        step.context.add_unknown_effect(f"{destination[:100]} may be deployed elsewhere, by `{step.tool}`", step.at)
+        message = f"{destination[:100]} may be deployed elsewhere, by `{step.tool}`"
+        step.context.add_unknown_effect(message, step.at, f"{destination[:100]} {step.tool}", "deployment")
 
 
 def _first_value(step: ActionStep, *names: str) -> str:
@@ -173,7 +174,7 @@ def run_github_script(step: ActionStep) -> None:
     """Record the calls of `actions/github-script` that create tags, releases and workflow runs. Programs and requests of
     the script are unknown."""
     script, at = step.value("script"), step.input_location("script")
-    unknown = "" if _RUNS.search(script) is None else "the script runs programs or sends requests"
+    unknown = ""
     for group, call in dict.fromkeys(_CALL.findall(script)):
         if group == "pulls" and (call == "merge" or (call == "createReview" and "APPROVE" in script)):
             repositories.record_merge(step.context, at, "bypass" if call == "merge" else "approval")
@@ -187,9 +188,11 @@ def run_github_script(step: ActionStep) -> None:
         elif call in {"createWorkflowDispatch", "createDispatchEvent"}:
             _record_script_dispatch(step, call, at)
         else:
-            unknown = unknown or f"the effect of `{group}.{call}` is unknown"
-    if unknown:
-        step.context.add_unknown_effect(unknown, at)
+            unknown = unknown or f"{group}.{call}"
+    if _RUNS.search(script):
+        step.context.add_unknown_effect("the script runs programs or sends requests", at, step.tool)
+    elif unknown:
+        step.context.add_unknown_command(unknown, at)
 
 
 ACTIONS = {

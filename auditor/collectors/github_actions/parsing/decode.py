@@ -13,7 +13,7 @@ from auditor.collectors.github_actions.parsing.validate import validate
 from auditor.collectors.github_actions.workflow import Workflow, WorkflowFile
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.yaml import Node, TextError, parse
+from auditor.readers.text.yaml import EncodingError, Node, TextError, parse
 
 MAX_NODES = 50_000
 """Maximum number of keys and values, with those that aliases repeat."""
@@ -41,9 +41,9 @@ def parse_document(document: Document, diagnostics: Diagnostics) -> Node | None:
     start = document.at(line=1)
     try:
         documents = parse(document.data)
+    except EncodingError as error:
+        raise Unreadable(error.message) from None
     except TextError as error:
-        if error.limit and "nested" not in error.message and "aliases" not in error.message:
-            raise Unreadable(error.message) from None
         diagnostics.refuse(f"not valid YAML: {error.message}", document.at(line=error.line, column=error.column))
         return None
     if not documents or (len(documents) == 1 and documents[0].is_null and not documents[0].text):

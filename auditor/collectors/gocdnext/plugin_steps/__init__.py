@@ -38,7 +38,8 @@ def run_plugin(plugin: Plugin, context: JobContext, pipeline_context: PipelineCo
 
 def _record_unknown(step: Step) -> None:
     """Record an unknown plugin. If its inputs name a cluster or namespace, it is a deployment to that target."""
-    step.context.add_unknown_effect(f"the effect of the plugin {step.plugin.reference.text[:120]} is unknown", step.at)
+    name = step.plugin.reference.text[:120]
+    step.context.add_unknown_effect(f"the effect of the plugin {name} is unknown", step.at, name)
     if any(name in step.plugin.inputs for name in _TARGET_INPUTS):
         deploying.record_unknown_deployment(step)
 

@@ -108,7 +108,8 @@ def trivy(step: Step) -> None:
             reason = f"it does not scan for vulnerabilities (`{','.join(scanners)[:80]}`)"
         if not reason and category == "vulnerabilities":
             reason = scan_exclusions.trivy(settings, step.context, {}, subject=subject, target=step.value("target"))
-            at = step.input_location("skip-dirs") if reason and "skips" in reason else at
+            if reason and reason == scan_exclusions.trivy_skips(settings, step.context, subject):
+                at = step.input_location("skip-dirs")
     except Unreadable as error:
         step.context.mark_unknown(("scans", "checks"), error.reason, step.at)
         return
