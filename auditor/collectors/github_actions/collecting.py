@@ -16,14 +16,7 @@ from auditor.collectors.github_actions.other_repositories import OtherRepositori
 from auditor.collectors.github_actions.parsing.actions import read_action
 from auditor.collectors.github_actions.parsing.workflow_files import WorkflowFiles, read_workflows, repository_folder
 from auditor.collectors.github_actions.pipelines import Pipeline, divide
-from auditor.collectors.github_actions.workflow import (
-    Action,
-    Diagnostic,
-    Workflow,
-    WorkflowFile,
-    local_path,
-    split_reference,
-)
+from auditor.collectors.github_actions.workflow import Action, Workflow, WorkflowFile, local_path, split_reference
 from auditor.evidence.context import CollectContext
 from auditor.model import Fact, Gap
 from auditor.model.evidence import Assumed
@@ -32,6 +25,7 @@ from auditor.model.record import Remark
 from auditor.readers.text import globs
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.sentence import sentence
 
 HINT = "Correct `sources.github_actions.path`, or remove the source."

@@ -11,8 +11,8 @@ from auditor.collectors.github_actions import DECLARED_VALUE, DeclaredAction
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.targets import TARGET_INPUTS
-from auditor.collectors.github_actions.workflow import Text
 from auditor.model.facts.actions import ImageSetting, Touch, Trace
+from auditor.readers.text.located import Text
 
 _TARGET_NAMES = (*TARGET_INPUTS, "cluster", "cluster_name", "cluster-name", "namespace")
 _IMAGE_NAMES = ("digest", "image_digest", "image_ref", "image")

@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 
 from auditor.collectors.github_actions.lookup import Lookup
-from auditor.collectors.github_actions.workflow import Text
 from auditor.model.facts.actions import JobImage
 from auditor.model.place import At
 from auditor.readers.text.images import split
+from auditor.readers.text.located import Text
 
 COMMIT = re.compile(r"[0-9a-f]{40}")
 """A full commit SHA."""

@@ -13,8 +13,9 @@ from msgspec.structs import replace
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.lookup import Lookup, unite
 from auditor.collectors.github_actions.pipelines import is_possible
-from auditor.collectors.github_actions.workflow import Job, Text
+from auditor.collectors.github_actions.workflow import Job
 from auditor.readers.github_expressions import ANY_STATUS, Anything, Prefix, Values, known
+from auditor.readers.text.located import Text
 
 MAX_LEGS = 32
 _COMPLEX = (dict, list, Prefix, Anything)

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from auditor.collectors.github_actions.events import Event, github_context, outsider_value
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.output_expressions import rewrite_outputs
-from auditor.collectors.github_actions.workflow import Input, Revision, Text
+from auditor.collectors.github_actions.workflow import Input, Revision
 from auditor.readers.github_expressions import (
     ANY_TEXT,
     UNKNOWN,
@@ -25,6 +25,7 @@ from auditor.readers.github_expressions import (
     known,
     parse,
 )
+from auditor.readers.text.located import Text
 
 MAX_LEVELS = 20
 """Inputs and variables can refer to each other to this depth."""

@@ -12,9 +12,9 @@ from collections.abc import Mapping
 from typing import Protocol
 
 from auditor.collectors.github_actions.expand import JobNode
-from auditor.collectors.github_actions.workflow import Text
 from auditor.readers.github_expressions import Expression, ExpressionError, Values, evaluate, parse
 from auditor.readers.github_expressions.parse import Access, Call, Logical
+from auditor.readers.text.located import Text
 
 MAX_ALTERNATIVES = 16
 MAX_LENGTH = 1000

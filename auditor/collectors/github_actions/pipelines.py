@@ -12,7 +12,7 @@ from auditor.collectors.github_actions.expand import FindWorkflow, JobNode, expa
 from auditor.collectors.github_actions.lookup import Lookup, RunContext
 from auditor.collectors.github_actions.outcomes import JobGraph, Result
 from auditor.collectors.github_actions.targets import find_target
-from auditor.collectors.github_actions.workflow import Step, Text, Workflow
+from auditor.collectors.github_actions.workflow import Step, Workflow
 from auditor.readers.github_expressions import (
     ANY_STATUS,
     ExpressionError,
@@ -21,6 +21,7 @@ from auditor.readers.github_expressions import (
     known,
     parse_condition,
 )
+from auditor.readers.text.located import Text
 
 _SWITCHES = frozenset({"push", "load", "publish", "dry-run", "dry_run", "skip", "prod", "production", "deploy"})
 """Inputs of actions whose value changes what a step does."""

@@ -6,9 +6,10 @@ from collections.abc import Callable, Iterator
 
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
-from auditor.collectors.github_actions.workflow import Action, Step, Text, local_path
+from auditor.collectors.github_actions.workflow import Action, Step, local_path
 from auditor.model.facts.actions import Secret
 from auditor.readers.github_expressions import ExpressionError, find_expressions, parse, references
+from auditor.readers.text.located import Text
 
 AUTOMATIC = "GITHUB_TOKEN"
 """The token that GitHub creates for each job. It is not a stored secret."""

@@ -26,19 +26,12 @@ from auditor.collectors.github_actions.pipelines import SUCCEEDED, can_be_skippe
 from auditor.collectors.github_actions.possible_deployment import PossibleDeployment
 from auditor.collectors.github_actions.references import step_key
 from auditor.collectors.github_actions.step_values import DIGEST_ORIGINS, ENVIRONMENT, OUTPUTS, StepValues
-from auditor.collectors.github_actions.workflow import (
-    DEFAULT_REF,
-    Action,
-    Script,
-    Step,
-    Text,
-    local_path,
-    split_reference,
-)
+from auditor.collectors.github_actions.workflow import DEFAULT_REF, Action, Script, Step, local_path, split_reference
 from auditor.model.facts.actions import JobImage, Trace
 from auditor.model.facts.pipelines import Notification
 from auditor.readers.github_expressions import Prefix, Status, known
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.sentence import sentence
 

@@ -15,8 +15,9 @@ from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.permissions import permissions_of
 from auditor.collectors.github_actions.possible_deployment import PossibleDeployment
-from auditor.collectors.github_actions.workflow import Text, local_path
+from auditor.collectors.github_actions.workflow import local_path
 from auditor.model.place import At
+from auditor.readers.text.located import Text
 
 # Names of called workflows that manage issues and pull requests.
 _HARMLESS_CALL = re.compile(r"label|issue|stale|triage|assign|comment|welcome|add-.*project|references", re.IGNORECASE)

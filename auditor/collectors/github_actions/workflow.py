@@ -1,6 +1,7 @@
 """The content of workflow files and `action.yml` files as records. Each value has its location.
 
 Records contain what the file says. Expressions are not evaluated, and called workflows and actions are not followed.
+`Text` has the text that GitHub passes on: `3.1` for the number `3.10`, `true` for `True`, and nothing for null.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ from typing import Literal
 from msgspec import Struct
 
 from auditor.model.place import At
+from auditor.readers.text.located import Diagnostic, Text
 
 DEFAULT_REF = "HEAD"
 """The reference to the default branch of a repository."""
@@ -30,29 +32,12 @@ class Revision(Struct, frozen=True):
     """A branch, tag or commit, or DEFAULT_REF."""
 
 
-class Text(Struct, frozen=True, gc=False):
-    """A scalar with its location."""
-
-    text: str
-    """The text that GitHub passes on: `3.1` for the number `3.10`, `true` for `True`, and nothing for null."""
-    at: At
-    literal: bool = False
-    """Whether it is a boolean, number or null in YAML, and not a string."""
-
-
 class Script(Struct, frozen=True):
     """The script of a step. `locate` returns the location of a line, counted from 0."""
 
     text: str
     at: At
     locate: Callable[[int], At]
-
-
-class Diagnostic(Struct, frozen=True):
-    """A problem that the owner of the file should know."""
-
-    message: str
-    at: At
 
 
 class Input(Struct, frozen=True):

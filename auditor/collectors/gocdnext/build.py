@@ -15,12 +15,11 @@ from auditor.collectors.gocdnext.pipeline import (
     NeedsArtifact,
     Notification,
     Output,
-    Position,
     Service,
-    Text,
 )
 from auditor.collectors.gocdnext.schema import JOB
-from auditor.collectors.gocdnext.validate import key_position, position_of
+from auditor.model.place import At
+from auditor.readers.text.located import Text, key_position, position_of
 from auditor.readers.text.yaml import Node
 
 MERGED_KEYS = frozenset({"deploy", "coverage_report", "environment", "resources", "rules", "when"})
@@ -30,7 +29,7 @@ def read_text(node: Node | None) -> Text | None:
     """Return the raw text of a scalar. Return None if it is absent, null, a list or a mapping."""
     if node is None or node.tag == "null" or node.entries is not None or node.items is not None:
         return None
-    return Text(node.text, Position(node.line, node.column, node.pointer))
+    return Text(node.text, position_of(node))
 
 
 def read_raw_text(node: Node | None) -> Text | None:
@@ -51,7 +50,7 @@ def read_text_map(node: Node | None) -> dict[str, Text]:
     if node is None or node.entries is None:
         return {}
     return {
-        key: Text("" if value.tag == "null" else value.text, Position(value.line, value.column, value.pointer))
+        key: Text("" if value.tag == "null" else value.text, position_of(value))
         for key, value in node.entries.items()
         if value.entries is None and value.items is None
     }
@@ -62,7 +61,7 @@ def non_null(node: Node | None) -> Node | None:
     return None if node is None or node.tag == "null" else node
 
 
-def build_job(name: str, at: Position, node: Node, version: Version) -> Job:
+def build_job(name: str, at: At, node: Node, version: Version) -> Job:
     """Build a job as it is written, before `extends` is resolved."""
     entries = node.entries or {}
     settings, artifacts = non_null(entries.get("settings")), non_null(entries.get("artifacts"))
@@ -111,7 +110,7 @@ def build_job(name: str, at: Position, node: Node, version: Version) -> Job:
     return result
 
 
-def build_approval(node: Node, at: Position) -> Approval:
+def build_approval(node: Node, at: At) -> Approval:
     """Build an approval gate. A value that is not a mapping also makes the job an approval gate."""
     required = non_null(node.get("required"))
     flag = non_null(node.get("exclude_pr_author"))
@@ -216,7 +215,7 @@ def _read_audiences(node: Node | None) -> tuple[Text, ...]:
     return (audience,) if audience is not None else tuple(read_texts(node))
 
 
-def _build_deploy(node: Node, at: Position) -> Deploy:
+def _build_deploy(node: Node, at: At) -> Deploy:
     target = node.get("target")
     short = read_text(node)  # gocdnext rejects `deploy: production`, but its meaning is clear
     environment = read_raw_text(node.get("environment")) or short

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from auditor.collectors.gocdnext import Version, scalars
-from auditor.collectors.gocdnext.pipeline import Diagnostic, Job, Position
+from auditor.collectors.gocdnext.pipeline import Job
+from auditor.model.place import At
+from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.regex import compile_lazily
 
 _LABEL = {"0.93": compile_lazily(r"[a-z0-9][a-z0-9._/-]*"), "documented": compile_lazily(r"[a-z0-9][a-z0-9._/:-]*")}
@@ -18,7 +20,7 @@ def check_gate(job: Job, version: Version) -> list[Diagnostic]:
     assert gate is not None
     diagnostics: list[Diagnostic] = []
 
-    def refuse(code: str, message: str, at: Position | None = None) -> None:
+    def refuse(code: str, message: str, at: At | None = None) -> None:
         diagnostics.append(Diagnostic(code, f'job "{job.name}": {message}', at or gate.at))
 
     executable_keys = _list_executable_keys(job)

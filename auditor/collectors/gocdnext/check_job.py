@@ -7,8 +7,9 @@ import re
 from auditor.collectors.gocdnext import Version, scalars
 from auditor.collectors.gocdnext.build import non_null, read_texts
 from auditor.collectors.gocdnext.check_gate import check_gate
-from auditor.collectors.gocdnext.pipeline import Diagnostic, Job, Pipeline, Position, Text
-from auditor.collectors.gocdnext.validate import position_of
+from auditor.collectors.gocdnext.pipeline import Job, Pipeline
+from auditor.model.place import At
+from auditor.readers.text.located import Diagnostic, Text, position_of
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
@@ -31,11 +32,11 @@ class _JobChecker:
         self.job, self.pipeline = job, pipeline
         self.diagnostics: list[Diagnostic] = []
 
-    def refuse(self, code: str, message: str, at: Position | None = None) -> None:
+    def refuse(self, code: str, message: str, at: At | None = None) -> None:
         """Add an error, by default at the position of the job."""
         self.diagnostics.append(Diagnostic(code, f'job "{self.job.name}": {message}', at or self.job.at))
 
-    def key_position(self, name: str) -> Position:
+    def key_position(self, name: str) -> At:
         """Return the position of a key of the job itself; without the key, the position of the job."""
         node = self.job.own_nodes.get(name)
         return position_of(node) if node is not None else self.job.at

@@ -5,8 +5,9 @@ from __future__ import annotations
 from auditor.collectors.gocdnext import scalars
 from auditor.collectors.gocdnext.build import build_material, build_service, non_null, read_texts
 from auditor.collectors.gocdnext.graph import JobOrder
-from auditor.collectors.gocdnext.pipeline import Diagnostic, Pipeline, Position, Text
-from auditor.collectors.gocdnext.validate import position_of
+from auditor.collectors.gocdnext.pipeline import Pipeline
+from auditor.model.place import At
+from auditor.readers.text.located import Diagnostic, Text, position_of
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
@@ -207,7 +208,7 @@ def _check_order(pipeline: Pipeline) -> list[Diagnostic]:
     for job in pipeline.jobs.values():
         stage_name = job.stage.text if job.stage is not None else ""
         if stage_name not in position:
-            at: Position = job.stage.at if job.stage is not None else job.at
+            at: At = job.stage.at if job.stage is not None else job.at
             problem = (
                 f'the stage "{stage_name[:80]}" of job "{job.name}" is not in `stages`'
                 if stage_name

@@ -12,7 +12,7 @@ from auditor.collectors.gocdnext.context import PipelineContext
 from auditor.collectors.gocdnext.files import PipelineFiles
 from auditor.collectors.gocdnext.gates import gate_facts
 from auditor.collectors.gocdnext.jobs import job_facts
-from auditor.collectors.gocdnext.pipeline import Diagnostic, Pipeline, PipelineFile, Position, Start
+from auditor.collectors.gocdnext.pipeline import Pipeline, PipelineFile, Start
 from auditor.collectors.gocdnext.pipeline_files import MAX_FILES
 from auditor.collectors.gocdnext.plugins import parse_identity
 from auditor.evidence.context import CollectContext
@@ -21,6 +21,7 @@ from auditor.model.facts import pipelines as facts
 from auditor.model.record import Remark
 from auditor.readers.text import globs
 from auditor.readers.text.document import Document
+from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.sentence import sentence
 
 REJECT_FOLDER = frozenset({"name-twice", "over-limit"})
@@ -139,10 +140,10 @@ def _ignored_file_facts(
         )
 
 
-def _locator(document: Document) -> Callable[[Position], At]:
+def _locator(document: Document) -> Callable[[At], At]:
     """Return a function that converts a position in the file to a location of the evidence."""
 
-    def locate(position: Position) -> At:
+    def locate(position: At) -> At:
         return At(source=document.source, line=position.line, column=position.column, pointer=position.pointer)
 
     return locate
@@ -153,7 +154,7 @@ def _file_facts(
     identity: str,
     pipeline: str,
     document: Document,
-    locate: Callable[[Position], At],
+    locate: Callable[[At], At],
     folder_problem: str,
 ) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the fact of a pipeline file, with its gaps. `folder_problem`: why gocdnext rejects all files in the folder,
@@ -279,7 +280,7 @@ def _pipeline_facts(pipeline_context: PipelineContext) -> Iterator[tuple[str, Fa
             )
 
 
-def _build_start(start: Start, locate: Callable[[Position], At], *, known: bool) -> facts.Start:
+def _build_start(start: Start, locate: Callable[[At], At], *, known: bool) -> facts.Start:
     source = start.upstream.partition("/")[0] if start.upstream else ""
     return facts.Start(
         cause=start.cause if known else None,
@@ -290,7 +291,7 @@ def _build_start(start: Start, locate: Callable[[Position], At], *, known: bool)
     )
 
 
-def _build_notifications(pipeline: Pipeline, locate: Callable[[Position], At]) -> list[facts.Notification]:
+def _build_notifications(pipeline: Pipeline, locate: Callable[[At], At]) -> list[facts.Notification]:
     return [
         facts.Notification(
             on=notification.on.text.strip() if notification.on is not None else "",

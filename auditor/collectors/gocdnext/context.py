@@ -10,10 +10,11 @@ from auditor.analysis.production.declared import matches_any
 from auditor.analysis.steps.context import Actions, Artifacts, Checkout, JobContext, Reference, TagKind
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.gocdnext import Version, expressions
-from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Position, Text
+from auditor.collectors.gocdnext.pipeline import Job, Pipeline
 from auditor.model.configuration import Scope
 from auditor.model.place import At
 from auditor.readers.shell.state import MAX_VALUES, Script
+from auditor.readers.text.located import Text
 
 OUTPUT_FILE = "${GOCDNEXT_OUTPUT_FILE}"
 
@@ -27,9 +28,9 @@ class PipelineContext(Struct):
     version: Version
     pipeline_ids: Mapping[str, str]
     """The ID of each pipeline of the repository, by name."""
-    locate: Callable[[Position], At]
+    locate: Callable[[At], At]
     """Converts a position in the file to a location of the evidence."""
-    line_positions: Callable[[Text], Callable[[int], Position]]
+    line_positions: Callable[[Text], Callable[[int], At]]
     """Returns, for a text of the file, a function from the number of a line (from 0) to its position."""
     find_script: Callable[[str], Script | None]
     """Returns a parsed script of the repository by its path."""

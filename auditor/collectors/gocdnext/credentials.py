@@ -10,7 +10,7 @@ from typing import Literal
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.leaked_secrets import is_public_name, record_disclosure
 from auditor.collectors.gocdnext.expressions import job_texts
-from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin, Position
+from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin
 from auditor.model.facts.actions import Touch
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
@@ -88,7 +88,7 @@ def _contains_name(text: str, name: str) -> bool:
     return False
 
 
-def record_leaked_inputs(plugin: Plugin, context: JobContext, locate: Callable[[Position], At]) -> None:
+def record_leaked_inputs(plugin: Plugin, context: JobContext, locate: Callable[[At], At]) -> None:
     """Record secrets in plugin inputs that become command-line arguments or parts of a URL."""
     for name, text in plugin.inputs.items() if context.secrets else ():
         value = context.fill(text.text)

@@ -6,19 +6,19 @@ from collections.abc import Collection
 
 from auditor.collectors.gocdnext import Version, build, check_job, check_pipeline, no_effect
 from auditor.collectors.gocdnext.extends import resolve_extends
-from auditor.collectors.gocdnext.pipeline import Diagnostic, Job, Pipeline, PipelineFile, Position
+from auditor.collectors.gocdnext.pipeline import Job, Pipeline, PipelineFile
 from auditor.collectors.gocdnext.plugins import plugin_of
 from auditor.collectors.gocdnext.schema import FILE, file_schema
 from auditor.collectors.gocdnext.starts import add_starts
-from auditor.collectors.gocdnext.validate import key_position, position_of, validate
+from auditor.collectors.gocdnext.validate import validate
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.located import Diagnostic, key_position, position, position_of, sort_and_limit
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 from auditor.readers.text.yaml import decode as as_text
 
 MAX_JOBS = 400  # in one pipeline: computing their order takes quadratic time
 MAX_ENTRIES = 2000  # below `jobs`, including templates
-MAX_DIAGNOSTICS = 500
 _YAML_VERSION = compile_lazily(rb"(?:\xef\xbb\xbf)?(?:[#%][^\n]*\n|[ \t\r]*\n)*?%YAML[ \t]+([^\s#]+)")
 
 
@@ -52,7 +52,7 @@ def decode(data: bytes, path: str, *, version: Version = "0.93", repositories: C
         raise Unreadable(f"more than {MAX_JOBS} jobs")
     _add_diagnostics(file.pipeline, root, file)
     for remarks in (file.refused, file.refused_on_apply, file.ignored):
-        remarks[:] = _sort_and_limit(remarks)
+        remarks[:] = sort_and_limit(remarks)
     if any(remark.code == "duplicate-key" for remark in refused):
         file.pipeline = None  # gocdnext cannot parse the file, and the first value of the duplicate key is lost here
     return file
@@ -66,29 +66,29 @@ def _parse_documents(data: bytes, file: PipelineFile) -> tuple[list[Node], Diagn
             Diagnostic(
                 "yaml-version",
                 "gocdnext supports only YAML 1.1",
-                Position(data.count(b"\n", 0, directive.start(1)) + 1, 1),
+                position(data.count(b"\n", 0, directive.start(1)) + 1, 1),
             )
         )
     try:
         as_text(data)
     except TextError as error:
-        file.refused.append(Diagnostic("not-text", error.message, Position(error.line, error.column)))
+        file.refused.append(Diagnostic("not-text", error.message, position(error.line, error.column)))
         return [], None
     try:
         first, rest = _split_documents(data)
     except TextError as error:
         if error.limit:
             raise Unreadable(error.message) from None
-        file.refused.append(Diagnostic("not-yaml", f"not YAML: {error.message}", Position(error.line, error.column)))
+        file.refused.append(Diagnostic("not-yaml", f"not YAML: {error.message}", position(error.line, error.column)))
         return [], None
     if not first:
-        file.refused.append(Diagnostic("empty-file", "the file is empty", Position(1, 1)))
+        file.refused.append(Diagnostic("empty-file", "the file is empty", position(1, 1)))
         return [], None
     if isinstance(rest, TextError):
         return first, Diagnostic(
             "later-document",
             "only the first YAML document is read, and the rest is not valid YAML",
-            Position(rest.line, rest.column),
+            position(rest.line, rest.column),
         )
     later = [node for node in rest if not node.is_null]
     if not later:
@@ -162,14 +162,3 @@ def _add_diagnostics(pipeline: Pipeline, root: Node, file: PipelineFile) -> None
     file.refused_on_apply += no_effect.find_apply_errors(pipeline, file.version)
     file.ignored += no_effect.find_in_file(root)
     file.ignored += no_effect.find_in_pipeline(pipeline, file.version)
-
-
-def _sort_and_limit(remarks: list[Diagnostic]) -> list[Diagnostic]:
-    """Remove duplicates, sort by position, and replace everything after MAX_DIAGNOSTICS by a count."""
-    unique = sorted(
-        dict.fromkeys(remarks), key=lambda remark: (remark.at.line, remark.at.column, remark.code, remark.message)
-    )
-    if len(unique) > MAX_DIAGNOSTICS:
-        more = len(unique) - MAX_DIAGNOSTICS
-        return [*unique[:MAX_DIAGNOSTICS], Diagnostic("more", f"and {more} more", unique[MAX_DIAGNOSTICS].at)]
-    return unique

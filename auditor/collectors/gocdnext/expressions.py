@@ -11,7 +11,8 @@ from typing import Literal
 
 from msgspec import Struct
 
-from auditor.collectors.gocdnext.pipeline import Job, Text
+from auditor.collectors.gocdnext.pipeline import Job
+from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.short_texts import cache_short_texts
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from auditor.collectors.gocdnext.pipeline import Diagnostic, Job
-from auditor.collectors.gocdnext.validate import position_of
+from auditor.collectors.gocdnext.pipeline import Job
+from auditor.readers.text.located import Diagnostic, position_of
 
 DROPPED_KEYS = ("deploy", "cluster", "outputs", "id_tokens", "agent", "resources", "coverage_report")
 _LIST_KEYS = ("script", "needs", "secrets", "needs_artifacts", "cache")

@@ -11,13 +11,15 @@ from auditor.analysis.steps.commands import helm_settings
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.gocdnext import Version, pipeline_files, project
 from auditor.collectors.gocdnext.decode import decode
-from auditor.collectors.gocdnext.pipeline import Diagnostic, PipelineFile, Position, Text
+from auditor.collectors.gocdnext.pipeline import PipelineFile
 from auditor.collectors.gocdnext.starts import normalize_url
 from auditor.evidence.context import CollectContext, RepositoryRoot
+from auditor.model.place import At
 from auditor.readers.shell.state import Script
 from auditor.readers.text import block_lines
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.located import Diagnostic, Text, position
 
 
 class PipelineFiles(Struct):
@@ -70,13 +72,13 @@ def read_pipeline_files(path: Path, version: Version, context: CollectContext) -
     return result
 
 
-def line_finder(document: Document) -> Callable[[Text], Callable[[int], Position]]:
+def line_finder(document: Document) -> Callable[[Text], Callable[[int], At]]:
     """Return a function that returns, for a text of the file, the position of each line (from 0)."""
     find_lines = block_lines.line_finder(document.data)
 
-    def find_positions(text: Text) -> Callable[[int], Position]:
+    def find_positions(text: Text) -> Callable[[int], At]:
         position_of_line = find_lines(text.at.line, text.at.column)
-        return lambda number: Position(*position_of_line(number), text.at.pointer)
+        return lambda number: position(*position_of_line(number), text.at.pointer)
 
     return find_positions
 

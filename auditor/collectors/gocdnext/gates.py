@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from auditor.collectors.gocdnext import Version
-from auditor.collectors.gocdnext.pipeline import Approval, Job, LabelOverride, Pipeline, Position
+from auditor.collectors.gocdnext.pipeline import Approval, Job, LabelOverride, Pipeline
 from auditor.model.facts.pipelines import Gate, QuorumOverride
 from auditor.model.gap import Gap
 from auditor.model.place import At
@@ -15,7 +15,7 @@ _NO_AUTHOR_EXCLUSION = "gocdnext 0.93 files cannot exclude authors from approvin
 
 
 def gate_facts(
-    job: Job, identity: str, pipeline_id: str, pipeline: Pipeline, version: Version, locate: Callable[[Position], At]
+    job: Job, identity: str, pipeline_id: str, pipeline: Pipeline, version: Version, locate: Callable[[At], At]
 ) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the fact of an approval gate and of each label override, with the gaps of unknown values."""
     approval = job.approval
@@ -65,7 +65,7 @@ def _override_facts(
     overrides: dict[str, LabelOverride],
     gate_id: str,
     pipeline: Pipeline,
-    locate: Callable[[Position], At],
+    locate: Callable[[At], At],
 ) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the facts of label overrides by ID, with the gaps of unknown values."""
     source = locate(approval.at).source

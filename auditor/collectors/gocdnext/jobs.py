@@ -16,7 +16,7 @@ from auditor.collectors.gocdnext.context import PipelineContext, job_context
 from auditor.collectors.gocdnext.credentials import find_authentication, is_secret_used, record_leaked_inputs
 from auditor.collectors.gocdnext.graph import JobOrder, sort_by_needs
 from auditor.collectors.gocdnext.markers import record_markers
-from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin, Position, Text
+from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin
 from auditor.collectors.gocdnext.plugin_steps import run_plugin
 from auditor.collectors.gocdnext.plugins import plugin_of
 from auditor.model.facts import pipelines as facts
@@ -25,6 +25,7 @@ from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import Fact
 from auditor.readers.text.images import split
+from auditor.readers.text.located import Text
 
 NOTIFICATION_STAGE = "_notifications"
 MAX_MATRIX_CELLS = 32
@@ -201,7 +202,7 @@ def _trigger_paths(pipeline: Pipeline) -> tuple[str, ...]:
 
 
 def _find_authentication(
-    job: Job, actions: Actions, touches: list[Any] | None, identity: str, locate: Callable[[Position], At]
+    job: Job, actions: Actions, touches: list[Any] | None, identity: str, locate: Callable[[At], At]
 ) -> tuple[Any, list[Gap]]:
     """Return how the job authenticates, or a gap if that is unknown."""
     authentication, (reason, hint) = find_authentication(job, touches, actions.used_tokens)
@@ -213,7 +214,7 @@ def _find_authentication(
     ]
 
 
-def _build_id_tokens(job: Job, locate: Callable[[Position], At]) -> list[IdentityToken]:
+def _build_id_tokens(job: Job, locate: Callable[[At], At]) -> list[IdentityToken]:
     return [
         IdentityToken(name=token.name, audiences=[audience.text for audience in token.audiences], at=locate(token.at))
         for token in job.id_tokens

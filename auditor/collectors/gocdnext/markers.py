@@ -8,14 +8,14 @@ from auditor.analysis.production.names import names_other_environment
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.unknown_effects import HINT, find_unknown_deployment
-from auditor.collectors.gocdnext.pipeline import Job, Position
+from auditor.collectors.gocdnext.pipeline import Job
 from auditor.model.facts.actions import Touch
 from auditor.model.place import At
 
 TOOL = "gocdnext"
 
 
-def record_markers(job: Job, context: JobContext, locate: Callable[[Position], At]) -> None:
+def record_markers(job: Job, context: JobContext, locate: Callable[[At], At]) -> None:
     """Record the deployment that the keys of the job declare, unless a command of the job already has an effect.
 
     If the job runs unknown commands and receives credentials, its effects are marked as unknown instead.

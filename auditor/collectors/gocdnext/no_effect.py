@@ -5,10 +5,10 @@ from __future__ import annotations
 from auditor.collectors.gocdnext import Version
 from auditor.collectors.gocdnext.build import non_null
 from auditor.collectors.gocdnext.expressions import find_references
-from auditor.collectors.gocdnext.pipeline import Diagnostic, Job, Pipeline, Plugin
+from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin
 from auditor.collectors.gocdnext.plugins import plugin_of_notification, variable_name
 from auditor.collectors.gocdnext.unresolved_references import find_unresolved_references
-from auditor.collectors.gocdnext.validate import key_position, position_of
+from auditor.readers.text.located import Diagnostic, key_position, position_of
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 

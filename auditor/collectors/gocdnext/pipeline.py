@@ -9,41 +9,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Literal
 
-import msgspec
 from msgspec import Struct
 
 from auditor.collectors.gocdnext import Version
 from auditor.collectors.gocdnext.catalogue import PluginManifest
+from auditor.model.place import At
+from auditor.readers.text.located import Diagnostic, Text
 from auditor.readers.text.yaml import Node
 
 Cause = Literal["push", "pull_request", "tag", "manual", "schedule", "upstream", "poll"]
-
-
-class Position(msgspec.Struct, frozen=True, gc=False):
-    """A position in the first document of a file."""
-
-    line: int = 0
-    """From 1; 0 if unknown."""
-    column: int = 0
-    """From 1; 0 if unknown."""
-    pointer: str = ""
-    """An RFC 6901 pointer."""
-
-
-class Text(msgspec.Struct, frozen=True, gc=False):
-    """The raw text of a scalar with its position."""
-
-    text: str
-    at: Position
-
-
-class Diagnostic(Struct, frozen=True):
-    """A problem that the owner of the file should know."""
-
-    code: str
-    """A stable identifier, such as `unknown-key`."""
-    message: str
-    at: Position
 
 
 class LabelOverride(Struct, frozen=True):
@@ -53,24 +27,24 @@ class LabelOverride(Struct, frozen=True):
     """In lowercase, as gocdnext compares it."""
     required: int | None
     """The required approvals; None if the value is not a number."""
-    at: Position
+    at: At
 
 
 class Approval(Struct, kw_only=True):
     """The `approval` of a job, which makes it an approval gate."""
 
-    at: Position
+    at: At
     approvers: list[Text] = []
     groups: list[Text] = []
     required: int | None = 1
     """The required approvals in effect: 1 if the key is absent or 0. None if the value is not a number."""
-    required_at: Position | None = None
+    required_at: At | None = None
     overrides: list[LabelOverride] = []
     overrides_honoured: bool | None = True
     """False if label overrides can never apply, None if that is unknown (`Pipeline.starts_known`)."""
     author_excluded: bool | None = None
     """The value of the documented `exclude_pr_author`, None if absent. Only `version: documented` honors it."""
-    author_excluded_at: Position | None = None
+    author_excluded_at: At | None = None
     keys: tuple[str, ...] = ()
     """The keys that the file sets."""
 
@@ -81,7 +55,7 @@ class Output(Struct, frozen=True):
     alias: str
     env: Text
     """The environment variable that the job writes to its output file."""
-    at: Position
+    at: At
 
 
 class IdToken(Struct, frozen=True):
@@ -90,7 +64,7 @@ class IdToken(Struct, frozen=True):
     name: str
     """Empty for the documented `oidc` block."""
     audiences: tuple[Text, ...]
-    at: Position
+    at: At
     honoured: bool = True
     """False for an `oidc` block, unless `version` is `documented`."""
 
@@ -102,14 +76,14 @@ class Deploy(Struct, frozen=True):
     version: Text | None
     revision: Text | None
     target: dict[str, Text] | None
-    at: Position
+    at: At
 
 
 class Artifacts(Struct, frozen=True):
     """The `artifacts` of a job: when they are uploaded."""
 
     when: str
-    at: Position
+    at: At
 
 
 class NeedsArtifact(Struct, frozen=True):
@@ -118,7 +92,7 @@ class NeedsArtifact(Struct, frozen=True):
     from_job: Text | None
     from_pipeline: Text | None
     paths: tuple[Text, ...]
-    at: Position
+    at: At
     dest: Text | None = None
 
 
@@ -161,7 +135,7 @@ class Job(Struct, kw_only=True):
     """A job after `extends` is resolved."""
 
     name: str
-    at: Position
+    at: At
     """The position of its key."""
     stage: Text | None = None
     image: Text | None = None
@@ -179,9 +153,9 @@ class Job(Struct, kw_only=True):
     """None if absent, which gocdnext distinguishes from empty."""
     cache: list[Node] = []
     matrix: dict[str, list[Text]] | None = None
-    parallel: Position | None = None
+    parallel: At | None = None
     docker: bool = False
-    docker_at: Position | None = None
+    docker_at: At | None = None
     cluster: Text | None = None
     profile: Text | None = None
     approval: Approval | None = None
@@ -225,7 +199,7 @@ class Start(Struct, frozen=True, kw_only=True):
     """
 
     cause: Cause
-    at: Position
+    at: At
     branches: tuple[str, ...] | None = None
     """None if branches do not matter (tag, manual, schedule, upstream), () for the default branch."""
     paths: tuple[str, ...] = ()
@@ -239,7 +213,7 @@ class Material(Struct, frozen=True):
 
     kind: str
     """One of git, upstream, cron and manual."""
-    at: Position
+    at: At
     fields: dict[str, Text]
     """The texts as written. Never print them: a URL can contain credentials."""
     on: tuple[Text, ...] = ()
@@ -252,7 +226,7 @@ class Notification(Struct, frozen=True):
     uses: Text | None
     inputs: dict[str, Text]
     secrets: tuple[Text, ...]
-    at: Position
+    at: At
 
 
 class Service(Struct, frozen=True):
@@ -266,7 +240,7 @@ class Pipeline(Struct, kw_only=True):
     """The pipeline that a file defines."""
 
     name: str
-    at: Position
+    at: At
     stages: list[Text] = []
     variables: dict[str, Text] = {}
     materials: list[Material] = []

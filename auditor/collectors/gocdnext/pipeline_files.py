@@ -15,8 +15,8 @@ from typing import Literal
 
 from msgspec import Struct
 
-from auditor.collectors.gocdnext.pipeline import Diagnostic, Position
 from auditor.readers.folders import walk
+from auditor.readers.text.located import Diagnostic, position
 
 FOLDER = ".gocdnext"
 SUFFIXES = (".yaml", ".yml")
@@ -76,7 +76,7 @@ def select_files(entries: Iterable[Entry], config_path: str = "") -> SelectedFil
                     else "it is not a folder"
                 )
         if problem:
-            selected.ignored.append((entry.path, Diagnostic("not-read", problem, Position())))
+            selected.ignored.append((entry.path, Diagnostic("not-read", problem, position())))
         elif is_in_folder and entry.kind == "file" and _suffix(entry.path) in SUFFIXES:
             selected.read.append(entry.path)
             sizes[entry.path] = entry.size
@@ -120,7 +120,7 @@ def _check_limits(selected: SelectedFiles, sizes: dict[str, int]) -> None:
                 selected.refused.append(
                     (
                         path,
-                        Diagnostic("over-limit", f"{reason}, so gocdnext rejects all files in the folder", Position()),
+                        Diagnostic("over-limit", f"{reason}, so gocdnext rejects all files in the folder", position()),
                     )
                 )
 

@@ -13,8 +13,9 @@ from collections.abc import Mapping
 
 from auditor.collectors.gocdnext import Version
 from auditor.collectors.gocdnext.catalogue import load_manifests
-from auditor.collectors.gocdnext.pipeline import Job, Notification, Pipeline, Plugin, PluginIdentity, Text
+from auditor.collectors.gocdnext.pipeline import Job, Notification, Pipeline, Plugin, PluginIdentity
 from auditor.readers.text.images import split
+from auditor.readers.text.located import Text
 
 _IMAGE_PREFIX = "gocdnext-plugin-"
 _VARIABLE_PREFIX = "PLUGIN_"

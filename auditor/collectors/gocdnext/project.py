@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from auditor.collectors.gocdnext.pipeline import Diagnostic, Pipeline, PipelineFile
+from auditor.collectors.gocdnext.pipeline import Pipeline, PipelineFile
+from auditor.readers.text.located import Diagnostic
 
 
 def check_across_files(files: list[PipelineFile], *, complete: bool = True) -> None:

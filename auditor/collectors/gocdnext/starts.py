@@ -7,8 +7,9 @@ from collections.abc import Collection
 import msgspec
 
 from auditor.collectors.gocdnext.build import non_null, read_texts
-from auditor.collectors.gocdnext.pipeline import Cause, Diagnostic, Material, Pipeline, Position, Start
-from auditor.collectors.gocdnext.validate import key_position, position_of
+from auditor.collectors.gocdnext.pipeline import Cause, Material, Pipeline, Start
+from auditor.model.place import At
+from auditor.readers.text.located import Diagnostic, key_position, position_of
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
@@ -105,7 +106,7 @@ def _starts_from_when(pipeline: Pipeline, when: Node | None) -> list[Start]:
     return [_build_start(CAUSES[event.text], event.at, branches, paths) for event in events if event.text in CAUSES]
 
 
-def _build_start(cause: Cause, at: Position, branches: tuple[str, ...], paths: tuple[str, ...]) -> Start:
+def _build_start(cause: Cause, at: At, branches: tuple[str, ...], paths: tuple[str, ...]) -> Start:
     if cause in _BRANCH_CAUSES:
         return Start(cause=cause, at=at, branches=branches, paths=paths)
     return Start(cause=cause, at=at)

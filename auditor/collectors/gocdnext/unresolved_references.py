@@ -5,7 +5,8 @@ from __future__ import annotations
 
 from auditor.collectors.gocdnext import Version
 from auditor.collectors.gocdnext.expressions import JobText, Reference, find_references, job_texts
-from auditor.collectors.gocdnext.pipeline import Diagnostic, Job, Pipeline
+from auditor.collectors.gocdnext.pipeline import Job, Pipeline
+from auditor.readers.text.located import Diagnostic
 
 
 def find_unresolved_references(job: Job, pipeline: Pipeline, version: Version) -> list[Diagnostic]:

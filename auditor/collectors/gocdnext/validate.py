@@ -6,9 +6,9 @@
 from __future__ import annotations
 
 from auditor.collectors.gocdnext import scalars
-from auditor.collectors.gocdnext.pipeline import Diagnostic, Position
 from auditor.collectors.gocdnext.schema import Either, KeyedMap, ListOf, MapOf, Shape
 from auditor.readers.text import yaml_mistakes
+from auditor.readers.text.located import Diagnostic, key_position, position, position_of
 from auditor.readers.text.scalars import resolve_tag
 from auditor.readers.text.yaml import Node
 
@@ -22,17 +22,6 @@ _WORDS = {
     "scalar": "a single value",
 }
 _TYPED = {"integer": scalars.integer, "number": scalars.number, "boolean": scalars.boolean}
-
-
-def position_of(node: Node) -> Position:
-    """Return the position of a node."""
-    return Position(node.line, node.column, node.pointer)
-
-
-def key_position(node: Node, key: str) -> Position:
-    """Return the position of a key in a mapping."""
-    line, column = node.keys.get(key, (node.line, node.column))
-    return Position(line, column, f"{node.pointer}/{key.replace('~', '~0').replace('/', '~1')}")
 
 
 def validate(root: Node, level: KeyedMap) -> tuple[list[Diagnostic], list[Diagnostic]]:
@@ -142,7 +131,7 @@ class _Validator:
 
     def duplicates(self, node: Node, path: str, job: str, *, lenient: bool) -> None:
         for key, line, column in node.duplicates:
-            at = Position(line, column, key_position(node, key).pointer)
+            at = position(line, column, key_position(node, key).pointer)
             if lenient:
                 message = f"duplicate key `{key[:80]}` in {_describe_value(path, job)}: only the last one is used"
                 self.ignored.append(Diagnostic("duplicate-key", _prefix_job(job, message), at))

@@ -15,10 +15,10 @@ from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions.known_actions import _ACTIONS, run_action
 from auditor.collectors.github_actions.known_actions.notifications import is_notification
 from auditor.collectors.github_actions.known_actions.step import ActionStep, Start
-from auditor.collectors.github_actions.workflow import Text
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.model.place import At
+from auditor.readers.text.located import Text
 from tests import auditing
 
 CASES = yaml.safe_load(Path(__file__).with_name("known_actions.yaml").read_text())

@@ -2,8 +2,9 @@
 
 import pytest
 
-from auditor.collectors.gocdnext.decode import MAX_DIAGNOSTICS, MAX_ENTRIES, MAX_JOBS, decode
+from auditor.collectors.gocdnext.decode import MAX_ENTRIES, MAX_JOBS, decode
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.located import MAX_DIAGNOSTICS
 
 GATED = """
 name: prod

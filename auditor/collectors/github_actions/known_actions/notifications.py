@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from auditor.analysis.steps.messages import is_message
-from auditor.collectors.github_actions.workflow import Text
 from auditor.model.place import At
 from auditor.readers.shell.run import run
 from auditor.readers.shell.state import State
 from auditor.readers.shell.tree import ShellError
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 

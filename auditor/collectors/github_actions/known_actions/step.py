@@ -8,11 +8,11 @@ from collections.abc import Mapping
 from msgspec import Struct
 
 from auditor.analysis.steps.context import JobContext
-from auditor.collectors.github_actions.workflow import Text
 from auditor.model.facts.actions import Trace
 from auditor.model.place import At
 from auditor.readers.github_expressions import find_expressions
 from auditor.readers.shell.state import Command
+from auditor.readers.text.located import Text
 
 _ITEM = re.compile(r"[^\s,]+")
 

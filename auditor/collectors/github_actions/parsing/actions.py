@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from auditor.analysis.steps.workspace import Workspace, join_path
 from auditor.collectors.github_actions.parsing.build import Builder
-from auditor.collectors.github_actions.workflow import Action, Text
+from auditor.collectors.github_actions.workflow import Action
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.located import Text
 from auditor.readers.text.yaml import Node, TextError, parse
 
 FILES = ("action.yml", "action.yaml")

@@ -4,15 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 
-from auditor.collectors.github_actions.workflow import (
-    Diagnostic,
-    Job,
-    Permissions,
-    Trigger,
-    Workflow,
-    WorkflowFile,
-    local_path,
-)
+from auditor.collectors.github_actions.workflow import Job, Permissions, Trigger, Workflow, WorkflowFile, local_path
+from auditor.readers.text.located import Diagnostic
 
 _LEVELS = {"none": 0, "read": 1, "write": 2}
 
@@ -41,7 +34,7 @@ def _list_calls(workflow: Workflow) -> list[tuple[str, Job]]:
 
 
 def _diagnose(job: Job, problem: str) -> Diagnostic:
-    return Diagnostic(f"job `{job.id}` {problem}", job.uses.at if job.uses is not None else job.at)
+    return Diagnostic("invalid", f"job `{job.id}` {problem}", job.uses.at if job.uses is not None else job.at)
 
 
 def _check_call(job: Job, path: str, file: WorkflowFile | None, caller: Workflow | None) -> Iterator[Diagnostic]:
@@ -75,7 +68,7 @@ def _check_values(job: Job, path: str, trigger: Trigger) -> Iterator[Diagnostic]
         known_names, given_names = {name.lower() for name in declared}, {name.lower() for name in passed}
         for name, value in passed.items():
             if name.lower() not in known_names:
-                yield Diagnostic(f"job `{job.id}`: `{path}` has no {kind} `{name[:80]}`", value.at)
+                yield Diagnostic("invalid", f"job `{job.id}`: `{path}` has no {kind} `{name[:80]}`", value.at)
         for name, is_required in declared.items():
             if is_required and name.lower() not in given_names:
                 yield _diagnose(job, f"does not set the {kind} `{name[:80]}`, which `{path}` requires")

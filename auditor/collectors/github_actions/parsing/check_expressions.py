@@ -6,10 +6,10 @@ from functools import lru_cache
 
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics, describe_path
 from auditor.collectors.github_actions.parsing.misspelled import find_misspelled
-from auditor.collectors.github_actions.workflow import Diagnostic
 from auditor.readers.github_expressions import ExpressionError, find_expressions, parse
 from auditor.readers.github_expressions.parse import STATUS_FUNCTIONS, Access, Call, walk
 from auditor.readers.github_expressions.templates import OPEN
+from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.yaml import Node
 
 CONTEXTS = frozenset(
@@ -54,7 +54,7 @@ def _refuse_name(name: str, node: Node, line: int, diagnostics: Diagnostics) -> 
     elif intended := find_misspelled(name, CONTEXTS):
         diagnostics.refuse(f"unknown context `{name[:80]}` in {path}. Did you mean `{intended}`?", at)
     else:
-        diagnostics.unclear.append(Diagnostic(f"unknown context `{name[:80]}` in {path}", at))
+        diagnostics.unclear.append(Diagnostic("unknown-name", f"unknown context `{name[:80]}` in {path}", at))
 
 
 @lru_cache(maxsize=4096)  # most expressions are repeated in many files

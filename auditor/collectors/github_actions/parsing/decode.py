@@ -5,7 +5,7 @@ from __future__ import annotations
 from auditor.collectors.github_actions.parsing.build import Builder
 from auditor.collectors.github_actions.parsing.check_conditions import check_conditions
 from auditor.collectors.github_actions.parsing.check_jobs import check_jobs
-from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics, sort_and_limit
+from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics
 from auditor.collectors.github_actions.parsing.schema import load_schema
 from auditor.collectors.github_actions.parsing.triggers import read_triggers
 from auditor.collectors.github_actions.parsing.unresolved_references import check_call_outputs, check_references
@@ -13,6 +13,7 @@ from auditor.collectors.github_actions.parsing.validate import validate
 from auditor.collectors.github_actions.workflow import Workflow, WorkflowFile
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.located import sort_and_limit
 from auditor.readers.text.yaml import EncodingError, Node, TextError, parse
 
 MAX_NODES = 50_000

@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 
 from msgspec import Struct
 
-from auditor.collectors.github_actions.workflow import Diagnostic
 from auditor.model.place import At
 from auditor.readers.text.block_lines import Position, line_finder
 from auditor.readers.text.document import Document
+from auditor.readers.text.located import Diagnostic, key_position
 from auditor.readers.text.yaml import Node
-
-MAX_DIAGNOSTICS = 500
 
 
 class Diagnostics(Struct):
@@ -26,17 +24,15 @@ class Diagnostics(Struct):
 
     def refuse(self, message: str, at: Node | At) -> None:
         """Add a reason why GitHub rejects the file."""
-        self.refused.append(Diagnostic(message, at if isinstance(at, At) else self.document.at(at)))
+        self.refused.append(Diagnostic("invalid", message, at if isinstance(at, At) else self.document.at(at)))
 
     def ignore(self, message: str, at: Node | At) -> None:
         """Add a setting without effect."""
-        self.ignored.append(Diagnostic(message, at if isinstance(at, At) else self.document.at(at)))
+        self.ignored.append(Diagnostic("no-effect", message, at if isinstance(at, At) else self.document.at(at)))
 
     def key_location(self, mapping: Node, key: str) -> At:
         """Return the location of a key."""
-        line, column = mapping.keys.get(key, (mapping.line, mapping.column))
-        pointer = f"{mapping.pointer}/{key.replace('~', '~0').replace('/', '~1')}"
-        return At(source=mapping.source or self.document.source, line=line, column=column, pointer=pointer)
+        return key_position(mapping, key, self.document.source)
 
     def line_location(self, node: Node, number: int) -> At:
         """Return the location of a line in a text, counted from 0."""
@@ -52,12 +48,3 @@ def describe_path(pointer: str, key: str = "") -> str:
         name = part.replace("~1", "/").replace("~0", "~")[:80]
         path += f"[{name}]" if name.isdecimal() and path else f".{name}" if path else name
     return f"`{path}`" if path else "the file"
-
-
-def sort_and_limit(diagnostics: Iterable[Diagnostic]) -> list[Diagnostic]:
-    """Remove duplicates, sort by line, and replace everything after MAX_DIAGNOSTICS by a count."""
-    unique = sorted(dict.fromkeys(diagnostics), key=lambda entry: (entry.at.line, entry.at.column, entry.message))
-    if len(unique) > MAX_DIAGNOSTICS:
-        more = len(unique) - MAX_DIAGNOSTICS
-        return [*unique[:MAX_DIAGNOSTICS], Diagnostic(f"and {more} more", unique[MAX_DIAGNOSTICS].at)]
-    return unique

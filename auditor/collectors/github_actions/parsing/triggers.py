@@ -7,8 +7,9 @@ from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics
 from auditor.collectors.github_actions.parsing.misspelled import find_misspelled
 from auditor.collectors.github_actions.parsing.schema import load_schema
 from auditor.collectors.github_actions.parsing.validate import validate
-from auditor.collectors.github_actions.workflow import Diagnostic, Trigger
+from auditor.collectors.github_actions.workflow import Trigger
 from auditor.model.place import At
+from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.yaml import Node
 
 FILTERS = ("branches", "tags", "paths")
@@ -41,7 +42,7 @@ def _check_unknown_event(name: str, at: At, diagnostics: Diagnostics) -> None:
     if intended:
         diagnostics.refuse(f"unknown event `{name[:80]}`. Did you mean `{intended}`?", at)
     elif name:
-        diagnostics.unclear.append(Diagnostic(f"unknown event `{name[:80]}`", at))
+        diagnostics.unclear.append(Diagnostic("unknown-name", f"unknown event `{name[:80]}`", at))
 
 
 def _check_settings(name: str, settings: Node, known_keys: frozenset[str], diagnostics: Diagnostics) -> None:
@@ -69,7 +70,7 @@ def _check_settings(name: str, settings: Node, known_keys: frozenset[str], diagn
             hint = f". Did you mean `{misspelled}`?" if misspelled else ""
             diagnostics.ignore(f"`{key[:80]}` has no effect in `on.{name}`{hint}", at)
         else:
-            diagnostics.unclear.append(Diagnostic(f"unknown key `{key[:80]}` in `on.{name}`", at))
+            diagnostics.unclear.append(Diagnostic("unknown-name", f"unknown key `{key[:80]}` in `on.{name}`", at))
     for key in FILTERS:
         patterns = settings.get(key)
         if patterns is None:

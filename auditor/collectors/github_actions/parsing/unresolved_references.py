@@ -7,8 +7,9 @@ from functools import lru_cache
 
 from auditor.collectors.github_actions.parsing.build import ALL
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics
-from auditor.collectors.github_actions.workflow import Job, Text
+from auditor.collectors.github_actions.workflow import Job
 from auditor.readers.github_expressions import ExpressionError, find_expressions, parse, references
+from auditor.readers.text.located import Text
 from auditor.readers.text.yaml import Node
 
 CONTEXTS = ("needs.", "steps.")

@@ -13,8 +13,8 @@ from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics, d
 from auditor.collectors.github_actions.parsing.misspelled import find_misspelled
 from auditor.collectors.github_actions.parsing.scalars import resolve
 from auditor.collectors.github_actions.parsing.schema import Keys, Shape
-from auditor.collectors.github_actions.workflow import Diagnostic
 from auditor.readers.text import yaml_mistakes
+from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.yaml import Node
 
 NOT_PERMISSIONS = frozenset({"administration", "members", "metadata", "secrets", "workflows"})
@@ -143,7 +143,7 @@ class _Validator:
         if keys.name == "scopes" and key in NOT_PERMISSIONS:
             self.diagnostics.refuse(f"`permissions` has no `{key}`: only a GitHub App can have this permission", at)
             return True
-        self.diagnostics.unclear.append(Diagnostic(f"unknown key `{key[:80]}` in {path}", at))
+        self.diagnostics.unclear.append(Diagnostic("unknown-name", f"unknown key `{key[:80]}` in {path}", at))
         return False
 
 

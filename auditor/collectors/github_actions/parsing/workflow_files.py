@@ -11,10 +11,11 @@ from auditor.collectors.github_actions.parsing.check_calls import check_calls
 from auditor.collectors.github_actions.parsing.decode import decode
 from auditor.collectors.github_actions.parsing.lockfile import NAME as LOCKFILE
 from auditor.collectors.github_actions.parsing.lockfile import Lockfile, parse_lockfile
-from auditor.collectors.github_actions.workflow import Diagnostic, WorkflowFile
+from auditor.collectors.github_actions.workflow import WorkflowFile
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.located import Diagnostic
 
 SUFFIXES = frozenset({".yml", ".yaml"})
 MAX_BYTES = 512_000
@@ -85,4 +86,6 @@ def _read_workflow(entry: Path, path: str, root: Path, context: CollectContext) 
         document = context.document(entry, within=root)
         return document, decode(document, path)
     at = context.mention(entry, status=problem)
-    return Document(at.source, context.uri(entry), b""), WorkflowFile(workflow=None, refused=[Diagnostic(problem, at)])
+    return Document(at.source, context.uri(entry), b""), WorkflowFile(
+        workflow=None, refused=[Diagnostic("invalid", problem, at)]
+    )

@@ -5,9 +5,9 @@ from __future__ import annotations
 from auditor.analysis.steps.commands import checks, interpret
 from auditor.analysis.steps.scripts import run_script
 from auditor.analysis.steps.workspace import join_path
-from auditor.collectors.gocdnext.pipeline import Text
 from auditor.collectors.gocdnext.plugin_steps.step import Step
 from auditor.readers.shell.state import Script
+from auditor.readers.text.located import Text
 
 # Plugins that split `command` into words -> the program that they run with these words.
 _PROGRAMS = {"go": "go", "buf": "buf", "maven": "mvn", "gradle": "gradle", "rust": "cargo", "dotnet": "dotnet"}

@@ -8,10 +8,11 @@ from msgspec import Struct
 
 from auditor.analysis.steps.context import JobContext
 from auditor.collectors.gocdnext.context import PipelineContext
-from auditor.collectors.gocdnext.pipeline import Plugin, Text
+from auditor.collectors.gocdnext.pipeline import Plugin
 from auditor.model.place import At
 from auditor.readers.shell.expand import create_field
 from auditor.readers.shell.state import Command
+from auditor.readers.text.located import Text
 from auditor.readers.text.references import mask_references
 
 

@@ -10,7 +10,7 @@ from auditor.collectors.gocdnext import Version, files
 from auditor.collectors.gocdnext.context import PipelineContext
 from auditor.collectors.gocdnext.graph import JobOrder
 from auditor.collectors.gocdnext.jobs import job_facts
-from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Position
+from auditor.collectors.gocdnext.pipeline import Job, Pipeline
 from auditor.evidence.context import CollectContext
 from auditor.model.facts import pipelines as facts
 from auditor.model.facts.actions import Touch
@@ -32,7 +32,7 @@ class Definition:
         self.pipeline, self.document, self.order = pipeline, document, JobOrder(pipeline)
         self._version, self._workspace, self._scope = version, workspace, context.scope
 
-    def locate(self, position: Position) -> At:
+    def locate(self, position: At) -> At:
         """Return a position as a location of the evidence."""
         return At(source=self.document.source, line=position.line, column=position.column, pointer=position.pointer)
 

@@ -9,12 +9,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
-from auditor.collectors.gocdnext.pipeline import Job, Material, Pipeline, Start, Text
+from auditor.collectors.gocdnext.pipeline import Job, Material, Pipeline, Start
 from auditor.collectors.gocdnext.scalars import duration
 from auditor.collectors.gocdnext.server.definitions import POLICY_PREFIX, Definition
 from auditor.collectors.gocdnext.starts import normalize_url
 from auditor.model.place import At
 from auditor.model.record import Remark
+from auditor.readers.text.located import Text
 
 _UNQUOTED_NULLS = {"Null", "NULL"}
 """Values of pipeline variables that the server writes without quotes, so that they are read as empty."""
