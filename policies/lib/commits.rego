@@ -3,21 +3,25 @@ package lib.commits
 # Messages and fixes for jobs that change production by a commit to a deployment repository.
 
 # Why no one reviews the commits of a job without a gate.  Undefined if it also changes production otherwise.
-unreviewed(id, job) := _problem(data.lib.fixes.name(id), commit, _repository(id, commit)) if {
+unreviewed(id, job) := _problem(data.lib.fixes.name(id), commit, _repository(id, commit), _gate(job)) if {
 	changes := [touch | some touch in job.touches; touch.verb != "observe"; data.lib.jobs.on_production(touch)]
 	commits := [entry | some touch in changes; some entry in object.get(touch, "commits", [])]
 	count(commits) == count(changes)
 	commit := array.concat([entry | some entry in commits; entry.way == "push"], commits)[0]
 }
 
+_gate(job) := "Or add an environment with required reviewers to the job." if {
+	data.lib.ci.is_github(job)
+} else := "Or add an approval gate before the job."
+
 _repository(id, commit) := data.lib.scope.repository_of(id) if commit.repository == ""
 
 _repository(_, commit) := commit.repository if commit.repository != ""
 
-_problem(name, commit, repository) := {
+_problem(name, commit, repository, gate) := {
 	"message": sprintf("Job `%v` pushes a change of production to %v without a review.", [name, repository]),
 	"fix": sprintf("Open a pull request instead (`gh pr create`), and require approvals for %v. %v", [
-		_branch(commit, repository), "Or add an environment with required reviewers to the job.",
+		_branch(commit, repository), gate,
 	]),
 } if {
 	commit.way == "push"

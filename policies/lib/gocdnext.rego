@@ -23,7 +23,10 @@ approval_gate(id, job) := {
 	needs := array.concat(earlier, [sprintf("approve-%v", [name])])
 }
 
-more_approvals(job, minimum) := {
+more_approvals(job, minimum) := data.lib.commits.more_approvals(gate, minimum) if {
+	[gate] := data.lib.jobs.gates(job)
+	data.lib.gates.is_pull_request(gate)
+} else := {
 	"fix": sprintf("Set `required: %v` in `%v`%v. List one group for each approval; %v.", [
 		minimum, gate_name, _reason(job), "you can list the same group several times",
 	]),
@@ -36,9 +39,10 @@ more_approvals(job, minimum) := {
 		[gate_name, data.lib.fixes.groups(groups, minimum), minimum],
 	),
 } if {
-	gate_name := sort({data.lib.fixes.name(id) | some id in job.gates})[0]
+	gate_name := sort({data.lib.fixes.name(id) | some id in job.gates; not endswith(id, "#pull-request")})[0]
 	groups := {group |
 		some gate in data.lib.jobs.gates(job)
+		not data.lib.gates.is_pull_request(gate)
 		is_array(gate.groups)
 		some group in gate.groups
 	}

@@ -98,7 +98,7 @@ class _Workflows:
         selected = self._repositories.scope.production.repositories
         if "$" in target:
             reason = "The job starts a workflow in a repository that a variable names."
-            return dispatch, reason, "Write the name of the repository into the workflow."
+            return dispatch, reason, "Write the name of the repository into the pipeline."
         reason = f"The job starts a workflow in {target}, which may deploy"
         if not matches:
             hint = (

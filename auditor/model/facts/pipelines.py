@@ -152,7 +152,7 @@ class Job(Fact, frozen=True, kw_only=True):
     ignored_failures: list[str] = []
     """IDs of the earlier jobs whose failure neither prevents this job nor makes it fail. Empty for gocdnext."""
     gates: list[str] | None
-    """IDs of the approval gates in `after`. In GitHub Actions, also the environment of the job, and the review of the
+    """IDs of the approval gates in `after`. Also the environment of a job in GitHub Actions, and the review of the
     pull request with which it changes production. `null` if their rules are unknown."""
     approved: bool | None = False
     """Always `false`, except for jobs of GitHub Actions that do not change production: `null` if the protection rules of

@@ -28,6 +28,7 @@ def deployed(job):
         ("D=$(jq -r '.\"containerimage.digest\"' m.json)", ("build", "b")),
         ("D=$(docker buildx imagetools inspect r.io/a/b:pre-$TAG --format '{{.Manifest.Digest}}')", ("build", "b")),
         ("D=$(crane digest r.io/a/other:pre-$TAG)", ("tag", "")),
+        ("docker push r.io/a/c:1.0.0; D=$(crane digest r.io/a/c:$CI_COMMIT_SHA)", ("tag", "")),
         ("D=$TAG", ("input", "")),
         ("D=", ("none", "")),
     ],
@@ -239,3 +240,15 @@ def test_a_digest_is_stale_once_the_tag_is_pushed_again(does, after, kind):
     """After another push, the digest no longer belongs to the tag."""
     build = BUILD.replace("r.io/a/b:pre-$TAG", "r.io/a/b:pre") % f"D=$(crane digest r.io/a/b:pre)\n      {after}"
     assert deployed(does(DEPLOY % "${{ needs.b.outputs.d }}", others=build))[0] == kind
+
+
+def test_the_least_reliable_value_of_an_output_counts(does):
+    """A script can write an output in one of several branches."""
+    write = 'if [ -n "$TAG" ]; then echo "IMAGE_DIGEST=$TAG" >> "$GOCDNEXT_OUTPUT_FILE"; exit; fi'
+    others = BUILD % f"D=$(crane digest r.io/a/b:pre-$TAG); {write}"
+    assert deployed(does(DEPLOY % "${{ needs.b.outputs.d }}", others=others))[0] == "input"
+
+
+def test_another_expression_is_not_resolved(does):
+    """gocdnext evaluates no operators."""
+    assert deployed(does(DEPLOY % "${{ needs.b.outputs.d || TAG }}", others=BUILD % "D="))[0] == "unresolved"
