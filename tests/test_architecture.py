@@ -13,10 +13,10 @@ import pytest
 
 from auditor import collectors
 from auditor.cli import COMMANDS
-from auditor.cli.output import formats
 from auditor.discovery.base import File, Tree
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
+from auditor.reports import formats
 from tests import auditing
 
 ROOT = auditing.ROOT

@@ -4,13 +4,14 @@ import multiprocessing
 import os
 import pickle
 import signal
+import subprocess
 import sys
 from concurrent.futures import BrokenExecutor
 
 import pytest
 
 from auditor import config, evidence
-from auditor.collect import archive_workers, archives, collect, packed_folders, parallel
+from auditor.collect import Reader, archive_workers, archives, collect, packed_folders, parallel
 from auditor.policy.engine import open_engine
 from auditor.policy.engine.process import Process
 from auditor.readers.http.response_store import ResponseStore
@@ -40,7 +41,7 @@ def test_a_killed_engine_loses_nothing(monkeypatch):
     def kill_once(process, *parts):
         sent.append(parts)
         if len(sent) == 4:
-            os.kill(process._child.pid, signal.SIGKILL)
+            os.kill(process.server.process.pid, signal.SIGKILL)
         send(process, *parts)
 
     with open_engine("embedded").load({"a.rego": module}) as policies:
@@ -70,7 +71,7 @@ def test_tasks_contain_only_their_own_services(tmp_path, monkeypatch):
 
     monkeypatch.setattr(Workers, "map", run_here)
     for count in (8, 40):
-        auditing.collect(bench_cluster.services(tmp_path / f"{count:02}", count), workers=Workers(2))
+        auditing.collect(bench_cluster.services(tmp_path / f"{count:02}", count), jobs=2)
     few, many = sent
     assert len(few) == len(many)
     assert sum(b"s0007" in task for task in many) == 1
@@ -123,7 +124,11 @@ def test_archives_give_the_same_evidence(tmp_path, monkeypatch):
         answers = ResponseStore(tmp_path / f"responses-{jobs}", used={})
         configuration = config.load(tmp_path / "auditor.yaml")
         document = collect(
-            configuration, auditing.library(), as_of=auditing.AS_OF, answers=answers, workers=Workers(jobs)
+            configuration,
+            auditing.library(),
+            as_of=auditing.AS_OF,
+            answers=answers,
+            reader=Reader(workers=Workers(jobs)),
         )
         assert document.rollout
         assert document.job["my-org/b#release.yml/deploy/apply"]
@@ -154,3 +159,13 @@ def test_links_and_placeholders_are_moved_without_reading_them(tmp_path):
     packed_folders.unpack(packed_folders.pack(source), target)
     expected = {"empty": None, "link": str(tmp_path), "a.yaml": b"a: 1", "large.yaml": OMITTED_SIZE}
     assert packed_folders.pack(target) == expected
+
+
+def test_workers_do_not_run_the_script_that_starts_them(tmp_path):
+    """A script that calls `api.audit` needs no `if __name__ == "__main__"`."""
+    (tmp_path / "script.py").write_text(
+        "import operator\nfrom auditor.workers import Workers\nprint('started')\n"
+        "with Workers(2) as workers:\n    print(list(workers.map(operator.add, 1, [1, 2])))\n"
+    )
+    done = subprocess.run([sys.executable, tmp_path / "script.py"], capture_output=True, text=True, check=False)
+    assert (done.stdout, done.stderr) == ("started\n[2, 3]\n", "")

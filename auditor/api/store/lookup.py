@@ -1,0 +1,201 @@
+"""The run store that a command reads, and the names of its runs: `42`, `latest`, `previous` or a date."""
+
+from __future__ import annotations
+
+import os
+import re
+from datetime import date
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor import config
+from auditor.api.documents import read_evidence, read_report
+from auditor.api.runtime import Runtime
+from auditor.errors import UsageError
+from auditor.model.configuration import ManagementResponse, StoreSettings
+from auditor.model.evidence import Evidence
+from auditor.model.record import ORGANIZATION
+from auditor.model.report import Report
+from auditor.model.run import Run
+from auditor.readers.text.times import seconds_between
+from auditor.runs.store import Store
+from auditor.runs.store.objects import SCHEME
+
+if TYPE_CHECKING:
+    from auditor.model.register import RegisterSettings
+    from auditor.runs.assessment.period import Period
+    from auditor.runs.history import Names
+
+RUN_NAMES = "a number, `latest`, `previous`, or a date such as 2026-12-24"
+"""How to refer to a run, for error messages."""
+MOST_CLOCK_SKEW = 300
+"""Maximum difference between two clocks in seconds."""
+_NAME = re.compile(r"[0-9]{1,8}|latest|previous|[0-9]{4}-[0-9]{2}-[0-9]{2}")
+
+
+def configured_store(configuration: config.Configuration | None, store_option: str | None) -> StoreSettings | None:
+    """Return the settings of the run store from auditor.yaml, with the location from `--store` if it is given. A folder
+    in auditor.yaml becomes relative to the current one. Returns None if no store is configured."""
+    configured = configuration.store if configuration is not None else None
+    if store_option:
+        return replace(configured or StoreSettings(place=store_option), place=store_option)
+    if configuration is None or configured is None:
+        return None
+    place = os.path.expanduser(configured.place)  # noqa: PTH111 - Path would take the second / from s3://
+    return replace(configured, place=place if SCHEME.match(place) else os.path.relpath(configuration.root / place))
+
+
+def settings(store_option: str | None, runtime: Runtime) -> StoreSettings:
+    """Return the settings of the run store. Raises UsageError if none is configured."""
+    path = runtime.find_config()
+    store_settings = configured_store(config.load(path) if path is not None else None, store_option)
+    if store_settings is None:
+        raise UsageError(
+            "There is no run store.", "Specify it with --store PLACE, or with `store: {place: PLACE}` in auditor.yaml."
+        )
+    return store_settings
+
+
+def register_settings(runtime: Runtime) -> RegisterSettings:
+    """Return the settings of the register of changes from auditor.yaml, or the defaults if there is none."""
+    from auditor.runs import register
+
+    path = runtime.find_config()
+    return register.register_settings(config.load(path) if path is not None else None)
+
+
+def declared_responses(organization: str, runtime: Runtime) -> tuple[Path | None, list[ManagementResponse]]:
+    """Return the path of auditor.yaml and management's responses in it, unless it belongs to another organization.
+    Raises ConfigurationError."""
+    path = runtime.find_config()
+    if path is None:
+        return None, []
+    configuration = config.load(path, alone=True)
+    if configuration.responses and configuration.scope.organization not in {organization, ORGANIZATION}:
+        runtime.note(f"{path}: the responses are not exported, because the runs belong to {organization}.")
+        return path, []
+    return path, configuration.responses
+
+
+def names(store_settings: StoreSettings, runtime: Runtime) -> Names:
+    """Return the former names in the run store: of repositories and other resources from auditor.yaml, and of controls
+    from the policies."""
+    from auditor.api.projects import load_policies, policy_folders
+    from auditor.policy.library import aliases
+    from auditor.runs.history import Names
+
+    return Names(store_settings.renamed, lambda: aliases(load_policies(policy_folders(runtime)).controls))
+
+
+def open_store(store_option: str | None, runtime: Runtime) -> Store:
+    """Open the run store. Raises UsageError if it is missing, and StoreError."""
+    place = settings(store_option, runtime).place
+    store = Store(place)
+    if not store.organization:
+        raise UsageError(
+            f"{store.objects.name}: there is no run store", f"To create it, run `auditor audit --store {place}`."
+        )
+    return store
+
+
+class StoredRun(Struct, frozen=True):
+    """A run and the store that contains it."""
+
+    store: Store
+    run: Run
+
+    @property
+    def report(self) -> Report:
+        """Return the report of the run. Raises StoreError."""
+        return self.store.report(self.run)
+
+    @property
+    def evidence(self) -> Evidence:
+        """Return the evidence of the run. Raises StoreError."""
+        return self.store.evidence(self.run)
+
+
+def find_run(path: Path, store_option: str | None, runtime: Runtime) -> StoredRun | None:
+    """Return the run that an argument refers to. Returns None if a file with this name exists, or if it cannot be the
+    name of a run. Raises UsageError and StoreError."""
+    if path.exists() or not is_run_name(str(path)):
+        return None
+    store = open_store(store_option, runtime)
+    return StoredRun(store, select_run(store, str(path)))
+
+
+def find_report(path: Path, store_option: str | None, runtime: Runtime) -> Report:
+    """Return the report of a run, or read it from a file. Raises EvidenceError, UsageError and StoreError."""
+    stored = find_run(path, store_option, runtime)
+    return stored.report if stored else read_report(path)
+
+
+def find_evidence(path: Path, store_option: str | None, runtime: Runtime) -> Evidence:
+    """Return the evidence of a run, or read it from a file. Raises EvidenceError, UsageError and StoreError."""
+    stored = find_run(path, store_option, runtime)
+    return stored.evidence if stored else read_evidence(path)
+
+
+def is_run_name(text: str) -> bool:
+    """Return whether the text can be the name of a run."""
+    return _NAME.fullmatch(text) is not None
+
+
+def select_run(store: Store, name: str) -> Run:
+    """Return the run with this name. For a date, it is the last run of the day. Raises UsageError and StoreError."""
+    if name.isdigit():
+        return store.run(int(name))
+    if "-" in name:
+        return _last_of_day(store, name)
+    latest = store.latest_run()
+    if latest is None:
+        raise UsageError(f"{store.objects.name}: there are no runs", "To save one, run `auditor audit`.")
+    if name == "latest":
+        return latest
+    if latest.number == 1:
+        raise UsageError(f"{store.objects.name}: there is only one run", "Use `latest`.")
+    return store.run(latest.number - 1)
+
+
+def _last_of_day(store: Store, day: str) -> Run:
+    """Return the last run of a day. Raises UsageError if there is none."""
+    try:
+        date.fromisoformat(day)
+    except ValueError:
+        raise UsageError(f"{day}: not a valid date", "Use the format 2026-11-24.") from None
+    runs = store.runs()
+    of_day = [run for run in runs if run.as_of[:10] == day]
+    if of_day:
+        return of_day[-1]
+    earlier = max((run for run in runs if run.as_of[:10] < day), key=lambda run: run.as_of, default=None)
+    near = (
+        f"The last run before this date is run {earlier.number} of {earlier.as_of[:10]}."
+        if earlier
+        else f"The first run is from {runs[0].as_of[:10]}."
+        if runs
+        else "To save a run, run `auditor audit`."
+    )
+    raise UsageError(f"{store.objects.name}: there is no run of {day}", near)
+
+
+def clock_problem(latest: Run, now: str) -> str:
+    """Return a message if the time of the latest run is in the future. Otherwise, return an empty string."""
+    if seconds_between(now, latest.written_at) <= MOST_CLOCK_SKEW:
+        return ""
+    return f"run {latest.number} was saved at {latest.written_at}, which is in the future. Check the system clocks."
+
+
+def parse_period(text: str | None) -> Period:
+    """Parse an audit period. Raises UsageError."""
+    from auditor.runs.assessment.period import Period
+
+    try:
+        period = Period.parse(text or "")
+    except ValueError:
+        raise UsageError(f"--period {text}: not a valid period", "Use the format 2026-07-01..2026-09-30.") from None
+    if period.last and period.last < period.first:
+        raise UsageError(f"--period {text}: the end is before the start", "Swap the two dates.")
+    return period
