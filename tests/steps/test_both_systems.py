@@ -57,8 +57,10 @@ SCRIPTS = {
         '"kind":"build"',
     ),
     "digest-in-metadata": (
-        f"docker buildx build --push -t {APP}:1.2.3 --metadata-file m.json .\n"
-        f"""D=$(jq -r '."containerimage.digest"' m.json)\n{HELM}""",
+        (
+            f"docker buildx build --push -t {APP}:1.2.3 --metadata-file m.json .\n"
+            f"""D=$(jq -r '."containerimage.digest"' m.json)\n{HELM}"""
+        ),
         '"kind":"build"',
     ),
     "digest-of-a-program": (f"D=$(python digest.py)\n{HELM}", '"kind":"unknown"'),
