@@ -21,7 +21,14 @@ _URL = compile_lazily(r"(?:[a-z+]+://[^/]*/|[^/]*@[^/]*:|[\w-]+\.[\w.-]+/(?=.*/)
 _WORD = compile_lazily(r"[A-Za-z][\w-]{2,60}")
 _OWN = ("${{ github.repository }}", "${GITHUB_REPOSITORY}", "$GITHUB_REPOSITORY", "{owner}/{repo}", ":owner/:repo")
 _OWNERS = ("${{ github.repository_owner }}", "${GITHUB_REPOSITORY_OWNER}", "{owner}")
-_OWN_BRANCHES = ("HEAD", "${{ github.ref }}", "${{ github.ref_name }}", "${GITHUB_REF}", "${GITHUB_REF_NAME}")
+_OWN_REFS = (
+    "HEAD",
+    "${{ github.ref }}",
+    "${{ github.ref_name }}",
+    "${GITHUB_REF}",
+    "${GITHUB_REF_NAME}",
+    "${CI_BRANCH}",
+)
 _USUAL_BRANCHES = frozenset({"", "main", "master"})
 
 
@@ -38,7 +45,7 @@ def repository_name(written: str, context: JobContext) -> str:
 
 def branch_name(ref: str) -> str:
     """Return the name of a branch, "" for the branch of the run."""
-    return "" if ref in _OWN_BRANCHES else remove_marks(ref).removeprefix("refs/heads/")[:200]
+    return "" if ref in _OWN_REFS else remove_marks(ref).removeprefix("refs/heads/")[:200]
 
 
 def record_checkout(
@@ -102,7 +109,7 @@ def record_pull_request(context: JobContext, at: At, checkout: Checkout, tool: s
         _record_commit(context, at, commit, checkout, edits, is_foreign=bool(checkout.repository))
     elif checkout.repository:
         message = f"{checkout.repository[:100]} changes, after the pull request of `{tool}` is merged"
-        context.add_unknown_effect(message, at)
+        context.add_unknown_effect(message, at, checkout.repository[:100])
 
 
 def record_merge(context: JobContext, at: At, how: Literal["approval", "bypass"], repository: str = "") -> None:
@@ -127,7 +134,7 @@ def _edits_in(checkout: Checkout, context: JobContext) -> list[Edit]:
 
 def _may_edit_production(context: JobContext) -> bool:
     """Return whether an unknown command of the job names production, as `python promote.py production` does."""
-    words = (word for effect in context.actions.unknown_effects for word in _WORD.findall(effect.message))
+    words = (word for effect in context.actions.unknown_effects for word in _WORD.findall(effect.command))
     return any(map(names_production, words))
 
 

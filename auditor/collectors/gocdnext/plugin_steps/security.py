@@ -115,7 +115,8 @@ def trivy(step: Step) -> None:
         if not reason and category == "vulnerabilities":
             reason = scan_exclusions.trivy(settings, step.context, {}, subject=subject, target=step.value("target"))
             cause = scan_exclusions.trivy_cause(settings)
-            at = step.input_location("skip-dirs") if reason and "skips" in reason else at
+            if reason and reason == scan_exclusions.trivy_skips(settings, step.context, subject):
+                at = step.input_location("skip-dirs")
     except Unreadable as error:
         step.context.mark_unknown(("scans", "checks"), error.reason, step.at)
         return
