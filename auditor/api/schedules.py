@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from auditor.api.runtime import Runtime
+from auditor.collect.runner import create_tasks
 from auditor.config import Configuration, schedules
 from auditor.errors import UsageError
 from auditor.readers.git.repository import git_info, git_root
@@ -82,8 +83,6 @@ def _setup(configuration: Configuration, top: Path, image: str, runtime: Runtime
 
 def _max_wait(configuration: Configuration) -> int:
     """Return the seconds that an audit may wait for GitHub's rate limit."""
-    from auditor.collect.runner import create_tasks
-
     if all(entry.collector != "github" for entry in configuration.sources):
         return 0
     return sum(task.options.max_wait_seconds for task in create_tasks(configuration) if task.name == "github")

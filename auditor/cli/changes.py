@@ -9,6 +9,7 @@ import click
 from auditor.api.files import write_file
 from auditor.api.register.changes import DEFAULT_SINCE, read_changes
 from auditor.cli import common, output
+from auditor.cli.terminal import encode_for_stdout
 from auditor.model.assessment import Sample
 from auditor.model.register import Register
 from auditor.reports.common.register import FORMATS, render
@@ -87,8 +88,6 @@ def _write(register: Register, targets: Sequence[output.Target]) -> None:
             write_file(target.file, [content])
             common.print_note(f"Wrote {target.file}.")
         elif target.format == "text":
-            from auditor.cli.terminal import encode_for_stdout
-
             click.echo(encode_for_stdout(content.decode(errors="replace")), nl=False)
         else:
             common.print_document([content])

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import click
 
+from auditor.api.projects import load_policies, policy_folders
 from auditor.cli import common
+from auditor.policy import catalogue
 
 
 @click.command("controls")
@@ -23,9 +25,6 @@ from auditor.cli import common
 )
 def command(family: str | None, framework: str | None, form: str) -> int:
     """List the built-in controls and those of your own policies."""
-    from auditor.api.projects import load_policies, policy_folders
-    from auditor.policy import catalogue
-
     library = load_policies(policy_folders(common.open_runtime()))
     chosen = catalogue.choose(library.controls, family, framework)
     common.print_document(

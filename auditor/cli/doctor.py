@@ -8,23 +8,31 @@ import re
 import sys
 from collections.abc import Iterable, Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
+from auditor import collectors, config
+from auditor.api.projects import load_policies
+from auditor.api.register.location import load_configuration
 from auditor.api.runtime import Runtime
+from auditor.api.store.default_place import default_place
 from auditor.cli import common, terminal
-from auditor.collect import settings
+from auditor.collect import archives, runner, settings
+from auditor.collect.defaults import with_detected_sources
+from auditor.collect.repositories import find_repositories, repository_at
+from auditor.collect.runner import Task
+from auditor.collectors import Access, Notice
+from auditor.config import Configuration
 from auditor.errors import AuditorError
+from auditor.evidence.context import CollectContext
+from auditor.model.evidence import can_be_in_files
+from auditor.model.gap import contains_kind
+from auditor.policy import selection
+from auditor.policy.engine import open_engine
+from auditor.policy.library import Library
 from auditor.readers.text import globs
 from auditor.reports.common.words import escape_controls, plural
 from auditor.version import full_version
-
-if TYPE_CHECKING:
-    from auditor.collect.runner import Task
-    from auditor.collectors import Access
-    from auditor.config import Configuration
-    from auditor.policy.library import Library
 
 _SIGNS = {"ok": "✓", "note": "·", "problem": "✕"}
 _URGENT = "!"
@@ -48,8 +56,6 @@ def command() -> int:
 def _checks(runtime: Runtime) -> Iterator[tuple[str, str]]:
     """Yield a sign and a message for each check. `✕` means that an audit cannot run or cannot read a source, and
     `!` that evidence is being lost."""
-    from auditor import collectors
-
     yield "✓", f"auditor {full_version()}, Python {platform.python_version()}, {sys.platform}"
     yield from _engines()
     yield from (
@@ -66,8 +72,6 @@ def _with_hint(error: AuditorError) -> str:
 
 def _engines() -> Iterator[tuple[str, str]]:
     """Check the policy engines."""
-    from auditor.policy.engine import open_engine
-
     try:
         yield "✓", f"Embedded Rego engine: {open_engine('embedded').version()}"
     except AuditorError as error:
@@ -80,13 +84,6 @@ def _engines() -> Iterator[tuple[str, str]]:
 
 def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
     """Check auditor.yaml and the access to its sources. Yields the controls that cannot be evaluated."""
-    from auditor import config
-    from auditor.api.projects import load_policies
-    from auditor.collect import archives, runner
-    from auditor.collect.defaults import with_detected_sources
-    from auditor.model.evidence import can_be_in_files
-    from auditor.policy import selection
-
     path = runtime.find_config()
     if path is None:
         yield (
@@ -140,11 +137,6 @@ def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
 
 def _retention_without_configuration(runtime: Runtime) -> Iterator[tuple[str, str]]:
     """Yield how long the server of this clone keeps evidence, if there is a token for it."""
-    from auditor import collectors
-    from auditor.api.projects import load_policies
-    from auditor.api.register.location import load_configuration
-    from auditor.collect import runner
-
     if collectors.load("github").without_credentials():
         return
     try:
@@ -159,8 +151,6 @@ def _retention_without_configuration(runtime: Runtime) -> Iterator[tuple[str, st
 
 def _register_without_store(configuration: Configuration) -> Iterator[tuple[str, str]]:
     """Yield a note if audits are expected to update a register of changes, but have no store for it."""
-    from auditor.api.store.default_place import default_place
-
     if configuration.changes is not None or Path(default_place(configuration.root)).is_dir():
         step = "Add `store: {place: PLACE}`, or run `auditor changes` regularly."
         yield "·", f"Audits do not add new changes to the register, because auditor.yaml has no `store`. {step}"
@@ -168,8 +158,6 @@ def _register_without_store(configuration: Configuration) -> Iterator[tuple[str,
 
 def _unused_pipeline_sources(run: list[Task]) -> set[str]:
     """Return the sources of other CI systems than the configured one. A repository needs only one."""
-    from auditor import collectors
-
     systems = {name for name, collector in collectors.load_all().items() if collector.PIPELINES}
     configured = {task.name for task in run} & systems
     return {f"sources.{name}" for name in systems - configured} if configured else set()
@@ -185,10 +173,6 @@ def _missing_paths(run: list[Task], root: Path) -> Iterator[tuple[str, str]]:
 
 def _access(task: Task, configuration: Configuration, library: Library, runtime: Runtime) -> Iterator[tuple[str, str]]:
     """Yield what the configured credentials can read, and which controls need more permissions."""
-    from auditor.collect.repositories import find_repositories, repository_at
-    from auditor.collectors import Notice
-    from auditor.evidence.context import CollectContext
-
     if task.collector.access is None or not task.reads_server:
         return
     answers = runtime.responses
@@ -219,8 +203,6 @@ def _access(task: Task, configuration: Configuration, library: Library, runtime:
 def _list_controls(kinds: Iterable[str], library: Library, source: str = "") -> str:
     """Return the IDs of the controls that read one of these types or fields of facts. With `source`, omit the controls
     that evaluate only the deployments of another source."""
-    from auditor.model.gap import contains_kind
-
     controls = {
         name: control
         for name, control in library.controls.items()

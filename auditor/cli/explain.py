@@ -9,9 +9,10 @@ import shlex
 from collections.abc import Mapping
 from datetime import date, timedelta
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 import click
+from msgspec.structs import replace
 
 from auditor.api.collection import collect_project
 from auditor.api.evaluation import run_policies
@@ -19,12 +20,20 @@ from auditor.api.projects import load_policies, load_project, policy_folders
 from auditor.api.runtime import Runtime, current_folder
 from auditor.api.store import lookup
 from auditor.cli import common, options, terminal
+from auditor.config.baseline import quote
 from auditor.errors import UsageError
-from auditor.model.control import PEOPLE_CONTROL
-
-if TYPE_CHECKING:
-    from auditor.model.control import Control
-    from auditor.model.report import Report, Result
+from auditor.model.control import PEOPLE_CONTROL, Control
+from auditor.model.report import Report, Result
+from auditor.policy import catalogue
+from auditor.policy.ci_examples import select_examples
+from auditor.policy.library import aliases
+from auditor.readers.text.decode import did_you_mean
+from auditor.readers.text.files import git_root
+from auditor.reports import text
+from auditor.reports.common import services, shared
+from auditor.reports.common.baseline import mark_existing
+from auditor.reports.common.words import KNOWN, STATUS_NAMES, one_line, plural
+from auditor.reports.text.summary import command_for
 
 MOST_SUGGESTIONS = 10
 """Maximum number of suggestions."""
@@ -71,8 +80,6 @@ def command(control: str, subject: str, waiver: bool, document: Path | None, sto
     if location is None and not (subject or waiver or demo or document):
         common.print_document([terminal.encode_for_stdout(_explain_control(control, runtime)).encode()])
         return 0
-    from auditor.reports.common.baseline import mark_existing
-
     identity = "" if location is not None else control
     report, identity, root = (
         _audit(identity, runtime) if document is None else _read_report(document, store, identity, runtime)
@@ -89,9 +96,6 @@ def command(control: str, subject: str, waiver: bool, document: Path | None, sto
     if waiver:
         return _print_waivers(report, results)
 
-    from auditor.reports import text
-    from auditor.reports.common import services
-
     row = next((row for row in services.rows(report) if [row.result] == results), None) if location is None else None
     with terminal.console() as console:
         if row is not None:
@@ -103,9 +107,6 @@ def command(control: str, subject: str, waiver: bool, document: Path | None, sto
 
 def _list_services(document: Path | None, store: str | None, runtime: Runtime) -> int:
     """Print the explanation of the control that counts people, and the number of each service."""
-    from auditor.reports import text
-    from auditor.reports.common.baseline import mark_existing
-
     common.print_document([terminal.encode_for_stdout(_explain_control(PEOPLE_CONTROL, runtime) + "\n").encode()])
     report, _, _ = (
         _audit(PEOPLE_CONTROL, runtime) if document is None else _read_report(document, store, PEOPLE_CONTROL, runtime)
@@ -121,11 +122,6 @@ def _list_services(document: Path | None, store: str | None, runtime: Runtime) -
 
 def _explain_control(control: str, runtime: Runtime) -> str:
     """Return the explanation of a control, with examples for the CI systems of the current folder."""
-    from msgspec.structs import replace
-
-    from auditor.policy import catalogue
-    from auditor.policy.ci_examples import select_examples
-
     controls = load_policies(policy_folders(runtime)).controls
     selected = controls[_resolve_id(control, controls)]
     ci_systems = [name for folder, name in _CI_FOLDERS.items() if Path(folder).is_dir()]
@@ -136,9 +132,6 @@ def _explain_control(control: str, runtime: Runtime) -> str:
 
 def _resolve_id(control: str, controls: Mapping[str, Control]) -> str:
     """Return the ID of a control. Former IDs are accepted. Raises UsageError."""
-    from auditor.policy.library import aliases
-    from auditor.readers.text.decode import did_you_mean
-
     identity = aliases(controls).get(control, control)
     if identity not in controls:
         hint = did_you_mean(control, controls) or "To list the controls, run `auditor controls`."
@@ -172,8 +165,6 @@ def _audit(control: str, runtime: Runtime) -> tuple[Report, str, Path]:
 def _match_subject(results: list[Result], subject: str) -> list[Result]:
     """Return the results for a subject. If there are none, return those whose subject ends with the name, or else
     contains it."""
-    from auditor.reports.common.words import one_line
-
     name = one_line(subject)
     for fits in (str.__eq__, lambda subject, end: subject.endswith(f"/{end}"), str.endswith, str.__contains__):
         if matching := [result for result in results if fits(one_line(result.subject), name)]:
@@ -203,9 +194,6 @@ def _parse_location(text: str) -> _Location | None:
 def _results_at(report: Report, requested: _Location, root: Path) -> list[Result]:
     """Return the results with a finding at a location, worst first. If there are none, print the locations of other
     findings in the file. Raises UsageError if the file has none."""
-    from auditor.reports.common import shared
-    from auditor.reports.common.words import one_line
-
     files = _match_sources(report, requested.path, root)
     if not files:
         raise UsageError(
@@ -244,10 +232,6 @@ def _results_at(report: Report, requested: _Location, root: Path) -> list[Result
 def _match_sources(report: Report, path: str, root: Path) -> set[str]:
     """Return the IDs of the sources that a path can refer to. It can be written as in the report, relative to the
     current folder, or relative to its repository. If no source matches, return those whose path ends with it."""
-    from auditor.readers.text.files import git_root
-    from auditor.reports.common import shared
-    from auditor.reports.common.words import one_line
-
     names = {
         identity: {one_line(source.uri), shared.repository_path(report, source), source.page} - {""}
         for identity, source in report.sources.items()
@@ -264,9 +248,6 @@ def _match_sources(report: Report, path: str, root: Path) -> set[str]:
 def _print_waivers(report: Report, results: list[Result]) -> int:
     """Print an entry for `waivers` in auditor.yaml for each failed resource. The placeholders count as missing, so that
     the waiver has no effect before it is completed."""
-    from auditor.config.baseline import quote
-    from auditor.reports.common.words import KNOWN, STATUS_NAMES, one_line
-
     failed = dict.fromkeys((result.control, result.subject) for result in results if result.status in {"fail", KNOWN})
     if not failed:
         result = results[0]
@@ -300,10 +281,6 @@ def _print_waivers(report: Report, results: list[Result]) -> int:
 
 def _list_subjects(report: Report, control: str, subject: str, matching: list[Result]) -> int:
     """Print the resources of a control, worst first, as commands to copy. Returns the exit code."""
-    from auditor.reports.common import shared
-    from auditor.reports.common.words import STATUS_NAMES, plural
-    from auditor.reports.text.summary import command_for
-
     results = matching or [result for result in report.results if result.control == control]
     if not results:
         reasons = [reason for name, _, reason in shared.unevaluated_aspects(report) if name == control]

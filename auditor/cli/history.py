@@ -6,8 +6,11 @@ import click
 import msgspec
 
 from auditor.api.store.timelines import load_history
-from auditor.cli import common, options
+from auditor.cli import common, options, terminal
 from auditor.errors import UsageError
+from auditor.readers.text.decode import did_you_mean
+from auditor.reports.text import lines
+from auditor.runs.history import control_text, text
 
 
 @click.command("history")
@@ -31,8 +34,6 @@ def command(control: str | None, store: str | None, since: str | None, form: str
     """
     timeline = load_history(store, since, common.open_runtime(), with_register=control is None)
     if control is not None and control not in timeline.controls:
-        from auditor.readers.text.decode import did_you_mean
-
         raise UsageError(
             f"No run evaluated the control `{control}`.",
             did_you_mean(control, timeline.controls) or "To list the evaluated controls, run `auditor history -v`.",
@@ -45,10 +46,6 @@ def command(control: str | None, store: str | None, since: str | None, form: str
         )
         common.print_json(chosen, order="sorted")
         return 0
-    from auditor.cli import terminal
-    from auditor.reports.text import lines
-    from auditor.runs.history import control_text, text
-
     with terminal.console() as console:
         width, verbose = lines.width_of(console), bool(common.setting("verbose"))
         output = (

@@ -7,11 +7,14 @@ from typing import Any
 
 import click
 
+from auditor import collectors
 from auditor.api.files import write_file
 from auditor.api.runtime import current_folder
 from auditor.api.schedules import store_line
 from auditor.cli import common, scheduling
-from auditor.config import schedules
+from auditor.collect.defaults import initial_text, initial_text_hosted
+from auditor.collect.runner import create_tasks
+from auditor.config import NAME, OTHER_NAME, find, load, schedules
 from auditor.errors import UsageError
 
 
@@ -47,16 +50,12 @@ def command(
     auditor.yaml. With --kubernetes, the command only prints a manifest to apply.
     """
     if role:
-        from auditor import collectors
-
         click.echo(_probe_role() if probe else collectors.load("kubernetes").grants(secrets=secrets), nl=False)
         return 0
     if secrets:
         raise UsageError("--with-secrets requires --kubernetes.", "Run `auditor init --kubernetes --with-secrets`.")
     if probe and _is_given("probe"):
         raise UsageError("--probe requires --kubernetes.", "Run `auditor init --kubernetes --probe`.")
-    from auditor.config import NAME, OTHER_NAME, find, load
-
     names = [name for name in schedules.SCHEDULERS if chosen[name.replace("-", "_")]]
     if image and not names:
         raise UsageError("--image requires --cronjob or --gocdnext.", "Add one of these options.")
@@ -81,9 +80,6 @@ def command(
 
 def _probe_role() -> str:
     """Return the role for the probes in auditor.yaml. Raises UsageError if there are none."""
-    from auditor.collect.runner import create_tasks
-    from auditor.config import find, load
-
     path = find(current_folder(), common.setting("config"))
     if path is None:
         raise UsageError("There is no auditor.yaml with a probe to run.", "To create the file, run `auditor init`.")
@@ -98,10 +94,6 @@ def _is_given(option: str) -> bool:
 
 def _write(path: Path, repositories: str | None, store: str | None, *, force: bool, stdout: bool) -> None:
     """Write or print an auditor.yaml."""
-    from auditor import collectors
-    from auditor.collect.defaults import initial_text, initial_text_hosted
-    from auditor.config import NAME, find, load
-
     try:
         text = initial_text_hosted(collectors.load("github"), repositories) if repositories else ""
     except ValueError as error:

@@ -4,14 +4,17 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
+from auditor import package_data
+from auditor.api.projects import policy_folders
 from auditor.cli import common
-
-if TYPE_CHECKING:
-    from auditor.policy.library import Library
+from auditor.errors import UsageError
+from auditor.policy import catalogue
+from auditor.policy.check import findings, notes
+from auditor.policy.library import Library, load
+from auditor.reports.common.words import plural
 
 
 @click.group("policy")
@@ -26,11 +29,6 @@ def check() -> int:
 
     Without policies of your own, the built-in ones are checked. The exit code is 1 if there is a problem.
     """
-    from auditor.api.projects import policy_folders
-    from auditor.policy.check import findings, notes
-    from auditor.policy.library import load
-    from auditor.reports.common.words import plural
-
     folders = policy_folders(common.open_runtime())
     library = load(folders)
     errors = findings(library, only_users=bool(folders))
@@ -71,9 +69,6 @@ def test(coverage: bool) -> int:
 @common.with_globals("config")
 def docs() -> int:
     """Print the list of controls as Markdown (policies/README.md)."""
-    from auditor import package_data
-    from auditor.policy import catalogue
-
     vocabulary = (package_data.data_folder("policies") / "VOCABULARY.md").read_text(encoding="utf-8")
     click.echo(catalogue.docs(_library().controls, vocabulary), nl=False)
     return 0
@@ -95,10 +90,6 @@ def new(control: str, folder: Path, built_in: bool) -> int:
 
     CONTROL is the new ID in the form FAMILY.NAME, such as team.stage_named.
     """
-    from auditor import package_data
-    from auditor.api.projects import policy_folders
-    from auditor.errors import UsageError
-    from auditor.policy import library
     from auditor.policy.scaffold import scaffold, scaffold_built_in
 
     if built_in:
@@ -110,7 +101,7 @@ def new(control: str, folder: Path, built_in: bool) -> int:
         return 0
     built_in_folder = package_data.data_folder("policies") / "controls"
     if folder.resolve() != built_in_folder.resolve():
-        taken = {known.partition(".")[0] for known in library.load([]).controls}
+        taken = {known.partition(".")[0] for known in load([]).controls}
         if control.partition(".")[0] in taken:
             raise UsageError(
                 f"{control}: the control family `{control.partition('.')[0]}` is built in",
@@ -127,7 +118,4 @@ def new(control: str, folder: Path, built_in: bool) -> int:
 
 def _library() -> Library:
     """Load the built-in policies and the user's, without checking them."""
-    from auditor.api.projects import policy_folders
-    from auditor.policy import library
-
-    return library.load(policy_folders(common.open_runtime()))
+    return load(policy_folders(common.open_runtime()))

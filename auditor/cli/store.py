@@ -9,14 +9,22 @@ import click
 import msgspec
 
 from auditor import package_data
+from auditor.api.notify.overdue import report_overdue, reporting_errors
 from auditor.api.store import lookup
 from auditor.cli import common, options
+from auditor.cli.terminal import encode_for_stdout
 from auditor.errors import UsageError
 from auditor.model.comparison import CHANGES
 from auditor.model.run import Run, RunOrigin
+from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.durations import grace_period, parse_duration
 from auditor.readers.text.times import now, seconds_between
-from auditor.runs.store import Store
+from auditor.reports import json
+from auditor.reports.common.words import format_time, one_line, plural
+from auditor.runs.provenance import describe_all
+from auditor.runs.register.storing import load_records
+from auditor.runs.register.verifying import add_readings
+from auditor.runs.store import Store, pruning, verifying
 
 VERDICTS = ("controlled", "failed", "could not judge", "unknown", "nothing in scope")
 """Exit code -> verdict in JSON output."""
@@ -47,9 +55,6 @@ def command() -> None:
 @as_json
 def listing(store: str | None, form: str) -> int:
     """List the runs, with the latest at the end."""
-    from auditor.reports.common.words import format_time, one_line, plural
-    from auditor.runs.provenance import describe_all
-
     opened = lookup.open_store(store, common.open_runtime())
     stored, pruned = opened.runs(), set(opened.pruned_months())
     origins = describe_all(opened, stored)
@@ -73,9 +78,6 @@ def listing(store: str | None, form: str) -> int:
 
 def _describe_register(store: Store) -> str:
     """Return the size and age of the register of changes, "" if there is none."""
-    from auditor.reports.common.words import plural
-    from auditor.runs.register.storing import load_records
-
     records = load_records(store)
     if not records:
         return ""
@@ -114,8 +116,6 @@ def _size(count: int) -> str:
 
 
 def _print_table(rows: list[tuple[str, ...]]) -> None:
-    from auditor.cli.terminal import encode_for_stdout
-
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     for row in rows:
         click.echo(
@@ -132,11 +132,6 @@ def verify(store: str | None, form: str) -> int:
 
     The exit code is 1 if a file is missing or changed.
     """
-    from auditor.reports import json
-    from auditor.reports.common.words import plural
-    from auditor.runs.register.verifying import add_readings
-    from auditor.runs.store import verifying
-
     runtime = common.open_runtime()
     opened = lookup.open_store(store, runtime)
     with runtime.steps("Reading") as progress:
@@ -193,9 +188,6 @@ def prune(store: str | None, keep: str | None, dry_run: bool) -> int:
     Runs are deleted by month. Their records stay, so that `auditor store list` still shows them. The register of
     changes is never deleted.
     """
-    from auditor.reports.common.words import plural
-    from auditor.runs.store import pruning
-
     runtime = common.open_runtime()
     written = keep or lookup.settings(store, runtime).keep
     duration = _duration("--keep", written)
@@ -228,8 +220,6 @@ def check(store: str | None, max_age: str | None) -> int:
     The exit code is 1 if it is not. Use this command in a monitoring system. If a run is overdue, a notification is
     sent to AUDITOR_NOTIFY_URL.
     """
-    from auditor.api.notify.overdue import report_overdue, reporting_errors
-
     limit = _duration("--max-age", max_age) if max_age else 0
     runtime = common.open_runtime()
     with reporting_errors(runtime):
@@ -280,9 +270,6 @@ def answers(run: str, folder: Path, store: str | None) -> int:
     RUN is a number, `latest`, `previous` or a date. DIR is a new or empty folder. To evaluate the responses, run
     `auditor audit --replay DIR`.
     """
-    from auditor.readers.http.response_store import ResponseStore
-    from auditor.reports.common.words import plural
-
     if not lookup.is_run_name(run):
         raise UsageError(f"{run}: not a run", f"Use {lookup.RUN_NAMES}.")
     if folder.exists() and (not folder.is_dir() or any(folder.iterdir())):

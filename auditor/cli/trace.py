@@ -3,19 +3,35 @@
 from __future__ import annotations
 
 import re
+from difflib import SequenceMatcher
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
 from auditor import api
 from auditor.api.files import write_file
 from auditor.api.store import lookup
-from auditor.cli import common, options
+from auditor.cli import common, options, terminal
 from auditor.errors import UsageError
-
-if TYPE_CHECKING:
-    from auditor.runs.trace import Page
+from auditor.evidence.views import evidence_for_origin
+from auditor.reports.common.words import plural
+from auditor.reports.text import lines
+from auditor.runs.trace import (
+    Page,
+    find_images,
+    find_versions,
+    find_workloads,
+    full_name,
+    match_images,
+    match_versions,
+    match_workloads,
+    suggest_workloads,
+    text,
+    trace_image,
+    trace_version,
+    trace_workload,
+)
+from auditor.runs.trace.components import find_component
 
 MOST_SUGGESTIONS = 10
 """Maximum number of suggestions for an ambiguous name."""
@@ -47,21 +63,6 @@ def command(
 
     For missing information, the output lists the data source to add.
     """
-    from auditor.evidence.views import evidence_for_origin
-    from auditor.runs.trace import (
-        find_images,
-        find_versions,
-        find_workloads,
-        full_name,
-        match_images,
-        match_versions,
-        match_workloads,
-        suggest_workloads,
-        trace_image,
-        trace_version,
-        trace_workload,
-    )
-
     image, component = (image or "").strip(), (component or "").strip()
     if bool(image) == bool(component):
         raise UsageError("Specify either IMAGE or --component.", "For example, run `auditor trace my-app:v1.4.0`.")
@@ -71,8 +72,6 @@ def command(
     all_evidence = api.collect(None, runtime) if document is None else lookup.find_evidence(document, store, runtime)
     evidence = evidence_for_origin(all_evidence, "")
     if component:
-        from auditor.runs.trace.components import find_component
-
         return _show(find_component(evidence, runtime.responses, component), html)
     images = find_images(evidence)
     matches = match_images(images, image)
@@ -105,10 +104,6 @@ def _show(page: Page, html: Path | None) -> int:
         write_file(html, [render(page).encode()])
         common.print_note(f"Wrote {html}.")
         return 0
-    from auditor.cli import terminal
-    from auditor.reports.text import lines
-    from auditor.runs.trace import text
-
     with terminal.console() as console:
         lines.show(text.lines(page), console, lines.width_of(console))
     return 0
@@ -117,10 +112,6 @@ def _show(page: Page, html: Path | None) -> int:
 def _list_names(requested: str, candidates: list[str], kind: str, *, several: bool) -> int:
     """Print the images or workloads to choose from. If none matches, the most similar names come first. Returns the
     exit code."""
-    from difflib import SequenceMatcher
-
-    from auditor.reports.common.words import plural
-
     if not candidates:
         raise UsageError(
             "The evidence contains no images.", "Add a `registry`, `kubernetes` or `helm` source to auditor.yaml."

@@ -5,16 +5,17 @@ from __future__ import annotations
 import textwrap
 from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
 from auditor.api.files import write_file
 from auditor.cli import common, options
+from auditor.cli.terminal import encode_for_stdout
 from auditor.errors import UsageError
-
-if TYPE_CHECKING:
-    from auditor.model.bundle import Check, State, Verification
+from auditor.model.bundle import Check, State, Verification
+from auditor.reports.common.words import one_line
+from auditor.runs.bundle import keyless, signing, verifying
+from auditor.runs.bundle.conclusion import state_verdict
 
 FILE = click.Path(path_type=Path, dir_okay=False, exists=True)
 WIDTH = 100
@@ -78,8 +79,6 @@ def command(
     The exit code is 0 if the bundle is valid, 1 if it is not, and 2 if this version cannot verify it completely.
     """
 
-    from auditor.runs.bundle import keyless, signing, verifying
-
     if key and identity:
         raise UsageError("--key and --identity cannot be combined.", "Remove one of the options.")
     if issuer and not identity:
@@ -130,10 +129,6 @@ def _write_pages(folder: Path, pages: dict[str, bytes]) -> None:
 
 def _lines(verification: Verification) -> Iterator[str]:
     """Yield the verdict, the checks and the conclusion."""
-    from auditor.cli.terminal import encode_for_stdout
-    from auditor.reports.common.words import one_line
-    from auditor.runs.bundle.conclusion import state_verdict
-
     yield one_line(f"{verification.file}: {state_verdict(verification)}")
     if verification.manifest:
         selection = ", ".join(verification.manifest["asked"].values())
@@ -151,8 +146,6 @@ def _lines(verification: Verification) -> Iterator[str]:
 
 def _check(check: Check) -> Iterator[str]:
     """Yield the lines of a check: its message, details, and a hint."""
-    from auditor.reports.common.words import one_line
-
     texts = [check.said, *check.details, *([check.hint] if check.hint else [])]
     for number, text in enumerate(texts):
         head = f"{SIGNS[check.state]} {check.state:<11}  {NAMES.get(check.what, check.what):<9}  "
