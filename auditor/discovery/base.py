@@ -6,7 +6,7 @@ names, `owns` and `options` are sufficient.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from fnmatch import fnmatch
 from functools import cached_property
 from os.path import normpath
@@ -152,6 +152,8 @@ class Discovery:
 
     comments: tuple[str, ...] = ()
     """Comment lines above the source in a new `auditor.yaml`."""
+    defaults: Mapping[str, str] = {}
+    """Options that each entry has in addition to its `path`."""
 
     def __init__(self, tree: Tree) -> None:
         self.tree = tree
@@ -166,7 +168,8 @@ class Discovery:
 
     def options(self, paths: list[str]) -> object:
         """Return the options that read these paths, or a list of options for several entries."""
-        raise NotImplementedError
+        options = [{"path": path, **self.defaults} for path in paths]
+        return options[0] if len(options) == 1 else options
 
     def see(self, file: File) -> None:
         """Check a file. Its content is read on first use, and shared by all collectors."""

@@ -1,7 +1,8 @@
 """Evidence that could not be read."""
 
-from typing import Literal
+from typing import Any, Literal
 
+from auditor.model.place import At
 from auditor.model.record import Record
 
 
@@ -31,6 +32,11 @@ class Gap(Record, frozen=True, kw_only=True):
     unconfigured: bool = False
     """Whether the evidence is on a server that `auditor.yaml` does not configure as a source. Results that are unknown
     only for this reason do not affect the exit code."""
+
+
+def gap_at(at: At, kind: str, path: str, reason: str, **fields: Any) -> Gap:
+    """Return a gap with the source and line of a location."""
+    return Gap(kind=kind, path=path, reason=reason, source=at.source, line=at.line, **fields)
 
 
 _SEPARATE_FIELDS = frozenset({"branch_rule.pushers", "code_owners.content", "code_owners.pipelines"})

@@ -70,6 +70,10 @@ class Object(Struct, frozen=True):
         """Return the location of a node of the object, or of the object itself."""
         return self.document.at(node if node is not None else self.node)
 
+    def gap(self, kind: str, path: str, reason: str, hint: str = "") -> Gap:
+        """Return a gap at the first line of the object."""
+        return Gap(kind=kind, path=path, reason=reason, source=self.document.source, line=self.node.line, hint=hint)
+
     def is_a(self, group: str, *kinds: str) -> bool:
         """Return whether the object has this API group and one of these kinds."""
         return self.group == group and self.kind in kinds

@@ -86,27 +86,18 @@ def _contracts(reader: RepositoryReader, paths: list[str]) -> Iterator[tuple[str
     for path in paths:
         if not documents.may_be(path):
             continue
+        identity = reader.identify(path)
         try:
             data = reader.peek(path)
             policies, line = documents.documented_policies(decode(data))
             if policies:
                 document = reader.open(path)
-                yield reader.identify(path), MigrationContract(at=document.at(line=line, column=1), says=policies)
+                yield identity, MigrationContract(at=document.at(line=line, column=1), says=policies)
         except Unreadable as error:
-            at = reader.context.mention(reader.place.root / path, status=error.reason)
-            yield Gap(
-                kind="migration_contract",
-                path=reader.identify(path),
-                reason=describe_read_error(reader.identify(path), error.reason),
-                source=at.source,
-                hint=_READABLE,
-            )
+            source = reader.context.mention(reader.place.root / path, status=error.reason).source
+            reason = describe_read_error(identity, error.reason)
+            yield Gap(kind="migration_contract", path=identity, reason=reason, source=source, hint=_READABLE)
         except TextError as error:
-            at = reader.context.mention(reader.place.root / path)
-            yield Gap(
-                kind="migration_contract",
-                path=reader.identify(path),
-                reason=describe_read_error(reader.identify(path), error.message),
-                source=at.source,
-                line=error.line,
-            )
+            source = reader.context.mention(reader.place.root / path).source
+            reason = describe_read_error(identity, error.message)
+            yield Gap(kind="migration_contract", path=identity, reason=reason, source=source, line=error.line)

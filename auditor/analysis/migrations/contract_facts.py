@@ -13,7 +13,7 @@ from auditor.analysis.migrations.schema import TYPES, group
 from auditor.analysis.migrations.steps import Folder, StatementAction, Step
 from auditor.analysis.migrations.usage import NOT_SEARCHED, Usage
 from auditor.model.facts.migrations import Change, SchemaChange
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.record import Fact, Remark
 from auditor.readers.text.regex import compile_lazily
@@ -119,9 +119,7 @@ class Contracts:
             if claim.unsure and not doubts:
                 doubts = None
                 at = claim.at
-                yield Gap(
-                    kind="schema_change.doubts", path=identity, reason=claim.unsure, source=at.source, line=at.line
-                )
+                yield gap_at(at, "schema_change.doubts", identity, claim.unsure)
             if claim.target is not None and not claim.doubts:
                 apart = self._count_releases_between(removal, adds(claim.target, removal.loss))
         yield (

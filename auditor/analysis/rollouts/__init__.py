@@ -20,7 +20,7 @@ from auditor.analysis.rollouts.templates import (
 )
 from auditor.analysis.rollouts.values import Defects, Item, find_node, find_version_errors, text
 from auditor.model.facts.rollouts import Analysis, AnalysisTemplate, Metric
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.model.record import Fact
 from auditor.readers.text.sentence import sentence
 from auditor.readers.text.yaml import Node
@@ -82,9 +82,7 @@ def _add_run_results(
     """Yield the fact of an analysis of Argo Rollouts, with the results of its runs."""
     if past.unread:
         at, reason = analysis.at, sentence(past.unread)
-        yield Gap(
-            kind="analysis.undecided", path=identity, reason=reason, hint=past.hint, source=at.source, line=at.line
-        )
+        yield gap_at(at, "analysis.undecided", identity, reason, hint=past.hint)
     remarks = None if past.unread else find_undecided(item, analysis.part, templates, past.runs)
     yield identity, msgspec.structs.replace(analysis, undecided=remarks)
 
@@ -109,13 +107,7 @@ def _unknown_metric_gaps(kind: str, identity: str, metrics: list[Metric]) -> Ite
     """Yield a gap if it is unknown whether a metric can fail."""
     unknown = next((metric for metric in metrics if metric.harmless is None), None)
     if unknown is not None:
-        yield Gap(
-            kind=f"{kind}.metrics.harmless",
-            path=identity,
-            reason=f"Metric `{unknown.name}`: {UNKNOWN_ARGUMENT}",
-            source=unknown.at.source,
-            line=unknown.at.line,
-        )
+        yield gap_at(unknown.at, f"{kind}.metrics.harmless", identity, f"Metric `{unknown.name}`: {UNKNOWN_ARGUMENT}")
 
 
 __all__ = ["KINDS", "OBJECTS", "Item", "PastRuns", "facts", "is_rollout", "is_supported", "rollout_target"]

@@ -9,7 +9,7 @@ import msgspec
 from auditor.analysis.rollouts.scaling import ScalingIndex
 from auditor.analysis.rollouts.values import Item, text
 from auditor.model.facts.rollouts import Rollout
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.readers.text.sentence import sentence
 
 
@@ -20,12 +20,8 @@ def mark_uncertain_fields(
     not be read."""
     causes = dict(_find_uncertain_fields(item, fact, scaling))
     for field, cause in causes.items():
-        yield Gap(
-            kind=f"rollout.{field}",
-            path=item.id,
-            reason=sentence(f"{cause} may be in a file that could not be read: {unread}"),
-            source=fact.at.source,
-            line=fact.at.line,
+        yield gap_at(
+            fact.at, f"rollout.{field}", item.id, sentence(f"{cause} may be in a file that could not be read: {unread}")
         )
     yield item.id, msgspec.structs.replace(fact, **dict.fromkeys(causes))
 

@@ -13,7 +13,7 @@ from auditor.analysis.steps.context import Actions, Artifacts, JobContext, remov
 from auditor.analysis.steps.digest_origin import NOTHING, covers, locate_file
 from auditor.analysis.steps.predicate_types import COSIGN_TYPES
 from auditor.analysis.steps.storage import Sbom
-from auditor.model.facts.actions import Attest, Body, Trace
+from auditor.model.facts.actions import Attest, Body, Sign, Trace
 from auditor.model.place import At
 from auditor.readers.text.images import split
 
@@ -21,7 +21,7 @@ _BODIES: dict[str, Body] = {"cyclonedx": "cyclonedx", "spdx": "spdx"}
 
 
 class SigningMethod(Struct, frozen=True):
-    """How an attestation is signed."""
+    """How an image or attestation is signed."""
 
     tool: str
     key: str
@@ -49,6 +49,22 @@ class Predicate(Struct, frozen=True):
 def predicate_uri(name: str) -> str:
     """Return the predicate type in the in-toto statement."""
     return COSIGN_TYPES.get(name or "custom", remove_marks(name))
+
+
+def record_signature(context: JobContext, signing: SigningMethod, image: str, trace: Trace) -> None:
+    """Record the signature of an image."""
+    context.actions.signs.append(
+        Sign(
+            tool=signing.tool,
+            image=remove_marks(split(image)[0]),
+            target=trace,
+            key=signing.key,  # type: ignore[arg-type]
+            secret=signing.secret,
+            fails=not signing.why,
+            why=signing.why,
+            at=signing.at,
+        )
+    )
 
 
 def record_attestation(

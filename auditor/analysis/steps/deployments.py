@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from auditor.analysis.steps.context import UNRESOLVED, JobContext, remove_marks, resolved_name
 from auditor.analysis.steps.digest_origin import digest_origin, image_origin
 from auditor.analysis.steps.origins import SOUND
@@ -104,6 +106,22 @@ def reference_setting(command: Command, word: str, key: str, value: str, context
             at=command.locate_argument(word),
         )
     return None
+
+
+def assigned_images(command: Command, assignments: Iterable[str], context: JobContext) -> list[ImageSetting]:
+    """Return the images that arguments of the form `key=value` set."""
+    images = []
+    for word in assignments:
+        key, equals, value = word.partition("=")
+        if equals and (image := image_setting(command, word, key, value, context)) is not None:
+            images.append(image)
+    return images
+
+
+def referenced_images(command: Command, references: Iterable[str], context: JobContext) -> list[ImageSetting]:
+    """Return the images that arguments with complete references set."""
+    images = (reference_setting(command, reference, "image", reference, context) for reference in references)
+    return [image for image in images if image is not None]
 
 
 def digest_trace(value: str, context: JobContext, command: Command) -> Trace:

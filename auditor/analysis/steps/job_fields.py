@@ -8,7 +8,7 @@ from operator import attrgetter
 from typing import Any
 
 from auditor.analysis.steps.context import REGISTRY, Actions
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.references import is_reference
@@ -62,7 +62,7 @@ def action_fields(
 
 def job_gap(identity: str, field: str, reason: str, hint: str, at: At) -> Gap:
     """Return a gap for a field of a job."""
-    return Gap(kind=f"job.{field}", path=identity, reason=sentence(reason), hint=hint, source=at.source, line=at.line)
+    return gap_at(at, f"job.{field}", identity, sentence(reason), hint=hint)
 
 
 def _find_detail_gaps(actions: Actions, identity: str) -> Iterator[Gap]:

@@ -22,17 +22,19 @@ class Options(Struct):
     aliases: Mapping[str, str] = {}
     """Other name of an option -> the name in `values`."""
 
+    @property
+    def verb(self) -> str:
+        """The first positional argument, "" if there is none."""
+        return self.positional[0] if self.positional else ""
+
     def add(self, name: str, value: str) -> None:
         self.values.setdefault(self.aliases.get(name, name), []).append(value)
 
     def last(self, *names: str) -> str:
         """Return the last value of an option, "" if it is not set. If options with several of these names are set,
         the later name wins."""
-        last_value = ""
-        for name in names:
-            for value in self.values.get(name, ()):
-                last_value = value
-        return last_value
+        values = self.all(*names)
+        return values[-1] if values else ""
 
     def all(self, *names: str) -> list[str]:
         """Return all values of these options."""

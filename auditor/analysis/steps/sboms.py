@@ -143,11 +143,7 @@ def _create_with_syft(
     words: list[str], context: JobContext, files: Mapping[str, str], variable: Variable
 ) -> CreatedSboms | None:
     arguments = options.parse(words[1:], SYFT)
-    subjects = (
-        arguments.positional[1:]
-        if arguments.positional[:1] and arguments.positional[0] in {"scan", "packages", "attest"}
-        else arguments.positional
-    )
+    subjects = arguments.positional[1:] if arguments.verb in {"scan", "packages", "attest"} else arguments.positional
     if not subjects or subjects[0] in {"convert", "version", "login", "cataloger", "config"}:
         return None
     source, platform = _sbom_subject(subjects[0], context, files), arguments.last("--platform")
@@ -169,7 +165,7 @@ def _create_with_trivy(
     words: list[str], context: JobContext, files: Mapping[str, str], variable: Variable
 ) -> CreatedSboms | None:
     arguments = options.parse(words[1:], _TRIVY)
-    verb, subjects = (arguments.positional[0], arguments.positional[1:]) if arguments.positional else ("", [])
+    verb, subjects = arguments.verb, arguments.positional[1:]
     if parse_format(arguments.last("--format", "-f")) == "other" or not subjects:
         return None
     trace = (

@@ -11,6 +11,11 @@ from auditor.model.place import At
 _CHECKS = {"vulnerabilities": "vulnerabilities", "secrets": "secrets", "misconfigurations": "lint"}
 
 
+def parse_severities(text: str) -> list[str]:
+    """Parse severities that are separated by commas."""
+    return [part.strip().upper() for part in text.split(",") if part.strip()]
+
+
 def record_scan(
     context: JobContext,
     tool: str,

@@ -21,6 +21,7 @@ from auditor.evidence.context import CollectContext
 from auditor.model import Fact, Gap
 from auditor.model.evidence import Assumed
 from auditor.model.facts import pipelines as facts
+from auditor.model.gap import gap_at
 from auditor.model.record import Remark
 from auditor.readers.text import globs
 from auditor.readers.text.document import Document
@@ -158,12 +159,11 @@ def _file_facts(
     if file.unclear and not refused:
         refused = None
         unclear = file.unclear[0]
-        yield Gap(
-            kind="pipeline_file.refused",
-            path=identity,
-            reason=sentence(f"It is unknown whether GitHub accepts this setting: {unclear.message}"),
-            source=unclear.at.source,
-            line=unclear.at.line,
+        yield gap_at(
+            unclear.at,
+            "pipeline_file.refused",
+            identity,
+            sentence(f"It is unknown whether GitHub accepts this setting: {unclear.message}"),
             hint="Check the run history of the workflow on GitHub.",
         )
     yield (

@@ -34,7 +34,3 @@ class Workflows(Discovery):
 
     def repositories(self) -> Iterable[Path]:
         return [repository_folder(path) for path in self.found]
-
-    def options(self, paths: list[str]) -> object:
-        options = [{"path": path} for path in paths]
-        return options[0] if len(options) == 1 else options

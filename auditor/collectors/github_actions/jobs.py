@@ -46,7 +46,7 @@ from auditor.collectors.github_actions.workflow import Action, Workflow
 from auditor.model.configuration import Scope
 from auditor.model.facts import pipelines as facts
 from auditor.model.facts.actions import IdentityToken, Secret
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.record import Fact
 
@@ -363,13 +363,12 @@ def _build_job(
 
 def _unrecorded_deployments(job: str, at: At) -> Gap:
     """Return the gap for the past deployments of a job with `deployment: false`."""
-    return Gap(
-        kind="deployment",
-        path=job,
-        reason="GitHub does not record the deployments of this job, because it has `deployment: false`.",
+    return gap_at(
+        at,
+        "deployment",
+        job,
+        "GitHub does not record the deployments of this job, because it has `deployment: false`.",
         hint="Remove `deployment: false` from its `environment`.",
-        source=at.source,
-        line=at.line,
         origin="history",
     )
 

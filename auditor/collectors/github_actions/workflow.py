@@ -65,7 +65,6 @@ class Trigger(Struct, frozen=True, kw_only=True):
     tags: tuple[str, ...] = ()
     tags_ignore: tuple[str, ...] = ()
     paths: tuple[str, ...] = ()
-    paths_ignore: tuple[str, ...] = ()
     workflows: tuple[str, ...] = ()
     """For `workflow_run`: the names of the other workflows."""
     inputs: dict[str, Input] = {}

@@ -20,6 +20,7 @@ from auditor.collectors.gocdnext.plugins import parse_identity
 from auditor.evidence.context import CollectContext
 from auditor.model import At, Fact, Gap
 from auditor.model.facts import pipelines as facts
+from auditor.model.gap import gap_at
 from auditor.model.record import Remark, RemarkCause
 from auditor.readers.text import globs
 from auditor.readers.text.document import Document
@@ -36,21 +37,16 @@ _CAUSES: dict[str, RemarkCause] = {"not-text": "syntax", "not-yaml": "syntax", "
 def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the facts of pipelines, jobs, approval gates and label overrides."""
     paths = globs.expand_path(config.path, context.root)
+    hint = "Correct `sources.gocdnext.path`, or remove the source."
     if not paths:
         for kind in FILE_KINDS:
             reason = f"There is no file or folder at {config.path}."
-            yield Gap(
-                kind=kind,
-                path=context.place_of(context.root).name,
-                reason=reason,
-                hint="Correct `sources.gocdnext.path`, or remove the source.",
-            )
+            yield Gap(kind=kind, path=context.place_of(context.root).name, reason=reason, hint=hint)
     for path in paths:
         if not globs.may_exist(path):
             name = context.place_of(files.repository_folder(path)).name
             source = context.mention(path, status="does not exist").source
             for kind in FILE_KINDS:
-                hint = "Correct `sources.gocdnext.path`, or remove the source."
                 yield Gap(kind=kind, path=name, reason=f"{context.uri(path)} does not exist.", source=source, hint=hint)
             continue
         yield from _collect_folder(files.read_pipeline_files(path, config.version, context), config.version, context)
@@ -64,35 +60,20 @@ def _collect_folder(
     if pipeline_files.too_many is not None:
         yield from _oversized_folder_facts(pipeline_files.too_many, version, context)
         return
-    folder_problem = next(
-        (
-            problem.message
-            for _, file in pipeline_files.parsed
-            for problem in file.refused
-            if problem.code in REJECT_FOLDER
-        ),
-        "",
-    )
-    name_counts = Counter(file.pipeline.name for _, file in pipeline_files.parsed if file.pipeline is not None)
+    problems = (problem for _, file in pipeline_files.parsed for problem in file.refused)
+    folder_problem = next((problem.message for problem in problems if problem.code in REJECT_FOLDER), "")
+    repository = pipeline_files.repository
+    names = [(file.path, file.pipeline.name) for _, file in pipeline_files.parsed if file.pipeline is not None]
+    name_counts = Counter(name for _, name in names)
     identities = {
-        file.path: f"{pipeline_files.repository.name}#{file.pipeline.name}"
-        + (f" ({file.path.rsplit('/', 1)[-1]})" if name_counts[file.pipeline.name] > 1 else "")
-        for _, file in pipeline_files.parsed
-        if file.pipeline is not None
+        path: f"{repository.name}#{name}" + (f" ({path.rsplit('/', 1)[-1]})" if name_counts[name] > 1 else "")
+        for path, name in names
     }
-    by_name = {
-        file.pipeline.name: identities[file.path] for _, file in pipeline_files.parsed if file.pipeline is not None
-    }
+    by_name = {name: identities[path] for path, name in names}
     trusted = _trusted_projects(pipeline_files, context)
     find_script = files.script_finder(pipeline_files, context)
-    workspace = Workspace(
-        tuple(
-            dict.fromkeys(
-                (pipeline_files.root, pipeline_files.repository.root, pipeline_files.repository.codeowners_root)
-            )
-        ),
-        context,
-    )
+    roots = tuple(dict.fromkeys((pipeline_files.root, repository.root, repository.codeowners_root)))
+    workspace = Workspace(roots, context)
     for document, file in pipeline_files.parsed:
         locate, file_id = _locator(document), context.fact_id(pipeline_files.root / file.path)
         yield from _file_facts(
@@ -218,33 +199,16 @@ def _rejected_file_gaps(refused: list[Remark], identity: str, pipeline: str) -> 
     hint = f"Correct {f'line {at.line}' if at.line else 'the file'} first (pipelines.honoured_keys)."
     reason = f"gocdnext rejects {identity}, so an earlier version may still be active."
     for kind in ("pipeline",) if pipeline else (kind for kind in FILE_KINDS if kind != "pipeline_file"):
-        yield Gap(
-            kind=kind,
-            path=pipeline or identity,
-            reason=reason,
-            hint=hint,
-            source=at.source,
-            line=at.line,
-            unapplied=bool(pipeline),
-        )
+        yield gap_at(at, kind, pipeline or identity, reason, hint=hint, unapplied=bool(pipeline))
 
 
 def _pipeline_facts(pipeline_context: PipelineContext) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the facts of a pipeline, its jobs and approval gates."""
-    pipeline, locate = pipeline_context.pipeline, pipeline_context.locate
+    pipeline, identity, locate = pipeline_context.pipeline, pipeline_context.identity, pipeline_context.locate
     if pipeline.notifications is None:
-        reason, hint = (
-            "The file contains no `notifications`, so those of the project on the gocdnext server apply.",
-            "Add `notifications` to the file: a list, or `[]` for none.",
-        )
-        yield Gap(
-            kind="pipeline.notifications",
-            path=pipeline_context.identity,
-            reason=reason,
-            hint=hint,
-            source=locate(pipeline.at).source,
-            line=pipeline.at.line,
-        )
+        reason = "The file contains no `notifications`, so those of the project on the gocdnext server apply."
+        hint = "Add `notifications` to the file: a list, or `[]` for none."
+        yield gap_at(locate(pipeline.at), "pipeline.notifications", identity, reason, hint=hint)
     # Manual starts are always possible, and materials start the pipeline independently of `when`.
     doubtful = [
         start
@@ -252,20 +216,11 @@ def _pipeline_facts(pipeline_context: PipelineContext) -> Iterator[tuple[str, Fa
         if not pipeline.starts_known and start.declared_in != "material" and start.cause != "manual"
     ]
     if doubtful:
-        reason, hint = (
-            "The URL of this repository is unknown, so it is unclear which events start the pipeline.",
-            "Add the remote `origin` to the checkout.",
-        )
-        yield Gap(
-            kind="pipeline.starts.cause",
-            path=pipeline_context.identity,
-            reason=reason,
-            hint=hint,
-            source=locate(pipeline.at).source,
-            line=pipeline.at.line,
-        )
+        reason = "The URL of this repository is unknown, so it is unclear which events start the pipeline."
+        hint = "Add the remote `origin` to the checkout."
+        yield gap_at(locate(pipeline.at), "pipeline.starts.cause", identity, reason, hint=hint)
     yield (
-        pipeline_context.identity,
+        identity,
         facts.Pipeline(
             at=locate(pipeline.at),
             name=pipeline.name,
@@ -278,14 +233,7 @@ def _pipeline_facts(pipeline_context: PipelineContext) -> Iterator[tuple[str, Fa
     yield from job_facts(pipeline_context)
     for job in pipeline.jobs.values():
         if job.approval is not None:
-            yield from gate_facts(
-                job,
-                f"{pipeline_context.identity}/{job.name}",
-                pipeline_context.identity,
-                pipeline,
-                pipeline_context.version,
-                locate,
-            )
+            yield from gate_facts(job, f"{identity}/{job.name}", identity, pipeline, pipeline_context.version, locate)
 
 
 def _build_start(start: Start, locate: Callable[[At], At], *, known: bool) -> facts.Start:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 
 from auditor.collectors.gocdnext import PIPELINES
@@ -17,6 +17,7 @@ class Pipelines(Discovery):
         "require-digest-match). If your server is newer and supports them, set `version: documented`.",
         "To evaluate who approved deployments, add `url: https://HOST` and set GOCDNEXT_TOKEN (docs/gocdnext.md).",
     )
+    defaults: Mapping[str, str] = {"version": "0.93"}
 
     def owns(self, path: Path) -> bool:
         return path.name == PIPELINES or (path.parent.name == PIPELINES and path.suffix in {".yaml", ".yml"})
@@ -27,7 +28,3 @@ class Pipelines(Discovery):
 
     def repositories(self) -> Iterable[Path]:
         return [path.parent for path in self.found]
-
-    def options(self, paths: list[str]) -> object:
-        options = [{"path": path, "version": "0.93"} for path in paths]
-        return options[0] if len(options) == 1 else options

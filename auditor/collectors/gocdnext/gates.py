@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from auditor.collectors.gocdnext import Version
 from auditor.collectors.gocdnext.pipeline import Approval, Job, LabelOverride, Pipeline
 from auditor.model.facts.pipelines import Gate, QuorumOverride
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.record import Fact
 
@@ -20,27 +20,19 @@ def gate_facts(
     """Yield the fact of an approval gate and of each label override, with the gaps of unknown values."""
     approval = job.approval
     assert approval is not None
-    source = locate(approval.at).source
     if approval.required is None:
-        position = approval.required_at or approval.at
-        yield Gap(
-            kind="gate.required",
-            path=identity,
-            reason="`approval.required` is not an integer.",
-            source=source,
-            line=position.line,
-            hint="Set `required` to an integer.",
-        )
+        at, reason = locate(approval.required_at or approval.at), "`approval.required` is not an integer."
+        yield gap_at(at, "gate.required", identity, reason, hint="Set `required` to an integer.")
     excluded, exclusion = _author_exclusion(approval, version)
     if excluded is None:
-        at = approval.author_excluded_at or approval.at
+        at = locate(approval.author_excluded_at or approval.at)
         reason = _NO_AUTHOR_EXCLUSION if version == "0.93" else "`exclude_pr_author` is neither true nor false."
         hint = (
             "Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`."
             if version == "0.93"
             else "Set `exclude_pr_author` to true."
         )
-        yield Gap(kind="gate.author_excluded", path=identity, reason=reason, source=source, line=at.line, hint=hint)
+        yield gap_at(at, "gate.author_excluded", identity, reason, hint=hint)
     overrides = {f"{identity}#{override.label}": override for override in approval.overrides}
     yield (
         identity,
@@ -68,30 +60,17 @@ def _override_facts(
     locate: Callable[[At], At],
 ) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the facts of label overrides by ID, with the gaps of unknown values."""
-    source = locate(approval.at).source
     applies = approval.overrides_honoured
     for override_id, override in overrides.items():
         if override.required is None:
-            yield Gap(
-                kind="quorum_override.quorum",
-                path=override_id,
-                reason="The required approvals for this label are not an integer.",
-                source=source,
-                line=override.at.line,
-            )
+            reason = "The required approvals for this label are not an integer."
+            yield gap_at(locate(override.at), "quorum_override.quorum", override_id, reason)
         if approval.required is None:
-            yield Gap(
-                kind="quorum_override.base",
-                path=override_id,
-                reason="`approval.required` of the gate is not an integer.",
-                source=source,
-                line=approval.at.line,
-            )
+            reason = "`approval.required` of the gate is not an integer."
+            yield gap_at(locate(approval.at), "quorum_override.base", override_id, reason)
         if applies is None:
             reason = "The URL of this repository is unknown, so it is unclear which events start the pipeline."
-            yield Gap(
-                kind="quorum_override.applies", path=override_id, reason=reason, source=source, line=pipeline.at.line
-            )
+            yield gap_at(locate(pipeline.at), "quorum_override.applies", override_id, reason)
         yield (
             override_id,
             QuorumOverride(

@@ -14,6 +14,7 @@ from auditor.collectors.helm.prepare import MAX_VALUES_SIZE, ONE_OF, resolve_pat
 from auditor.evidence.context import ChartDeployment, CollectContext
 from auditor.model import Fact, Gap
 from auditor.model.facts.rollouts import Rollout
+from auditor.model.gap import gap_at
 from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, parse
@@ -102,13 +103,12 @@ def clear_exposure(facts: Iterable[tuple[str, Fact] | Gap]) -> Iterator[tuple[st
             and not item[1].routed
         ):
             identity, fact = item
-            yield Gap(
-                kind="rollout.exposure",
-                path=identity,
-                reason="The chart is deployed with values that are not read here and that may change the number of replicas.",
+            yield gap_at(
+                fact.at,
+                "rollout.exposure",
+                identity,
+                "The chart is deployed with values that are not read here and that may change the number of replicas.",
                 hint="Use values files from this repository.",
-                source=fact.at.source,
-                line=fact.at.line,
             )
             yield identity, msgspec.structs.replace(fact, exposure=None)
         else:

@@ -25,7 +25,7 @@ from auditor.collectors.kubernetes.workloads import image_patterns
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.attestations import AttestationCoverage, Escape
 from auditor.model.facts.kubernetes import AdmissionCoverage, Exemption, NearMiss
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.readers.text.sentence import sentence
 
 NO_IMAGES = "No production images are configured, and the manifests contain none."
@@ -200,25 +200,13 @@ class CoverageFacts:
                     "the exemption may not be active, and it would not exempt any production image",
                 )
             if past is None:
-                yield Gap(
-                    kind="exemption.lets_past",
-                    path=exemption.id,
-                    reason=sentence(doubt),
-                    source=exemption.at.source,
-                    line=exemption.at.line,
-                )
+                yield gap_at(exemption.at, "exemption.lets_past", exemption.id, sentence(doubt))
             if in_force is None:
                 reason = (
                     dormant
                     or "the flags of the controller, which decide whether the exemption is active, could not be read"
                 )
-                yield Gap(
-                    kind="exemption.in_force",
-                    path=exemption.id,
-                    reason=sentence(reason),
-                    source=exemption.at.source,
-                    line=exemption.at.line,
-                )
+                yield gap_at(exemption.at, "exemption.in_force", exemption.id, sentence(reason))
             fact = Exemption(
                 at=exemption.at,
                 what=exemption.what,

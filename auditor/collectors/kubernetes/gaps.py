@@ -10,7 +10,7 @@ from auditor.collectors.kubernetes import POLICY_KINDS
 from auditor.collectors.kubernetes.engines import CONNAISSEUR, ENGINES, KYVERNO, POLICY_CONTROLLER
 from auditor.collectors.kubernetes.installed_engines import Engines
 from auditor.collectors.kubernetes.live.resources import NOT_IN_FORCE
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.readers.text.sentence import sentence
 
 _RENDER = "Add the rendered manifests of the controller and its ConfigMap to `sources.kubernetes.manifests`."
@@ -38,14 +38,7 @@ def cluster_gaps(cluster: str, manifests: Manifests, engines: Engines) -> Iterat
         ):  # the values of Connaisseur's chart contain its policies
             if installer is not None:
                 reason = f"{installer.kind} `{installer.name}` installs {ENGINES[name]} with settings that are not read here."
-                yield Gap(
-                    kind=kind,
-                    path=cluster,
-                    reason=reason,
-                    source=installer.document.source,
-                    line=installer.node.line,
-                    hint=_RENDER,
-                )
+                yield installer.gap(kind, cluster, reason, hint=_RENDER)
     if kyverno.version_text is None:
         reason = (
             "The tag of the Kyverno image contains no version, or several files install different versions."
@@ -56,7 +49,7 @@ def cluster_gaps(cluster: str, manifests: Manifests, engines: Engines) -> Iterat
         )
         if kyverno.installer is not None:
             reason = f"{kyverno.installer.kind} `{kyverno.installer.name}` installs Kyverno with settings that are not read here."
-        yield Gap(kind="cluster.version", path=cluster, reason=reason, source=kyverno.at.source, line=kyverno.at.line)
+        yield gap_at(kyverno.at, "cluster.version", cluster, reason)
 
 
 def _missing_kinds(trouble: Trouble) -> list[str]:

@@ -31,7 +31,6 @@ from auditor.collectors.kubernetes.live.active_policies import ActivePolicies, r
 from auditor.collectors.kubernetes.policy_kinds import find_kind
 from auditor.collectors.kubernetes.sigstore.readers import image_policy_readers as sigstore_readers
 from auditor.evidence.context import CollectContext
-from auditor.model.gap import Gap
 
 
 class ProductionPolicies:
@@ -73,13 +72,7 @@ class ProductionPolicies:
                 exemptions.extend(doubted(webhook_exemptions(obj, identity, self.kyverno), obj.unlisted))
             elif engine := unsupported_controller(obj.group, obj.kind, obj.node):
                 reason = f"{engine} is not supported, so its policies are not evaluated."
-                yield Gap(
-                    kind="admission_policy",
-                    path=identity,
-                    reason=reason,
-                    source=obj.document.source,
-                    line=obj.node.line,
-                )
+                yield obj.gap("admission_policy", identity, reason)
         if self.kyverno.settings is not None:
             exemptions.extend(configured_exemptions(self.identities[id(self.kyverno.settings)], self.kyverno))
         exemptions.extend(default_exemptions(self.cluster, self.kyverno, default_location(self.context), self.views))

@@ -20,7 +20,7 @@ from auditor.collectors.kubernetes.image_updaters import updated_images
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.model.facts.kubernetes import Fetched, Workload
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.images import split
@@ -87,13 +87,7 @@ def fetched_facts(
         identity = f"{cluster}/{content_type}/{name}"
         hidden = next((use for use in production_uses if use.moves is None), None)
         if hidden is not None and not moving:
-            yield Gap(
-                kind="fetched.moving",
-                path=identity,
-                reason=sentence(hidden.doubt),
-                source=hidden.at.source,
-                line=hidden.at.line,
-            )
+            yield gap_at(hidden.at, "fetched.moving", identity, sentence(hidden.doubt))
         yield (
             identity,
             Fetched(

@@ -11,7 +11,7 @@ from auditor.analysis.kubernetes.values import items
 from auditor.analysis.rollouts.rolled_out import rollout_mode
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.model.facts.kubernetes import Workload, WorkloadContainer
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.readers.text.images import is_first_party, split, tag_and_digest
 from auditor.readers.text.references import mask_references
@@ -84,12 +84,11 @@ def workloads(
         rolled = rollout_mode(obj.kind, driven=obj.name in by_rollouts.get(namespace, ())) if is_first_party else ""
         variable = next((container for container in containers if container.digest is None), None)
         if variable is not None:
-            yield Gap(
-                kind="workload.containers.digest",
-                path=identity,
-                reason=f"A variable sets the image of container `{variable.name}`: `{variable.image[:200]}`.",
-                source=variable.at.source,
-                line=variable.at.line,
+            yield gap_at(
+                variable.at,
+                "workload.containers.digest",
+                identity,
+                f"A variable sets the image of container `{variable.name}`: `{variable.image[:200]}`.",
                 hint="Add the rendered manifests to `sources.kubernetes.manifests`.",
             )
         yield (
@@ -182,9 +181,7 @@ def ownership_gap(workloads: Iterable[Workload], cluster: str, nameless: str) ->
                 reason = (
                     f"Cannot determine whether your organization builds `{container.image[:200]}`: {sentence(nameless)}"
                 )
-                yield Gap(
-                    kind="workload", path=cluster, reason=reason, source=container.at.source, line=container.at.line
-                )
+                yield gap_at(container.at, "workload", cluster, reason)
                 return
 
 

@@ -11,7 +11,7 @@ from msgspec import Struct
 from auditor.analysis.production.declared import matches_any
 from auditor.collectors.registry import LATEST, Config
 from auditor.evidence.context import CollectContext, NamedImage
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At, source_id
 from auditor.model.record import ORGANIZATION
 from auditor.readers.oci import accounts, trusted_root
@@ -83,15 +83,7 @@ def select_images(references: Iterable[NamedImage], registries: Iterable[str]) -
             reason = f"{reference.by}: {reason}" if reference.by and name else reason
             gaps.setdefault(
                 path,
-                Gap(
-                    kind="image",
-                    path=path,
-                    reason=sentence(reason),
-                    hint=HINT,
-                    source=reference.at.source,
-                    line=reference.at.line,
-                    origin="live",
-                ),
+                gap_at(reference.at, "image", path, sentence(reason), hint=HINT, origin="live"),
             )
             continue
         if not image.tag and not image.digest:

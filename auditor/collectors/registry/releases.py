@@ -15,7 +15,7 @@ import msgspec
 from auditor.analysis.production.names import names_other_environment
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.images import Image, ImageAttestation
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.model.record import Fact
 from auditor.readers.git.commits import Commits
 from auditor.readers.git.tags import list_tags
@@ -60,13 +60,12 @@ class Releases:
             try:
                 released = self._find_release_commit(image.tag, attestation)
             except Unreadable as error:
-                yield Gap(
-                    kind="image_attestation.released",
-                    path=identity,
-                    reason=f"The commit of tag {image.tag} in {attestation.source} is unknown. {sentence(error.reason)}",
+                yield gap_at(
+                    attestation.at,
+                    "image_attestation.released",
+                    identity,
+                    f"The commit of tag {image.tag} in {attestation.source} is unknown. {sentence(error.reason)}",
                     hint=error.hint,
-                    source=attestation.at.source,
-                    line=attestation.at.line,
                     origin="live",
                 )
             yield identity, msgspec.structs.replace(attestation, released=released)

@@ -4,7 +4,6 @@ sources, and the checkouts in a folder without Git."""
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable
 from pathlib import Path
 
 from auditor.analysis.migrations.finding import is_marked, looks_like_migration, may_be_marked
@@ -62,9 +61,6 @@ class Repositories(Discovery):
         self.tree.checkouts = {folder for folder in self._checkouts.values() if self.tree.in_use(folder)}
         self.tree.checkouts.discard(self.tree.root)
 
-    def repositories(self) -> Iterable[Path]:
-        return [self.tree.root] if self.found else []
-
     def sources(self) -> object:
         """Return the options for all repositories. A folder that only contains checkouts is not a repository itself."""
         if not self.tree.repositories:
@@ -73,7 +69,3 @@ class Repositories(Discovery):
         if self.tree.checkouts and self.tree.root not in self._checkouts.values():
             folders.remove(self.tree.root)
         return self.options(sorted(map(self.tree.relative, folders)))
-
-    def options(self, paths: list[str]) -> object:
-        options = [{"path": path} for path in paths]
-        return options[0] if len(options) == 1 else options

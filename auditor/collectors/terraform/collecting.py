@@ -22,6 +22,7 @@ from auditor.collectors.terraform.values import Unknown
 from auditor.evidence.context import CollectContext
 from auditor.model import At, Fact, Gap
 from auditor.model.facts.federation import FederationTrust
+from auditor.model.gap import gap_at
 from auditor.model.record import Remark
 from auditor.readers.text.hcl.trusts import suggests_federation
 from auditor.readers.text.sentence import sentence
@@ -79,12 +80,11 @@ def _find_unread_modules(folder: Folder, folders: dict[Path, Folder], context: C
                 if name.startswith(".")
                 else "Copy the module into the repository, or audit the repository that contains it."
             )
-            yield Gap(
-                kind=KINDS[0],
-                path=f"{context.fact_id(call.path)}#module.{call.name}",
-                reason=f"The files of module {name[:120]} are not read.",
-                source=at.source,
-                line=at.line,
+            yield gap_at(
+                at,
+                KINDS[0],
+                f"{context.fact_id(call.path)}#module.{call.name}",
+                f"The files of module {name[:120]} are not read.",
                 hint=hint,
             )
 
@@ -202,13 +202,8 @@ def _build_gap(name: str, value: Unknown, identity: str, at: At) -> Gap:
     subject = "issuer" if name in {"issuer", "product"} else "condition"
     location = value.at or at
     hint = "Write the value directly, or as a local value or the default of a variable."
-    return Gap(
-        kind=f"{KINDS[0]}.{name}",
-        path=identity,
-        reason=sentence(f"The {subject} is unknown: {value.reason}"),
-        source=location.source,
-        line=location.line,
-        hint=hint,
+    return gap_at(
+        location, f"{KINDS[0]}.{name}", identity, sentence(f"The {subject} is unknown: {value.reason}"), hint=hint
     )
 
 

@@ -6,7 +6,12 @@ from auditor.analysis.steps import manifests, options
 from auditor.analysis.steps.commands import helm_images, kube_contexts, smoke_tests, waiting
 from auditor.analysis.steps.commands.cluster_options import ALIASES, CONNECTION, HELM
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.deployments import image_setting, record_touch, reference_setting
+from auditor.analysis.steps.deployments import (
+    assigned_images,
+    record_touch,
+    reference_setting,
+    referenced_images,
+)
 from auditor.analysis.steps.options import Options
 from auditor.model.facts.actions import ImageSetting
 from auditor.readers.shell.state import Command
@@ -61,7 +66,7 @@ def record_deployment(
 
 def kubectl(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], _KUBECTL, aliases=ALIASES)
-    verb, operands = (arguments.positional[0], arguments.positional[1:]) if arguments.positional else ("", [])
+    verb, operands = arguments.verb, arguments.positional[1:]
     if verb == "argo" and operands[:1] == ["rollouts"]:
         _record_argo_rollouts(command, context, arguments, operands[1:])
         return
@@ -98,7 +103,7 @@ def kubectl(command: Command, context: JobContext) -> None:
 def flux(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], _KUBECTL | {"--source", "--path", "--interval"}, aliases=ALIASES)
     verb = {"reconcile": "deploy", "resume": "change", "suspend": "change", "create": "change", "delete": "change"}.get(
-        arguments.positional[0] if arguments.positional else "", ""
+        arguments.verb, ""
     )
     if verb:
         record_deployment(command, context, arguments, verb, "flux")
@@ -112,15 +117,8 @@ def _effect_and_images(
         return "deploy", _images_from_assignments(
             operands[2:] if "/" in "".join(operands[1:2]) else operands[3:], command, context
         )
-    if verb == "run" or (
-        verb == "create" and operands[:1] and operands[0] in {"deployment", "deploy", "job", "cronjob"}
-    ):
-        images = [
-            image
-            for value in arguments.all("--image")
-            if (image := reference_setting(command, value, "image", value, context)) is not None
-        ]
-        return "deploy", images
+    if verb == "run" or (verb == "create" and {"deployment", "deploy", "job", "cronjob"} & set(operands[:1])):
+        return "deploy", referenced_images(command, arguments.all("--image"), context)
     if verb in {"apply", "replace"} or (verb == "create" and arguments.has("-f", "--filename", "-k", "--kustomize")):
         try:
             effect_and_images = manifests.applied_images(arguments, command, context, helm_images.template_images)
@@ -230,12 +228,8 @@ def kustomize_image(command: Command, word: str, context: JobContext) -> ImageSe
 def argocd(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], _ARGOCD)
     if arguments.positional[:1] == ["app"] and len(arguments.positional) > 1:
-        images = []
-        for name in ("--helm-set", "--helm-set-string", "-p", "--parameter"):
-            for value in arguments.all(name):
-                key, equals, text = value.partition("=")
-                image = image_setting(command, value, key, text, context) if equals else None
-                images += [image] if image is not None else []
+        assignments = arguments.all("--helm-set", "--helm-set-string", "-p", "--parameter")
+        images = assigned_images(command, assignments, context)
         images += [
             image
             for value in arguments.all("--kustomize-image")
@@ -278,14 +272,10 @@ def helmfile(command: Command, context: JobContext) -> None:
         "delete": "change",
         "diff": "observe",
         "status": "observe",
-    }.get(arguments.positional[0] if arguments.positional else "", "")
+    }.get(arguments.verb, "")
     if not verb:
         return
-    images = []
-    for value in arguments.all("--set", "--state-values-set"):
-        key, equals, text = value.partition("=")
-        image = image_setting(command, value, key, text, context) if equals else None
-        images += [image] if image is not None else []
+    images = assigned_images(command, arguments.all("--set", "--state-values-set"), context)
     images = images or _images_of_unread_files(arguments.all("-f", "--file") or ["helmfile.yaml"], command)
     record_touch(
         context,

@@ -26,7 +26,7 @@ _READS = frozenset({"list", "ls", "status", "get", "history", "hist", "diff", "t
 
 def helm(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], HELM, aliases=ALIASES)
-    verb, operands = (arguments.positional[0], arguments.positional[1:]) if arguments.positional else ("", [])
+    verb, operands = arguments.verb, arguments.positional[1:]
     if verb == "secrets" and operands:  # the plugin `helm secrets` runs another Helm command
         verb, operands = operands[0], operands[1:]
     if verb not in _VERBS and verb not in _READS:

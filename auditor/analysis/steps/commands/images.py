@@ -19,6 +19,7 @@ _KANIKO = _LISTS.words("kaniko_options")
 
 _BUILD = _LISTS.words("build_options")
 _COPY = _LISTS.words("copy_options")
+_GLOBAL = frozenset({"--config", "-H", "--host", "--context", "-c", "--log-level"})
 
 RunTool = Callable[[Command, str, list[str], JobContext], bool]
 """Records the effects of a container from the name of its image and its arguments. Returns False for an unknown tool."""
@@ -27,11 +28,9 @@ RunTool = Callable[[Command, str, list[str], JobContext], bool]
 def docker(command: Command, context: JobContext, run_tool: RunTool | None = None) -> None:
     """Record the effects of docker, podman, nerdctl and buildah. Without `run_tool`, the effect of `run` is unknown."""
     words = [word for word in command.words[1:] if word]
-    host = options.parse(words, frozenset({"--config", "-H", "--host", "--context", "-c", "--log-level"})).last(
-        "-H", "--host"
-    ) or command.variable("DOCKER_HOST")
+    host = options.parse(words, _GLOBAL).last("-H", "--host") or command.variable("DOCKER_HOST")
     while words and words[0].startswith("-"):
-        words = words[2:] if words[0] in {"--config", "-H", "--host", "--context", "-c", "--log-level"} else words[1:]
+        words = words[2:] if words[0] in _GLOBAL else words[1:]
     verb, operands = (words[0], words[1:]) if words else ("", [])
     if verb in {"image", "builder", "manifest"} and operands:
         verb, operands = ("manifest " + operands[0] if verb == "manifest" else operands[0]), operands[1:]
@@ -129,10 +128,9 @@ def _push(command: Command, words: list[str], context: JobContext) -> None:
 
 def _run_container(command: Command, words: list[str], context: JobContext, run_tool: RunTool | None) -> None:
     """Record the effects of a tool that runs from its image, such as `docker run aquasec/trivy image X`."""
-    flags = _RUN_FLAGS
     index = 0
     while index < len(words) and words[index].startswith("-"):
-        index += 1 if words[index] in flags or "=" in words[index] else 2
+        index += 1 if words[index] in _RUN_FLAGS or "=" in words[index] else 2
     if index >= len(words):
         return
     name = split(words[index])[0].rsplit("/", 1)[-1]
@@ -164,7 +162,7 @@ def crane(command: Command, context: JobContext) -> None:
     """Record copies and new tags in registries, with crane, gcrane, regctl, oras or skopeo."""
     words = [word for word in command.words[1:] if not (command.name == "regctl" and word == "image")]
     arguments = options.parse(words, _COPY | {"-t", "--tag", "-f", "--new_layer", "--base"})
-    verb, operands = (arguments.positional[0], arguments.positional[1:]) if arguments.positional else ("", [])
+    verb, operands = arguments.verb, arguments.positional[1:]
     if verb in {"copy", "cp", "sync"} and len(operands) > 1:
         for target in operands[1:]:
             record_copy(command, operands[0], target, context)
@@ -184,7 +182,7 @@ def ko(command: Command, context: JobContext) -> None:
     arguments = options.parse(
         command.words[1:], frozenset({"-t", "--tags", "--platform", "--image-refs", "--sbom", "-f", "--tag"})
     )
-    if arguments.positional[:1] and arguments.positional[0] in {"build", "publish", "apply", "resolve"}:
+    if arguments.verb in {"build", "publish", "apply", "resolve"}:
         name = command.variable("KO_DOCKER_REPO")
         tags = [tag for value in arguments.all("-t", "--tags") for tag in value.split(",")] or ["latest"]
         for file in arguments.all("--image-refs"):

@@ -7,7 +7,7 @@ import re
 from auditor.analysis.production.names import resembles_production
 from auditor.analysis.steps import options, terraform_variables
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.deployments import record_touch, reference_setting
+from auditor.analysis.steps.deployments import record_touch, referenced_images
 from auditor.analysis.steps.workspace import join_path
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -123,11 +123,7 @@ def cloud(command: Command, context: JobContext) -> None:
     if _LOCAL & set(words) or words[:1] in (["auth"], ["config"], ["configure"], ["login"], ["sts"]):
         return
     verb = _cloud_effect(command, words)
-    images = [
-        image
-        for value in arguments.all("--image", "--image-uri", "-i")
-        if (image := reference_setting(command, value, "image", value, context)) is not None
-    ]
+    images = referenced_images(command, arguments.all("--image", "--image-uri", "-i"), context)
     environment = "production" if arguments.is_on("--prod", "--production") else ""
     if verb:
         cluster = (

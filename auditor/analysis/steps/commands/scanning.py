@@ -10,7 +10,7 @@ from auditor.analysis.steps.digest_origin import NOTHING, image_origin
 from auditor.analysis.steps.options import Options
 from auditor.analysis.steps.sboms import parse_format
 from auditor.analysis.steps.scan_exclusions import TRIVY_SETTINGS, Settings, settings_file
-from auditor.analysis.steps.scanning import record_scan
+from auditor.analysis.steps.scanning import parse_severities, record_scan
 from auditor.model.facts.actions import ScanCause, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -22,24 +22,20 @@ _SECRETS = _LISTS.words("secret_scanner_options")
 _GRYPE = _LISTS.words("grype_options")
 
 _TRIVY = _LISTS.words("trivy_options")
+_TRIVY_SUBJECTS = {
+    **dict.fromkeys(("image", "i"), "image"),
+    **dict.fromkeys(("fs", "filesystem", "rootfs"), "filesystem"),
+    **dict.fromkeys(("repo", "repository"), "repository"),
+    **dict.fromkeys(("config", "conf"), "configuration"),
+}
 _ORDER = ("negligible", "low", "medium", "high", "critical")
 _NO_EXIT = "no exit code is set for findings"
 
 
 def trivy(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], _TRIVY)
-    verb, targets = (arguments.positional[0], arguments.positional[1:]) if arguments.positional else ("", [])
-    subject = {
-        "image": "image",
-        "i": "image",
-        "fs": "filesystem",
-        "filesystem": "filesystem",
-        "rootfs": "filesystem",
-        "repo": "repository",
-        "repository": "repository",
-    }.get(verb, "")
-    if verb in {"config", "conf"}:
-        subject = "configuration"
+    verb, targets = arguments.verb, arguments.positional[1:]
+    subject = _TRIVY_SUBJECTS.get(verb, "")
     listing = parse_format(arguments.last("--format", "-f")) != "other" and not arguments.has(
         "--scanners", "--security-checks"
     )
@@ -68,7 +64,7 @@ def trivy(command: Command, context: JobContext) -> None:
         context.mark_unknown(("scans", "checks"), trouble.reason, command.at)
         return
     scanners = (settings.value("scanners") or ("misconfig" if subject == "configuration" else "vuln")).split(",")
-    exit_code, severities = settings.value("exit-code"), _parse_severities(settings.value("severity"))
+    exit_code, severities = settings.value("exit-code"), parse_severities(settings.value("severity"))
     exit_code_reason = (
         _NO_EXIT if not exit_code else "the exit code for findings is 0" if exit_code.strip("0") == "" else ""
     )
@@ -102,10 +98,6 @@ def _option_value(arguments: Options, *names: str) -> str:
     return ",".join(value or "true" for value in arguments.all(*names))
 
 
-def _parse_severities(text: str) -> list[str]:
-    return [part.strip().upper() for part in text.split(",") if part.strip()]
-
-
 def _record_scan(
     command: Command,
     context: JobContext,
@@ -130,7 +122,7 @@ def grype(command: Command, context: JobContext) -> None:
         command.words[1:],
         _GRYPE,
     )
-    subject = arguments.positional[0] if arguments.positional else ""
+    subject = arguments.verb
     if subject in {"db", "version", "completion", ""}:
         return
     scheme, colon, subject_name = subject.partition(":")
@@ -146,7 +138,7 @@ def grype(command: Command, context: JobContext) -> None:
     short = {"fail-on-severity": ("--fail-on", "-f"), "exclude": ("--exclude",), "only-fixed": ("--only-fixed",)}
     settings = Settings(lambda name: _option_value(arguments, *short[name]), command.variable, "GRYPE_", file)
     level = settings.value("fail-on-severity").lower()
-    severities = [name.upper() for name in _ORDER[_ORDER.index(level) :]] if level in _ORDER else []
+    severities = _severities_from(level)
     image = subject_name if colon and scheme in {"registry", "docker", "podman", "sbom"} else subject
     if scheme == "sbom":
         if subject_name not in context.actions.sboms:
@@ -179,19 +171,11 @@ def snyk(command: Command, context: JobContext) -> None:
         command.words[1:], frozenset({"--file", "--org", "--severity-threshold", "--fail-on", "--project-name"})
     )
     words, level = arguments.positional, arguments.last("--severity-threshold").lower()
-    severities = [name.upper() for name in _ORDER[_ORDER.index(level) :]] if level in _ORDER else []
+    severities = _severities_from(level)
     why = "`snyk monitor` only reports findings" if "monitor" in words else ""
     if words[:1] == ["container"]:
-        _record_scan(
-            command,
-            context,
-            "snyk",
-            "image",
-            "vulnerabilities",
-            severities,
-            image_origin(words[-1], context, command.files),
-            why,
-        )
+        trace = image_origin(words[-1], context, command.files)
+        _record_scan(command, context, "snyk", "image", "vulnerabilities", severities, trace, why)
     elif words[:1] == ["iac"]:
         _record_scan(command, context, "snyk", "configuration", "misconfigurations", severities, NOTHING, why)
     elif words[:1] in (["test"], ["code"], ["monitor"]):
@@ -202,17 +186,10 @@ def docker_scout(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[2:], frozenset({"--only-severity", "--format", "--output", "--platform"}))
     if arguments.positional[:1] == ["cves"]:
         trace = image_origin(arguments.positional[-1], context, command.files)
-        _record_scan(
-            command,
-            context,
-            "docker scout",
-            "image",
-            "vulnerabilities",
-            _parse_severities(arguments.last("--only-severity")),
-            trace,
-            "" if arguments.has("--exit-code", "-e") else _NO_EXIT,
-            cause=UNSET if arguments.has("--exit-code", "-e") else "exit_code",
-        )
+        severities = parse_severities(arguments.last("--only-severity"))
+        why = "" if arguments.has("--exit-code", "-e") else _NO_EXIT
+        cause: ScanCause = "exit_code" if why else UNSET
+        _record_scan(command, context, "docker scout", "image", "vulnerabilities", severities, trace, why, cause=cause)
 
 
 def secrets(command: Command, context: JobContext) -> None:
@@ -221,7 +198,7 @@ def secrets(command: Command, context: JobContext) -> None:
         command.words[1:],
         _SECRETS,
     )
-    verb, why = arguments.positional[0] if arguments.positional else "", ""
+    verb, why = arguments.verb, ""
     cause: ScanCause = UNSET
     if command.name == "gitleaks":
         if verb not in {"detect", "dir", "git", "protect", "stdin", "directory"}:
@@ -283,12 +260,10 @@ def record_other_scan(command: Command, context: JobContext) -> None:
         why = "`--audit-level=none` ignores findings"
     if any(scan_exclusions.matches_all_files(pattern, context) for pattern in arguments.all("--exclude")):
         why = why or "`--exclude` excludes all files"
-    _record_scan(
-        command, context, name, "filesystem", "vulnerabilities", _severities_from_level(arguments), NOTHING, why
-    )
+    severities = _severities_from(arguments.last("--audit-level").lower().replace("moderate", "medium"))
+    _record_scan(command, context, name, "filesystem", "vulnerabilities", severities, NOTHING, why)
 
 
-def _severities_from_level(arguments: Options) -> list[str]:
-    """Return the severities from `--audit-level` on."""
-    level = arguments.last("--audit-level").lower().replace("moderate", "medium")
+def _severities_from(level: str) -> list[str]:
+    """Return the severities from a level on, none for an unknown level."""
     return [name.upper() for name in _ORDER[_ORDER.index(level) :]] if level in _ORDER else []

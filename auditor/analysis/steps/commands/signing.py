@@ -3,12 +3,17 @@
 from __future__ import annotations
 
 from auditor.analysis.steps import options, sboms
-from auditor.analysis.steps.attesting import Predicate, SigningMethod, predicate_uri, read_predicate, record_attestation
-from auditor.analysis.steps.context import JobContext, remove_marks
+from auditor.analysis.steps.attesting import (
+    Predicate,
+    SigningMethod,
+    predicate_uri,
+    read_predicate,
+    record_attestation,
+    record_signature,
+)
+from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.digest_origin import image_origin
-from auditor.model.facts.actions import Sign
 from auditor.readers.shell.state import Command
-from auditor.readers.text.images import split
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "signing.yaml")
@@ -19,7 +24,7 @@ _KMS = ("awskms://", "gcpkms://", "azurekms://", "hashivault://", "k8s://", "pkc
 
 def cosign(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], _COSIGN)
-    verb, images = (arguments.positional[0], arguments.positional[1:]) if arguments.positional else ("", [])
+    verb, images = arguments.verb, arguments.positional[1:]
     if (
         verb not in {"sign", "attest"}
         or (arguments.has("--upload") and not arguments.is_on("--upload"))
@@ -27,33 +32,16 @@ def cosign(command: Command, context: JobContext) -> None:
     ):
         return
     key, secret = _signing_key(arguments.last("--key"), command, context)
+    signing = SigningMethod("cosign", key, secret, command.at, command.weakness)
     for image in images:
         trace = image_origin(image, context, command.files)
         if verb == "sign":
-            context.actions.signs.append(
-                Sign(
-                    tool="cosign",
-                    image=remove_marks(split(image)[0]),
-                    target=trace,
-                    key=key,  # type: ignore[arg-type]
-                    secret=secret,
-                    fails=not command.weakness,
-                    why=command.weakness,
-                    at=command.at,
-                )
-            )
+            record_signature(context, signing, image, trace)
         else:
             predicate = arguments.last("--predicate")
             content = read_predicate(predicate, context, command.files, command.stdin)
-            record_attestation(
-                context,
-                SigningMethod("cosign", key, secret, command.at, command.weakness),
-                image,
-                trace,
-                predicate,
-                predicate_uri(arguments.last("--type")),
-                content,
-            )
+            kind = predicate_uri(arguments.last("--type"))
+            record_attestation(context, signing, image, trace, predicate, kind, content)
 
 
 def _signing_key(reference: str, command: Command, context: JobContext) -> tuple[str, str]:
@@ -81,21 +69,11 @@ def notation(command: Command, context: JobContext) -> None:
     arguments = options.parse(
         command.words[1:], frozenset({"--key", "-k", "--signature-format", "--plugin", "--id", "-u", "-p"})
     )
-    if arguments.positional[:1] == ["sign"]:
+    if arguments.verb == "sign":
+        key = "kms" if arguments.has("--plugin") else "file"
+        signing = SigningMethod("notation", key, "", command.at, command.weakness)
         for image in arguments.positional[1:]:
-            trace = image_origin(image, context, command.files)
-            context.actions.signs.append(
-                Sign(
-                    tool="notation",
-                    image=remove_marks(split(image)[0]),
-                    target=trace,
-                    key="kms" if arguments.has("--plugin") else "file",
-                    secret="",
-                    fails=not command.weakness,
-                    why=command.weakness,
-                    at=command.at,
-                )
-            )
+            record_signature(context, signing, image, image_origin(image, context, command.files))
 
 
 def syft(command: Command, context: JobContext) -> None:

@@ -12,7 +12,11 @@ from typing import Any
 
 from auditor.analysis.steps import manifests, task_definitions, terraform_variables
 from auditor.analysis.steps.commands import cluster, interpret
-from auditor.analysis.steps.deployments import image_setting, record_touch, reference_setting
+from auditor.analysis.steps.deployments import (
+    assigned_images,
+    record_touch,
+    referenced_images,
+)
 from auditor.analysis.steps.leaked_secrets import record_arguments
 from auditor.analysis.steps.scripts import run_script
 from auditor.collectors.github_actions.known_actions.step import ActionStep
@@ -38,9 +42,7 @@ def _record_shell_arguments(step: ActionStep, words: list[str], at: At) -> None:
 
 def _images(step: ActionStep, name: str) -> list[ImageSetting]:
     """Return the images in an input."""
-    command = step.command([], at=step.input_location(name))
-    settings = [reference_setting(command, "", "image", image, step.context) for image in step.items(name)]
-    return [setting for setting in settings if setting is not None]
+    return referenced_images(step.command([], at=step.input_location(name)), step.items(name), step.context)
 
 
 def render_task_definition(step: ActionStep) -> None:
@@ -109,10 +111,8 @@ def deploy_to_nais(step: ActionStep) -> None:
     """Record `nais/deploy`, which has no inputs but reads environment variables."""
     command = step.command([])
     image = command.variable("IMAGE") or command.variable("WORKLOAD_IMAGE")
-    settings = [reference_setting(command, "", "image", image, step.context)] if image else []
-    for assignment in command.variable("VAR").split(","):
-        key, equals, value = assignment.strip().partition("=")
-        settings += [image_setting(command, "", key, value, step.context)] if equals else []
+    images = referenced_images(command, [image], step.context)
+    images += assigned_images(command, map(str.strip, command.variable("VAR").split(",")), step.context)
     record_touch(
         step.context,
         step.at,
@@ -120,7 +120,7 @@ def deploy_to_nais(step: ActionStep) -> None:
         "nais",
         cluster=command.variable("CLUSTER"),
         credentials=step.context.secrets_in(command.variable("APIKEY")),
-        images=[setting for setting in settings if setting is not None],
+        images=images,
         waits="" if command.variable("WAIT") == "false" else "deployment",
         why=step.why,
     )
@@ -138,11 +138,7 @@ def deploy_to_openshift(step: ActionStep) -> None:
     words = split_words(step.value("parameters"))
     command = step.command(["oc", "process", "-f", step.value("file"), *words], at=step.input_location("parameters"))
     _record_shell_arguments(step, command.words, command.at)
-    settings = []
-    for word in words:
-        key, equals, value = word.partition("=")
-        settings += [image_setting(command, "", key, value, step.context)] if equals else []
-    images = [setting for setting in settings if setting is not None]
+    images = assigned_images(command, words, step.context)
     namespace = step.value("oc_namespace")
     if not images and manifests.runs_no_pods(step.value("file"), command, step.context):
         _record(step, "oc", "oc_token", verb="change", namespace=namespace)
@@ -233,16 +229,14 @@ def publish_pages(step: ActionStep) -> None:
     record_touch(step.context, step.at, "deploy", "github-pages", environment="github-pages", why=step.why)
 
 
-def run_program(program: str, *inputs: str, default: str = "") -> Callable[[ActionStep], None]:
+def run_program(program: str, *inputs: str) -> Callable[[ActionStep], None]:
     """Return a function that records a program with the arguments in the inputs of the action."""
 
     def record(step: ActionStep) -> None:
-        arguments = [word for name in inputs for word in split_words(step.value(name))] or split_words(default)
+        arguments = [word for name in inputs for word in split_words(step.value(name))]
         if arguments[:1] == [program]:
             arguments = arguments[1:]
-        command = step.command(
-            [program, *arguments], at=next((step.input_location(name) for name in inputs if name in step.inputs), None)
-        )
+        command = step.command([program, *arguments], at=step.input_location(*inputs))
         record_arguments(command.words, command.at, step.context)
         interpret(command, step.context)
 

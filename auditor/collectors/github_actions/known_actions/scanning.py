@@ -45,8 +45,8 @@ def trivy(step: ActionStep) -> None:
     if step.may_be_enabled("ignore-unfixed"):
         words.append("--ignore-unfixed")
     target = step.value("image-ref") or (step.value("scan-ref", ".") if not step.value("input") else "")
-    name = "exit-code" if "exit-code" in step.inputs else "image-ref" if "image-ref" in step.inputs else "scan-ref"
-    interpret(step.command([*words, target] if target else words, at=step.input_location(name)), step.context)
+    at = step.input_location("exit-code", "image-ref", "scan-ref")
+    interpret(step.command([*words, target] if target else words, at=at), step.context)
 
 
 def grype(step: ActionStep) -> None:
@@ -59,8 +59,7 @@ def grype(step: ActionStep) -> None:
     if step.may_be_enabled("only-fixed"):
         words += ["--only-fixed=true"]
     words += _options(step, config="--config")
-    name = "fail-build" if "fail-build" in step.inputs else "image" if "image" in step.inputs else "path"
-    interpret(step.command(words, at=step.input_location(name)), step.context)
+    interpret(step.command(words, at=step.input_location("fail-build", "image", "path")), step.context)
 
 
 def snyk(step: ActionStep) -> None:
@@ -79,11 +78,6 @@ def docker_scout(step: ActionStep) -> None:
         if step.is_enabled("exit-code"):
             words.append("--exit-code")
         interpret(step.command([*words, step.value("image")], at=step.input_location("exit-code")), step.context)
-
-
-def checkov(step: ActionStep) -> None:
-    words = ["checkov", *(["--soft-fail"] if step.may_be_enabled("soft_fail") else [])]
-    interpret(step.command(words, at=step.input_location("soft_fail")), step.context)
 
 
 def trufflehog(step: ActionStep) -> None:
@@ -105,7 +99,7 @@ def review_dependencies(step: ActionStep) -> None:
     names = _SEVERITIES[_SEVERITIES.index(level) :] if level in _SEVERITIES else _SEVERITIES
     severities = [name.upper().replace("MODERATE", "MEDIUM") for name in names] if level != "low" else []
     why = "`warn-only` ignores findings" if step.may_be_enabled("warn-only") else step.why
-    at = step.input_location("warn-only" if "warn-only" in step.inputs else "fail-on-severity")
+    at = step.input_location("warn-only", "fail-on-severity")
     record_scan(step.context, step.tool, "filesystem", "vulnerabilities", severities, NOTHING, why, at)
 
 
@@ -120,8 +114,7 @@ def _run(*words: str, ignores: str = "", option: str = "") -> Callable[[ActionSt
 
     def record(step: ActionStep) -> None:
         ignored = [option] if ignores and step.may_be_enabled(ignores) else []
-        at = step.input_location(ignores) if ignores else step.at
-        interpret(step.command([*words, *ignored], at=at), step.context)
+        interpret(step.command([*words, *ignored], at=step.input_location(ignores)), step.context)
 
     return record
 
@@ -131,7 +124,7 @@ ACTIONS = {
     "anchore/scan-action": grype,
     "snyk/actions/*": snyk,
     "docker/scout-action": docker_scout,
-    "bridgecrewio/checkov-action": checkov,
+    "bridgecrewio/checkov-action": _run("checkov", ignores="soft_fail", option="--soft-fail"),
     "trufflesecurity/trufflehog": trufflehog,
     "gitleaks/gitleaks-action": gitleaks,
     "actions/dependency-review-action": review_dependencies,

@@ -76,9 +76,9 @@ class ActionStep(Struct):
             dict.fromkeys(text[match.start() : match.end()] for match in _ITEM.finditer(mask_expressions(text)))
         )
 
-    def input_location(self, name: str) -> At:
-        """Return the location of an input; if it is not set, the location of the step."""
-        return self.inputs[name].at if name in self.inputs else self.at
+    def input_location(self, *names: str) -> At:
+        """Return the location of the first of these inputs that is set, otherwise the location of the step."""
+        return next((self.inputs[name].at for name in names if name in self.inputs), self.at)
 
     def secrets_in(self, *names: str) -> list[str]:
         """Return the secrets that these inputs contain."""

@@ -103,7 +103,6 @@ def _build_trigger(name: str, settings: Node | None, at: At, builder: Builder) -
         tags=words("tags"),
         tags_ignore=words("tags-ignore"),
         paths=words("paths"),
-        paths_ignore=words("paths-ignore"),
         workflows=words("workflows"),
         inputs={key: builder.input(key, node, locate(node)) for key, node in inputs.pairs()}
         if inputs is not None

@@ -73,9 +73,7 @@ def sonar(step: Step) -> None:
         *(line.strip() for line in step.value("extra-props").splitlines()),
     ]
     checks.record_check(
-        step.command(
-            words, at=step.input_location("extra-props" if step.has_input("extra-props") else "wait-for-quality-gate")
-        ),
+        step.command(words, at=step.input_location("extra-props", "wait-for-quality-gate")),
         step.context,
     )
 

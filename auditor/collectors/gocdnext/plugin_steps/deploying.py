@@ -24,25 +24,14 @@ def kubectl(step: Step) -> None:
 
 
 def kustomize(step: Step) -> None:
-    command = step.command(
-        ["kubectl", *_cluster_options(step)], at=step.input_location("action" if step.has_input("action") else "path")
-    )
-    for image in step.value("images").replace(",", "\n").splitlines():
-        image_change = (
-            cluster.kustomize_image(
-                step.command(["kustomize"], at=step.input_location("images")), image.strip(), step.context
-            )
-            if image.strip()
-            else None
-        )
-        if image_change is not None:
-            step.context.actions.image_settings.append(image_change)
+    command = step.command(["kubectl", *_cluster_options(step)], at=step.input_location("action", "path"))
+    setter = step.command(["kustomize"], at=step.input_location("images"))
+    for image in map(str.strip, step.value("images").replace(",", "\n").splitlines()):
+        if image and (change := cluster.kustomize_image(setter, image, step.context)) is not None:
+            step.context.actions.image_settings.append(change)
     action = step.value("action")
-    if action == "apply":
-        command.words += ["apply", "-k", step.value("path")]
-        cluster.kubectl(command, step.context)
-    elif action in {"diff", "validate"}:
-        command.words += ["diff", "-k", step.value("path")]
+    if action in {"apply", "diff", "validate"}:
+        command.words += ["apply" if action == "apply" else "diff", "-k", step.value("path")]
         cluster.kubectl(command, step.context)
 
 
@@ -114,11 +103,10 @@ def remote(step: Step) -> None:
 def site(step: Step) -> None:
     """Publish a website. Vercel and Netlify create a preview without `prod`; the others always publish to
     production."""
-    preview = step.plugin.name in {"vercel", "netlify"} and not step.is_enabled("prod")
-    environment = "production" if step.plugin.name in {"vercel", "netlify"} and not preview else ""
-    record_touch(
-        step.context, step.at, "deploy", step.plugin.name, environment=environment or ("preview" if preview else "")
-    )
+    environment = ""
+    if step.plugin.name in {"vercel", "netlify"}:
+        environment = "production" if step.is_enabled("prod") else "preview"
+    record_touch(step.context, step.at, "deploy", step.plugin.name, environment=environment)
 
 
 def record_unknown_deployment(step: Step) -> None:

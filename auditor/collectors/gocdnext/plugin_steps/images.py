@@ -47,7 +47,7 @@ def build(step: Step) -> None:
         if step.plugin.name != "kaniko"
         else ["latest"]
     )
-    at = step.input_location("tags" if step.has_input("tags") else "image")
+    at = step.input_location("tags", "image")
     platforms = step.value("platforms") if step.has_input("platforms") else ""
     record_build(
         step.context,
@@ -66,7 +66,7 @@ def build(step: Step) -> None:
 def _record_layer_cache(step: Step, image: str) -> None:
     """Record the layer cache, which is written even with `push: false`. In a registry, that requires credentials."""
     # upstream: klinux/gocdnext plugins/buildx/entrypoint.sh, up to 0.93
-    target, at = step.value("cache-to"), step.input_location("cache-to" if step.has_input("cache-to") else "cache")
+    target, at = step.value("cache-to"), step.input_location("cache-to", "cache")
     if step.plugin.name == "buildx" and not target and not step.value("cache-from"):
         registry_cache = f"type=registry,ref={image}:buildcache" if step.has_input("username") else ""
         target = {"registry": registry_cache, "bucket": "type=s3,bucket=${GOCDNEXT_LAYER_CACHE_BUCKET}"}.get(
@@ -80,17 +80,10 @@ def _record_layer_cache(step: Step, image: str) -> None:
 def push(step: Step) -> None:
     image, tag, _ = split(step.value("target"))
     source = image_origin(step.value("source"), step.context) if step.is_enabled("pull") else NOTHING
+    by, at = "promotion" if step.is_enabled("pull") else "build", step.input_location("tags")
+    defaulted = not step.has_input("tags") and not tag
     for name in [tag] if tag and not step.has_input("tags") else _read_tags(step):
-        by = "promotion" if step.is_enabled("pull") else "build"
-        record_publication(
-            step.context,
-            image,
-            name,
-            step.input_location("tags"),
-            by=by,
-            defaulted=not step.has_input("tags") and not tag,
-            source=source,
-        )
+        record_publication(step.context, image, name, at, by=by, defaulted=defaulted, source=source)
 
 
 def copy(step: Step) -> None:

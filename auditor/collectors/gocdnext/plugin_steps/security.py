@@ -5,16 +5,21 @@ from __future__ import annotations
 from msgspec import UNSET
 
 from auditor.analysis.steps import sboms, scan_exclusions
-from auditor.analysis.steps.attesting import SigningMethod, predicate_uri, read_predicate, record_attestation
+from auditor.analysis.steps.attesting import (
+    SigningMethod,
+    predicate_uri,
+    read_predicate,
+    record_attestation,
+    record_signature,
+)
 from auditor.analysis.steps.context import remove_marks
 from auditor.analysis.steps.digest_origin import NOTHING, image_origin
 from auditor.analysis.steps.scan_exclusions import TRIVY_SETTINGS, Settings, settings_file
-from auditor.analysis.steps.scanning import record_scan
+from auditor.analysis.steps.scanning import parse_severities, record_scan
 from auditor.analysis.steps.storage import Sbom
 from auditor.collectors.gocdnext.plugin_steps.step import Step
-from auditor.model.facts.actions import ScanCause, Sign
+from auditor.model.facts.actions import ScanCause
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.images import split
 
 _KMS = ("awskms://", "gcpkms://", "azurekms://", "hashivault://", "k8s://", "pkcs11:")
 _PASSES = "the exit code for findings is 0"
@@ -25,28 +30,12 @@ def cosign(step: Step) -> None:
     trace = image_origin(image, context)
     key, secret = _signing_key(step)
     action = step.value("action")
+    signing = SigningMethod("cosign", key, secret, step.input_location("image"))
     if action == "sign":
-        context.actions.signs.append(
-            Sign(
-                tool="cosign",
-                image=remove_marks(split(image)[0]),
-                target=trace,
-                key=key,  # type: ignore[arg-type]
-                secret=secret,
-                at=step.input_location("image"),
-            )
-        )
+        record_signature(context, signing, image, trace)
     elif action == "attest":
         kind, predicate = predicate_uri(step.value("predicate-type")), step.value("predicate")
-        record_attestation(
-            context,
-            SigningMethod("cosign", key, secret, step.input_location("image")),
-            image,
-            trace,
-            predicate,
-            kind,
-            read_predicate(predicate, context, {}),
-        )
+        record_attestation(context, signing, image, trace, predicate, kind, read_predicate(predicate, context, {}))
 
 
 def _signing_key(step: Step) -> tuple[str, str]:
@@ -87,7 +76,7 @@ def trivy(step: Step) -> None:
     subject = {"image": "image", "fs": "filesystem", "repo": "repository", "config": "configuration"}.get(
         step.value("scan-type"), "filesystem"
     )
-    severities = [part.strip().upper() for part in step.value("severity").split(",") if part.strip()]
+    severities = parse_severities(step.value("severity"))
     trace = image_origin(step.value("target"), step.context) if subject == "image" else NOTHING
     reason, cause = _why_exit_code_ignores(step), _exit_code_cause(step)
     category = "misconfigurations" if subject == "configuration" else "vulnerabilities"
@@ -149,16 +138,9 @@ def gitleaks(step: Step) -> None:
     except Unreadable as error:
         step.context.mark_unknown(("scans", "checks"), error.reason, step.at)
         return
+    at = step.input_location("exit-code" if reason else "scan-mode")
     record_scan(
-        step.context,
-        "gitleaks",
-        "repository",
-        "secrets",
-        [],
-        NOTHING,
-        reason,
-        step.input_location("exit-code" if reason else "scan-mode"),
-        cause=_exit_code_cause(step),
+        step.context, "gitleaks", "repository", "secrets", [], NOTHING, reason, at, cause=_exit_code_cause(step)
     )
 
 
@@ -183,16 +165,8 @@ def osv(step: Step) -> None:
     except Unreadable as error:
         step.context.mark_unknown(("scans", "checks"), error.reason, step.at)
         return
-    record_scan(
-        step.context,
-        "osv-scanner",
-        "filesystem",
-        "vulnerabilities",
-        [],
-        NOTHING,
-        reason,
-        step.input_location("dir" if reason == no_sources_reason else "fail-on"),
-    )
+    at = step.input_location("dir" if reason == no_sources_reason else "fail-on")
+    record_scan(step.context, "osv-scanner", "filesystem", "vulnerabilities", [], NOTHING, reason, at)
 
 
 def semgrep(step: Step) -> None:
@@ -203,19 +177,9 @@ def semgrep(step: Step) -> None:
 
 
 def nuclei(step: Step) -> None:
-    reason = _why_exit_code_ignores(step)
-    severities = [part.strip().upper() for part in step.value("fail-on").split(",") if part.strip()]
-    record_scan(
-        step.context,
-        "nuclei",
-        "filesystem",
-        "vulnerabilities",
-        severities,
-        NOTHING,
-        reason,
-        step.input_location("exit-code"),
-        cause=_exit_code_cause(step),
-    )
+    reason, cause = _why_exit_code_ignores(step), _exit_code_cause(step)
+    severities, at = parse_severities(step.value("fail-on")), step.input_location("exit-code")
+    record_scan(step.context, "nuclei", "filesystem", "vulnerabilities", severities, NOTHING, reason, at, cause=cause)
 
 
 STEPS = {

@@ -39,9 +39,10 @@ class Step(Struct):
         """Return whether an input is `true`. `words` are other values that the entry point accepts, in lowercase."""
         return self.value(name) == "true" or self.value(name).lower() in words
 
-    def input_location(self, name: str) -> At:
-        """Return the location of an input; if it is not set, the location of the plugin."""
-        return self.pipeline_context.locate(self.plugin.inputs[name].at) if name in self.plugin.inputs else self.at
+    def input_location(self, *names: str) -> At:
+        """Return the location of the first of these inputs that is set, otherwise the location of the plugin."""
+        inputs = self.plugin.inputs
+        return next((self.pipeline_context.locate(inputs[name].at) for name in names if name in inputs), self.at)
 
     def command(
         self,

@@ -84,24 +84,14 @@ def _decode_value(text: str, *, plain: bool) -> str | None:
 def attestors_in_secret(base: TrustedAttestor, namespace: str, name: str, lookup: KeyLookup) -> list[TrustedAttestor]:
     """Return an attestor for each key in a Secret."""
     reference = f"k8s://{namespace}/{name}"
+    base = replace(base, form="secret", reference=reference)
     if "{{" in reference:
-        return [
-            replace(
-                base,
-                form="secret",
-                reference=reference,
-                key_state="tenant" if "request." in reference else "variable",
-                unread="a variable selects the Secret with the key",
-            )
-        ]
+        state = "tenant" if "request." in reference else "variable"
+        return [replace(base, key_state=state, unread="a variable selects the Secret with the key")]
     text = lookup.text("Secret", namespace, name, "cosign.pub")
     if text is None:
-        return [
-            replace(
-                base, form="secret", reference=reference, unread=f"no manifest contains Secret `{namespace}/{name}`"
-            )
-        ]
-    return [replace(t, form="secret", reference=reference) for t in attestors_in_text(base, text)]
+        return [replace(base, unread=f"no manifest contains Secret `{namespace}/{name}`")]
+    return attestors_in_text(base, text)
 
 
 def attestors_in_text(base: TrustedAttestor, text: str) -> list[TrustedAttestor]:

@@ -9,6 +9,7 @@ from auditor.collectors.kubernetes.admission.extent import (
     Applicability,
     any_of,
     sometimes,
+    uncertain,
 )
 from auditor.collectors.kubernetes.admission.match_conditions import evaluate_condition
 from auditor.collectors.kubernetes.admission.requests import GroupVersionKind, Place
@@ -36,7 +37,7 @@ def rejects_every_object(
         if state == ALWAYS or _reads_object(text):
             extents.append(sometimes(f"{gvk.kind}s can satisfy `{short}`", at, partial=True))
         else:
-            extents.append(Applicability(NEVER, ALWAYS, (), (f"it is unknown which {gvk.kind}s `{short}` rejects",)))
+            extents.append(uncertain(f"it is unknown which {gvk.kind}s `{short}` rejects"))
     return any_of(extents) if extents else sometimes("it has no `validations`", location_of(validations[0]))
 
 

@@ -6,7 +6,7 @@ exemption admits what it sometimes matches.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 
 from msgspec import Struct
 
@@ -42,6 +42,11 @@ class Applicability(Struct, frozen=True):
     def known(self) -> bool:
         return self.low == self.high
 
+    def combine(self, other: Applicability, select: Callable[[int, int], int]) -> Applicability:
+        """Return the selected limits of two ranges, with the reasons and doubts of both."""
+        low, high = select(self.low, other.low), select(self.high, other.high)
+        return Applicability(low, high, self.why + other.why, self.doubts + other.doubts)
+
 
 YES = Applicability(ALWAYS, ALWAYS)
 NO = Applicability(NEVER, NEVER)
@@ -55,16 +60,16 @@ def sometimes(text: str, at: At, *, partial: bool = False) -> Applicability:
     return Applicability(SOMETIMES, SOMETIMES, (Reason(text, at, partial=partial),))
 
 
+def uncertain(doubt: str) -> Applicability:
+    """Return the whole range, because evidence is missing."""
+    return Applicability(NEVER, ALWAYS, (), (doubt,))
+
+
 def all_of(extents: Iterable[Applicability]) -> Applicability:
     """Return how many requests meet all conditions. ALWAYS if there are no conditions."""
     result = YES
     for extent in extents:
-        result = Applicability(
-            min(result.low, extent.low),
-            min(result.high, extent.high),
-            result.why + extent.why,
-            result.doubts + extent.doubts,
-        )
+        result = result.combine(extent, min)
     return result
 
 
@@ -73,12 +78,7 @@ def any_of(extents: Iterable[Applicability]) -> Applicability:
     SOMETIMES never add up to ALWAYS."""
     result = NO
     for extent in extents:
-        result = Applicability(
-            max(result.low, extent.low),
-            max(result.high, extent.high),
-            result.why + extent.why,
-            result.doubts + extent.doubts,
-        )
+        result = result.combine(extent, max)
     if result.low == ALWAYS:
         return YES
     return result

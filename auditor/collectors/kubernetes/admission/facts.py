@@ -14,7 +14,7 @@ from auditor.collectors.kubernetes.admission.attestors import TrustedAttestor
 from auditor.collectors.kubernetes.admission.extent import NEVER, Applicability
 from auditor.collectors.kubernetes.engines import ENGINES
 from auditor.model.facts.kubernetes import AdmissionPolicy, Attestor, VerifyEntry, VerifyRule
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.sentence import sentence
@@ -68,14 +68,7 @@ def admission_policy(
     if defects:  # the cluster may still use an earlier version, which no manifest contains
         first = defects[0]
         reason = f"{ENGINES[engine]} rejects the policy because {first.message}. It is not active."
-        yield Gap(
-            kind="admission_policy",
-            path=policy.id,
-            reason=reason,
-            source=first.at.source,
-            line=first.at.line,
-            unapplied=True,
-        )
+        yield gap_at(first.at, "admission_policy", policy.id, reason, unapplied=True)
     reaches_production = reaches_production_pods(reaches)
     if reaches_production is None:
         yield Gap(

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import re
 
+from msgspec.structs import replace
+
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.collectors.kubernetes.patterns.regexps import globs, is_unanchored
 from auditor.model.facts.kubernetes import Identity
@@ -135,13 +137,7 @@ def without_wildcards(value: Identity) -> Identity:
         "" if value.issuer else _wide_issuer("", value.issuer_regexp),
         "" if value.subject else _wide_subject("", value.subject_regexp),
     )
-    return Identity(
-        issuer=value.issuer,
-        issuer_regexp=value.issuer_regexp,
-        subject=value.subject,
-        subject_regexp=value.subject_regexp,
-        wide=wide,
-    )
+    return replace(value, wide=wide)
 
 
 def listed_matches(regexp: str) -> list[str]:

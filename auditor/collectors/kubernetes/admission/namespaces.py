@@ -57,18 +57,10 @@ def production_views(declared: list[str], manifests: Manifests) -> list[Namespac
             continue
         matching = sorted(name for name in existing if matches(pattern, name))
         names.update(dict.fromkeys(matching or [pattern], not matching))
-    views = []
-    for name, glob in names.items():
-        obj = shown.get(name)
-        views.append(
-            NamespaceView(
-                name,
-                glob,
-                labels_of(obj) if obj is not None else {},
-                complete=obj is not None,
-            )
-        )
-    return views
+    return [
+        NamespaceView(name, glob, labels_of(shown[name]) if name in shown else {}, complete=name in shown)
+        for name, glob in names.items()
+    ]
 
 
 def is_production_assumed(context: CollectContext, manifests: Manifests) -> bool:

@@ -84,16 +84,9 @@ class AdmissionRule(Struct, frozen=True):
         """Return whether the rule rejects every Pod in the namespace whose images fail verification."""
         parts = [self.applies_to(view, operation), self.rejects(view, modern)]
         if self.policy_defects:
-            parts.append(
-                Applicability(
-                    NEVER,
-                    NEVER,
-                    tuple(
-                        Reason(f"{ENGINES[self.engine]} rejects the policy because {r.message}", r.at)
-                        for r in self.policy_defects[:3]
-                    ),
-                )
-            )
+            rejects = f"{ENGINES[self.engine]} rejects the policy because"
+            reasons = tuple(Reason(f"{rejects} {defect.message}", defect.at) for defect in self.policy_defects[:3])
+            parts.append(Applicability(NEVER, NEVER, reasons))
         if self.shortfalls:
             parts.append(Applicability(NEVER, NEVER, tuple(self.shortfalls)))
         if self.doubts:

@@ -61,40 +61,23 @@ class Webhook(Struct, frozen=True):
         name = self.node.get("name")
         part = f"{identity}#{name.text if name is not None else ''}"
         at = self.object.at(self.node)
+
+        def exemption(key: str, location: At, how: str, takes: Takes) -> PossibleExemption:
+            return PossibleExemption(f"{part}.{key}", f"webhook.{key}", location, how, takes, engine=engine)
+
         excluded = _selector_part(self.node.get("namespaceSelector"), leaves_out=True)
         if excluded is not None:
             how = "The `namespaceSelector` of the webhook excludes Pods from certain namespaces"
             where = self.object.at(self.node.get("namespaceSelector"))
-            yield PossibleExemption(
-                f"{part}.namespaceSelector",
-                "webhook.namespaceSelector",
-                where,
-                how,
-                _excluded_requests(excluded),
-                engine=engine,
-            )
+            yield exemption("namespaceSelector", where, how, excluded_requests(excluded))
         objects = self.node.get("objectSelector")
         if objects is not None and not objects.is_null and not is_empty(objects):
             how = "The `objectSelector` of the webhook excludes Pods with certain labels"
-            yield PossibleExemption(
-                f"{part}.objectSelector",
-                "webhook.objectSelector",
-                self.object.at(objects),
-                how,
-                some_requests,
-                engine=engine,
-            )
+            yield exemption("objectSelector", self.object.at(objects), how, some_requests)
         conditions = list(items(self.node, "matchConditions"))
         if conditions:
             how = "The match conditions of the webhook exclude certain Pods"
-            yield PossibleExemption(
-                f"{part}.matchConditions",
-                "webhook.matchConditions",
-                at,
-                how,
-                exempt_unless_met(conditions, at),
-                engine=engine,
-            )
+            yield exemption("matchConditions", at, how, exempt_unless_met(conditions, at))
 
 
 def some_requests(_rule: object, _view: NamespaceView, _operation: str) -> Applicability:
@@ -107,7 +90,8 @@ def requests_in_namespace(name: str) -> Takes:
     return lambda _rule, view, _operation: YES if view.name == name and not view.glob else NO
 
 
-def _excluded_requests(selector: Node) -> Takes:
+def excluded_requests(selector: Node) -> Takes:
+    """Return an exemption for the requests in namespaces that a selector does not match."""
     return lambda _rule, view, _operation: none_of(match_labels(selector, view), "", At(source=""))
 
 

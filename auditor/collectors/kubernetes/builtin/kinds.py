@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from auditor.collectors.kubernetes.policy_kind import LATER, PolicyKind, affects_only
 
 GROUP = "admissionregistration.k8s.io"
@@ -17,16 +19,12 @@ VALIDATING_ADMISSION_POLICY = PolicyKind(
     compared_fields=("failurePolicy", "matchConditions", "matchConstraints", "paramKind", "validations"),
     affects=affects_only("workload_refusal"),
 )
-VALIDATING_ADMISSION_POLICY_BINDING = PolicyKind(
-    group=GROUP,
+VALIDATING_ADMISSION_POLICY_BINDING = replace(
+    VALIDATING_ADMISSION_POLICY,
     kind="ValidatingAdmissionPolicyBinding",
     plural="validatingadmissionpolicybindings",
-    versions=dict.fromkeys(("v1", "v1beta1", "v1alpha1"), _ANY_RELEASE),
-    unrequested_versions=frozenset({"v1alpha1"}),
-    keeps_namespace=True,
     role="binding",
     compared_fields=("matchResources", "policyName", "validationActions"),
-    affects=affects_only("workload_refusal"),
 )
 
 KINDS = (VALIDATING_ADMISSION_POLICY, VALIDATING_ADMISSION_POLICY_BINDING)

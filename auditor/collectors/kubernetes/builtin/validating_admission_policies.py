@@ -7,13 +7,12 @@ from collections.abc import Iterable
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.extent import (
-    ALWAYS,
-    NEVER,
     YES,
     Applicability,
     all_of,
     any_of,
     never,
+    uncertain,
     with_doubt,
 )
 from auditor.collectors.kubernetes.admission.match_constraints import (
@@ -45,9 +44,7 @@ def validating_admission_policy_rule(
             )
         )
     if obj.node.get("spec", "paramKind") is not None:
-        denies.append(
-            Applicability(NEVER, ALWAYS, (), ("it has parameters, and it is unknown whether the cluster has them",))
-        )
+        denies.append(uncertain("it has parameters, and it is unknown whether the cluster has them"))
 
     def match_bindings(view: NamespaceView) -> Applicability:
         if not own_bindings:
@@ -77,7 +74,5 @@ def _match_binding(binding: Object, view: NamespaceView) -> Applicability:
         return YES
     extents = [selected_objects(resources, view, binding)]
     if any(True for key in ("resourceRules", "excludeResourceRules") for _ in items(resources, key)):
-        extents.append(
-            Applicability(NEVER, ALWAYS, (), (f"its binding `{binding.name}` restricts it to some objects",))
-        )
+        extents.append(uncertain(f"its binding `{binding.name}` restricts it to some objects"))
     return all_of(extents)

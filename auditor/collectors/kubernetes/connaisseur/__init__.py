@@ -23,6 +23,7 @@ from auditor.collectors.kubernetes.admission.extent import (
     all_of,
     any_of,
     never,
+    uncertain,
 )
 from auditor.collectors.kubernetes.admission.facts import admission_policy, attestor_fact, verify_rule
 from auditor.collectors.kubernetes.admission.namespaces import labels_of
@@ -143,11 +144,8 @@ class Connaisseur:
                 ]
             )
         if not self.controller.certain and self.controller.values is None:
-            return Applicability(
-                NEVER,
-                ALWAYS,
-                (),
-                ("the webhook of Connaisseur, which selects the namespaces, may be in a file that could not be read",),
+            return uncertain(
+                "the webhook of Connaisseur, which selects the namespaces, may be in a file that could not be read"
             )
         if self.controller.mode != "validate" or view.label(LABEL) == "validate":
             return YES
@@ -156,13 +154,8 @@ class Connaisseur:
                 f"Connaisseur ignores namespace `{view.name}`, because it has no label `{LABEL}: validate`",
                 self.controller.values[0].at() if self.controller.values else self.controller.at,
             )
-        return Applicability(
-            NEVER,
-            ALWAYS,
-            (),
-            (
-                f"Connaisseur applies only to namespaces with label `{LABEL}`, and no manifest shows the labels of `{view.name}`",
-            ),
+        return uncertain(
+            f"Connaisseur applies only to namespaces with label `{LABEL}`, and no manifest shows the labels of `{view.name}`"
         )
 
     def _match_webhook(self, webhook: Node, operation: str, at: At) -> Applicability:
@@ -199,11 +192,8 @@ class Connaisseur:
         """Return whether Connaisseur rejects unsigned images, and does not only report them."""
         detects = self.controller.flag("DETECTION_MODE", "false")
         if detects is None:
-            return Applicability(
-                NEVER,
-                ALWAYS,
-                (),
-                ("the setting for the detection mode of Connaisseur may be in a file that could not be read",),
+            return uncertain(
+                "the setting for the detection mode of Connaisseur may be in a file that could not be read"
             )
         if detects in {"true", "1", "t"}:
             return never(
@@ -238,13 +228,7 @@ class Connaisseur:
         effective, reason, at = self.controller.failure_policy()
         for obj in self.unreadable:
             reason = "The configuration of Connaisseur is not valid YAML."
-            yield Gap(
-                kind="admission_policy",
-                path=identities[id(obj)],
-                reason=reason,
-                source=obj.document.source,
-                line=obj.node.line,
-            )
+            yield obj.gap("admission_policy", identities[id(obj)], reason)
         for configuration in self.configurations(identities):
             verifies = False
             for rule in configuration.rules:

@@ -12,11 +12,12 @@ import msgspec
 from auditor.analysis.kubernetes.objects import Object, text_of
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes
-from auditor.collectors.kubernetes.admission.extent import NO, SOMETIMES, YES, Applicability, none_of
+from auditor.collectors.kubernetes.admission.extent import NO, SOMETIMES, YES, Applicability
 from auditor.collectors.kubernetes.admission.match_conditions import exempt_unless_met
 from auditor.collectors.kubernetes.admission.requests import DEBUGGING, POD, GroupVersionKind
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
-from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_labels, match_names
+from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_names
+from auditor.collectors.kubernetes.admission.webhooks import excluded_requests, some_requests
 from auditor.collectors.kubernetes.engines import KYVERNO_WEBHOOKS
 from auditor.collectors.kubernetes.kyverno.controller import Kyverno, parse_json
 from auditor.collectors.kubernetes.kyverno.kinds import RULE_POLICIES
@@ -62,7 +63,7 @@ def configured_exemptions(identity: str, kyverno: Kyverno, gvk: GroupVersionKind
         for name in _excluded_names(setting[0]) if setting is not None else ():
             how = f"Kyverno ignores {gvk.kind}s created by {account_type} `{name}`"
             yield PossibleExemption(
-                f"{identity}#{key} {name}", key, settings.at(setting[1] if setting else None), how, _always_some
+                f"{identity}#{key} {name}", key, settings.at(setting[1] if setting else None), how, some_requests
             )
     yield from _selectors(identity, kyverno, settings, gvk)
 
@@ -136,10 +137,6 @@ def _excluded_names(text: str) -> list[str]:
     ]
 
 
-def _always_some(_rule: AdmissionRule, _view: NamespaceView, _operation: str) -> Applicability:
-    return Applicability(SOMETIMES, SOMETIMES)
-
-
 def _selectors(identity: str, kyverno: Kyverno, settings: Object, gvk: GroupVersionKind) -> Iterator[PossibleExemption]:
     setting = kyverno.setting("webhooks")
     node = parse_json(setting[0]) if setting is not None else None
@@ -177,11 +174,11 @@ def _selector_exemptions(
             f"Kyverno does not receive {gvk.kind}s from namespaces that the `namespaceSelector` of its webhook excludes"
         )
         yield PossibleExemption(
-            f"{identity}.namespaceSelector", f"{setting}.namespaceSelector", at, how, _excluded_requests(namespaces)
+            f"{identity}.namespaceSelector", f"{setting}.namespaceSelector", at, how, excluded_requests(namespaces)
         )
     if objects is not None and not objects.is_null and not is_empty(objects):
         how = f"Kyverno does not receive {gvk.kind}s with a label that the `objectSelector` of its webhook excludes"
-        yield PossibleExemption(f"{identity}.objectSelector", f"{setting}.objectSelector", at, how, _always_some)
+        yield PossibleExemption(f"{identity}.objectSelector", f"{setting}.objectSelector", at, how, some_requests)
 
 
 # upstream: kyverno/kyverno pkg/controllers/webhook/controller.go, since 1.10
@@ -205,10 +202,6 @@ def _to_data(node: Node | None) -> Any:
         return node.plain() if node is not None else None
     except TextError:
         return object()
-
-
-def _excluded_requests(selector: Node) -> Takes:
-    return lambda _rule, view, _operation: none_of(match_labels(selector, view), "", At(source=""))
 
 
 def webhook_exemptions(

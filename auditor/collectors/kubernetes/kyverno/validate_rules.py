@@ -8,12 +8,12 @@ from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.cel_validations import rejects_every_object
 from auditor.collectors.kubernetes.admission.extent import (
     ALWAYS,
-    NEVER,
     YES,
     Applicability,
     all_of,
     never,
     sometimes,
+    uncertain,
 )
 from auditor.collectors.kubernetes.admission.requests import GroupVersionKind, Place
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
@@ -92,7 +92,7 @@ def rejects_if_unavailable(policy_setting: str, kyverno: Kyverno, at: At) -> App
     """Return whether requests are rejected when Kyverno is unavailable."""
     effective, reason = failure_policy(policy_setting, kyverno)
     if effective is None:
-        return Applicability(NEVER, ALWAYS, (), (reason,))
+        return uncertain(reason)
     if effective == "Fail":
         return YES
     cause = "" if policy_setting == "Ignore" else f" ({reason})"

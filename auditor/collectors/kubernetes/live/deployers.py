@@ -24,7 +24,7 @@ from auditor.collectors.kubernetes.live.roles import (
 from auditor.collectors.kubernetes.workloads import pod_of
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.accounts import Deployer
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.record import Fact, Remark
 from auditor.readers.text.sentence import sentence
@@ -86,12 +86,12 @@ def deployers(cluster: str, context: CollectContext, manifests: Manifests) -> It
                 too_wide, reason = None, _UNKNOWN_RELEASE
             yield from _fact(cluster, service_account(account) or account, deploying[0].at, too_wide, reason)
     if declared and not has_deployer and not unread:
-        yield Gap(
-            kind="deployer",
-            path=cluster,
-            reason="No account in `scope.deployers` has permission to change production workloads.",
-            source=declared_location(context, "deployers").source,
-            line=declared_location(context, "deployers").line,
+        at = declared_location(context, "deployers")
+        yield gap_at(
+            at,
+            "deployer",
+            cluster,
+            "No account in `scope.deployers` has permission to change production workloads.",
             hint="Correct the names. Permissions that a cloud provider grants (IAM) are not read.",
         )
 
@@ -116,7 +116,7 @@ def _fact(
         f"{cluster}/{namespace}/ServiceAccount/{name}" if slash else f"{cluster}/{kind.capitalize()}/{account_name}"
     )
     if too_wide is None:
-        yield Gap(kind="deployer.too_wide", path=identity, reason=reason, source=at.source, line=at.line)
+        yield gap_at(at, "deployer.too_wide", identity, reason)
     yield identity, Deployer(at=at, account=account, too_wide=too_wide)
 
 

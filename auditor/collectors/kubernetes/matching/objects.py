@@ -14,7 +14,7 @@ from auditor.collectors.kubernetes.matching.differences import FieldDifference, 
 from auditor.collectors.kubernetes.policy_kinds import NAMESPACED
 from auditor.model.configuration import Production
 from auditor.model.facts.kubernetes import Applied, Difference
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.model.place import Source
 
 CLUSTER_WIDE = frozenset(
@@ -86,7 +86,7 @@ def _compare_object(
     if pairs and not certain:
         at = obj.at(pairs[0].written)
         reason = f"A variable sets `{pairs[0].path}` of {obj.kind} `{obj.name}`."
-        return Gap(kind="applied", path=identity, reason=reason, hint=AS_APPLIED, source=at.source, line=at.line)
+        return gap_at(at, "applied", identity, reason, hint=AS_APPLIED)
     return identity, Applied(
         at=obj.at(obj.node.get("metadata", "name")),
         kind=obj.kind,

@@ -17,7 +17,7 @@ from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.controllers import find_controller_deployment
 from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption
-from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, YES, Applicability, never
+from auditor.collectors.kubernetes.admission.extent import YES, Applicability, never, uncertain
 from auditor.collectors.kubernetes.admission.namespaces import labels_of
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.collectors.kubernetes.admission.webhooks import Webhook, requests_in_namespace
@@ -77,7 +77,7 @@ class PolicyController(Struct, frozen=True):
         if self.webhook is not None:
             return self.webhook.takes_in(view, "is not selected by the webhook of policy-controller")
         if not self.certain:
-            return Applicability(NEVER, ALWAYS, (), (self.hidden,))
+            return uncertain(self.hidden)
         if view.label(INCLUDE) == "true":
             return YES
         if view.knows(INCLUDE):
@@ -86,13 +86,8 @@ class PolicyController(Struct, frozen=True):
                 f"namespace `{view.name}` {reason}",
                 shown.at(shown.node.get("metadata")) if shown is not None else self.at,
             )
-        return Applicability(
-            NEVER,
-            ALWAYS,
-            (),
-            (
-                f"policy-controller applies only to namespaces with label `{INCLUDE}`, and no manifest shows the labels of `{view.name}`",
-            ),
+        return uncertain(
+            f"policy-controller applies only to namespaces with label `{INCLUDE}`, and no manifest shows the labels of `{view.name}`"
         )
 
     def failure_policy(self) -> tuple[Literal["Fail", "Ignore"] | None, str, At | None]:
