@@ -110,8 +110,7 @@ def _find_closing_parenthesis(text: str, start: int) -> int:
 
 def _python(text: str) -> Iterator[ModelDeclaration]:
     try:
-        with warnings.catch_warnings():
-            warnings.simplefilter("ignore")
+        with warnings.catch_warnings(action="ignore"):
             tree = ast.parse(text)
     except (SyntaxError, ValueError, RecursionError, MemoryError):
         return

@@ -46,8 +46,7 @@ def read(text: str, app: str = "") -> Script:
         script.troubles.append((f"it is larger than {MAX_READ // 1024 // 1024} MiB", 0))
         return script
     try:
-        with warnings.catch_warnings():
-            warnings.simplefilter("ignore")
+        with warnings.catch_warnings(action="ignore"):
             tree = ast.parse(text)
         _module(bind(tree, constants(tree)), script, app)
     except (SyntaxError, ValueError, RecursionError, MemoryError):
@@ -77,14 +76,11 @@ def _module(tree: ast.Module, script: Script, app: str) -> None:
             code.run(node.body)
         elif isinstance(node, ast.ClassDef) and node.name == "Migration":
             for statement in node.body:
-                assigned = statement.targets[0] if isinstance(statement, ast.Assign) else None
-                if isinstance(statement, ast.Assign) and isinstance(assigned, ast.Name) and assigned.id == "operations":
+                if not isinstance(statement, ast.Assign) or not isinstance(assigned := statement.targets[0], ast.Name):
+                    continue
+                if assigned.id == "operations":
                     django.Operations(app, code).read(statement.value)
-                elif (
-                    isinstance(statement, ast.Assign)
-                    and isinstance(assigned, ast.Name)
-                    and assigned.id == "dependencies"
-                ):
+                elif assigned.id == "dependencies":
                     pairs = statement.value.elts if isinstance(statement.value, ast.List | ast.Tuple) else []
                     dependencies = [literal(pair) for pair in pairs]
                     script.after = tuple(

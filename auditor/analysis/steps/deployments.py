@@ -108,12 +108,14 @@ def reference_setting(command: Command, word: str, key: str, value: str, context
     return None
 
 
-def assigned_images(command: Command, assignments: Iterable[str], context: JobContext) -> list[ImageSetting]:
-    """Return the images that arguments of the form `key=value` set."""
-    images = []
+def assigned_images(
+    command: Command, assignments: Iterable[str], context: JobContext, *, any_key: bool = False
+) -> list[ImageSetting]:
+    """Return the images that arguments of the form `key=value` set. `any_key`: each value is a reference."""
+    images, read = [], reference_setting if any_key else image_setting
     for word in assignments:
         key, equals, value = word.partition("=")
-        if equals and (image := image_setting(command, word, key, value, context)) is not None:
+        if equals and (image := read(command, word, key, value, context)) is not None:
             images.append(image)
     return images
 

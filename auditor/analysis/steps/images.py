@@ -42,7 +42,6 @@ def record_builds(
             command.at,
             pushes=pushes,
             defaulted=is_reference(image) and image in names,
-            digest="",
             platforms=platforms,
         )
     context.actions.checks.append(Check(of="build", blocks=command.fails, why=command.why, at=command.at))
@@ -55,8 +54,8 @@ def record_build(
     at: At,
     *,
     pushes: bool,
-    defaulted: bool,
-    digest: str,
+    defaulted: bool = False,
+    digest: str = "",
     declared: str = "",
     platforms: str = "",
 ) -> None:
@@ -124,15 +123,8 @@ def record_push(command: Command, reference: str, context: JobContext) -> None:
         or find_built_image(name, tag or "latest", context) is not None
     )
     if not built and origin:
-        record_publication(
-            context,
-            name,
-            tag or "latest",
-            command.at,
-            by="promotion",
-            defaulted=not tag,
-            source=image_origin(origin, context, command.files),
-        )
+        source = image_origin(origin, context, command.files)
+        record_publication(context, name, tag or "latest", command.at, by="promotion", defaulted=not tag, source=source)
         return
     image, builds = remove_marks(name), context.actions.builds
     is_renamed = bool(origin) and len(builds) == 1 and builds[0].image != image  # by `docker tag`

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from auditor.collectors.github.api import encode_path
-from auditor.collectors.github.granting import ENTERPRISE_OWNER
+from auditor.collectors.github.granting import ENTERPRISE_OWNER, is_missing_in_plan
 from auditor.collectors.github.repository import GithubRepository, build_gaps
 from auditor.collectors.github.rule_types import (
     ALL_REQUIREMENTS,
@@ -108,6 +108,19 @@ def read_bypass_list(
             needs=_NEEDS_BYPASS.get(kind, ENTERPRISE_OWNER),
         ),
     )
+
+
+def list_rulesets(repository: GithubRepository, target: str, page: str = "") -> list[dict[str, Any]]:
+    """Return the rulesets for branches or tags, also inactive ones and those of the organization. Raises RequestError."""
+    try:
+        pages = repository.pages(
+            "/rulesets", needs="Metadata: read", page=page, includes_parents="true", targets=target
+        )
+        return [entry for response in list(pages) for entry in response.value]
+    except RequestError as error:
+        if is_missing_in_plan(error):
+            return []
+        raise
 
 
 def read_ruleset(repository: GithubRepository, identity: int) -> ResponseDocument:

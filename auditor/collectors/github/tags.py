@@ -7,7 +7,6 @@ from collections.abc import Iterator
 from typing import Any
 
 from auditor.collectors.github import rulesets
-from auditor.collectors.github.granting import is_missing_in_plan
 from auditor.collectors.github.people import bypass_facts
 from auditor.collectors.github.refs import matches
 from auditor.collectors.github.repository import GithubRepository, Item, build_gaps
@@ -37,22 +36,8 @@ def read(repository: GithubRepository) -> Iterator[Item]:
 
 def _list_active_rulesets(repository: GithubRepository) -> list[int]:
     """Return the IDs of the active rulesets for tags."""
-    try:
-        pages = list(
-            repository.pages(
-                "/rulesets", needs="Metadata: read", page="/settings/rules", includes_parents="true", targets="tag"
-            )
-        )
-    except RequestError as error:
-        if is_missing_in_plan(error):
-            return []
-        raise
-    return [
-        int(ruleset["id"])
-        for page in pages
-        for ruleset in page.value
-        if ruleset.get("enforcement") == "active" and ruleset.get("target") == "tag"
-    ]
+    entries = rulesets.list_rulesets(repository, "tag", page="/settings/rules")
+    return [int(one["id"]) for one in entries if one.get("enforcement") == "active" and one.get("target") == "tag"]
 
 
 def _build_rule(repository: GithubRepository, identity: int, tags: list[str]) -> Iterator[AppliedRule]:

@@ -11,7 +11,7 @@ from msgspec import Struct
 from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.context import Actions, JobContext
-from auditor.analysis.steps.job_fields import ACTIONS, action_fields, job_gap
+from auditor.analysis.steps.job_fields import action_fields, job_gap, remove_duplicates
 from auditor.analysis.steps.uncertain_targets import UNRESOLVED_NAMESPACE, clear_uncertain_namespaces
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions import PRODUCT, DeclaredAction
@@ -47,7 +47,6 @@ from auditor.model.configuration import Scope
 from auditor.model.facts import pipelines as facts
 from auditor.model.facts.actions import IdentityToken, Secret
 from auditor.model.gap import Gap, gap_at
-from auditor.model.place import At
 from auditor.model.record import Fact
 
 
@@ -120,10 +119,9 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
 
 def _sort(pipeline: Pipeline) -> list[str]:
     """Return the IDs of the jobs, each after those that it needs. A call comes after the jobs that it calls."""
-    graph, order = pipeline.graph, list[str]()
-    for name in sorted(graph.nodes, key=lambda name: len(graph.preceding_jobs(name))):
-        if not graph.nodes[name].called:
-            order.append(name)
+    graph = pipeline.graph
+    by_position = sorted(graph.nodes, key=lambda name: len(graph.preceding_jobs(name)))
+    order = [name for name in by_position if not graph.nodes[name].called]
     calls = [name for name, node in graph.nodes.items() if node.called]
     for name in sorted(calls, key=lambda name: -name.count("/")):
         later = [
@@ -187,7 +185,7 @@ def _analyze(
     context.actions.run_checks += list_run_checks(node, pipeline.graph)
     apply_call_declaration(reader.possible, lookup, repository.declared_actions)
     reader.possible.mark()
-    _remove_duplicates(context.actions)
+    remove_duplicates(context.actions)
     return AnalyzedJob(
         id=f"{identity}/{node.id}",
         node=node,
@@ -211,16 +209,6 @@ def _tag_variables(pipeline: Pipeline) -> dict[str, Any]:
         | dict.fromkeys(names, "release" if by_tag else "moving")
         | {"github.event.release.tag_name": "release"}
     )
-
-
-def _remove_duplicates(actions: Actions) -> None:
-    """Keep each effect once, although several variants of the job have it."""
-    for name in ACTIONS:
-        unique: list[Any] = []
-        for action in getattr(actions, name):
-            if action not in unique:
-                unique.append(action)
-        setattr(actions, name, unique)
 
 
 def job_facts(
@@ -308,7 +296,9 @@ def _build_job(
         environments.insert(0, job.environment)  # free text can be the name of an environment without reviewers
     gates = [f"{repository.name}#environments/{name}" for name in dict.fromkeys(environments) if name]
     if changes_production and node.job.environment is not None and not node.job.environment.is_deployment:
-        yield _unrecorded_deployments(job.id, node.job.environment.name.at)
+        reason = "GitHub does not record the deployments of this job, because it has `deployment: false`."
+        hint = "Remove `deployment: false` from its `environment`."
+        yield gap_at(node.job.environment.name.at, "deployment", job.id, reason, hint=hint, origin="history")
     if node.problem and any(touch.verb == "deploy" for touch in lists["touches"] or ()):
         environments.append(None)  # a declaration does not show the environments in the called workflow
         yield job_gap(job.id, "gates", f"{node.problem}. Its environments are unknown", node.hint, at)
@@ -358,18 +348,6 @@ def _build_job(
             unread=actions.unknown_effects,
             **lists,
         ),
-    )
-
-
-def _unrecorded_deployments(job: str, at: At) -> Gap:
-    """Return the gap for the past deployments of a job with `deployment: false`."""
-    return gap_at(
-        at,
-        "deployment",
-        job,
-        "GitHub does not record the deployments of this job, because it has `deployment: false`.",
-        hint="Remove `deployment: false` from its `environment`.",
-        origin="history",
     )
 
 

@@ -225,7 +225,7 @@ def _pipeline_facts(pipeline_context: PipelineContext) -> Iterator[tuple[str, Fa
             at=locate(pipeline.at),
             name=pipeline.name,
             file=pipeline_context.file_id,
-            starts=[_build_start(start, locate, known=start not in doubtful) for start in pipeline.starts],
+            starts=[build_start(start, locate, known=start not in doubtful) for start in pipeline.starts],
             stages=list(dict.fromkeys(stage.text for stage in pipeline.stages)),
             notifications=None if pipeline.notifications is None else _build_notifications(pipeline, locate),
         ),
@@ -236,13 +236,13 @@ def _pipeline_facts(pipeline_context: PipelineContext) -> Iterator[tuple[str, Fa
             yield from gate_facts(job, f"{identity}/{job.name}", identity, pipeline, pipeline_context.version, locate)
 
 
-def _build_start(start: Start, locate: Callable[[At], At], *, known: bool) -> facts.Start:
-    source = start.upstream.partition("/")[0] if start.upstream else ""
+def build_start(start: Start, locate: Callable[[At], At], *, known: bool = True) -> facts.Start:
+    """Return the fact of a start. `known`: whether its cause is certain."""
     return facts.Start(
         cause=start.cause if known else None,
         branches=list(start.branches or ()),
         paths=list(start.paths),
-        source=source,
+        source=start.upstream.partition("/")[0],
         at=locate(start.at),
     )
 

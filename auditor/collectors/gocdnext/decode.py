@@ -139,12 +139,10 @@ def _build_pipeline(root: Node, path: str, file: PipelineFile, repositories: Col
         setattr(pipeline, key, (value.text.strip().lower() if value is not None else "") or default)
     pipeline.unknown_nodes = {key: node for key, node in root.pairs() if key not in FILE and key != "jobs"}
     file.ignored += add_starts(pipeline, build.non_null(root.get("when")), repositories)
-    jobs = root.get("jobs")
     jobs_as_written: dict[str, Job] = {}
-    for key, node in jobs.pairs() if jobs is not None else ():
-        jobs_as_written[key] = build.build_job(
-            key, key_position(jobs, key) if jobs is not None else pipeline.at, node, file.version
-        )
+    if (jobs := root.get("jobs")) is not None:
+        for key, node in jobs.pairs():
+            jobs_as_written[key] = build.build_job(key, key_position(jobs, key), node, file.version)
     pipeline.jobs, refused, ignored = resolve_extends(jobs_as_written)
     for job in pipeline.jobs.values():
         job.plugin = plugin_of(job, file.version, pipeline)

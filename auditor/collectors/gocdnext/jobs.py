@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Iterator, Mapping
-from typing import Any
 
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.context import Actions, JobContext
-from auditor.analysis.steps.job_fields import ACTIONS, action_fields, job_gap
+from auditor.analysis.steps.job_fields import action_fields, job_gap, remove_duplicates
 from auditor.analysis.steps.scripts import note_missing_outputs, run_script
 from auditor.analysis.steps.uncertain_targets import UNRESOLVED_NAMESPACE, clear_uncertain_namespaces
 from auditor.collectors.gocdnext import Version
@@ -117,14 +116,7 @@ def _analyze_plugin(plugin: Plugin, context: JobContext, pipeline_context: Pipel
     for cell in cells if len(cells) <= MAX_MATRIX_CELLS else [()]:
         context.variables = variables | {name: (value,) for name, value in zip(matrix_values, cell, strict=False)}
         run_plugin(plugin, context, pipeline_context)
-    for name in ACTIONS:
-        if len(getattr(context.actions, name)) < 2:
-            continue
-        unique: list[Any] = []
-        for action in getattr(context.actions, name):
-            if action not in unique:
-                unique.append(action)
-        setattr(context.actions, name, unique)
+    remove_duplicates(context.actions)
 
 
 def _build_job(
@@ -150,12 +142,12 @@ def _build_job(
             else "Set `environment` in the job, and add the environment to `scope`."
         )
         yield job_gap(identity, "touches.namespace", reason, hint, at)
-    authentication, gaps = _find_authentication(job, actions, lists["touches"], identity, locate)
-    yield from gaps
+    authentication, (reason, hint) = find_authentication(job, lists["touches"], actions.used_tokens)
+    if authentication is None:
+        reason, hint = actions.unreadable_reason or reason, actions.unreadable_hint or hint
+        yield job_gap(identity, "authentication", reason, hint, actions.unreadable_at or locate(job.at))
     plugin = job.plugin
-    environment = (
-        job.deploy.environment if job.deploy is not None and job.deploy.environment is not None else None
-    ) or job.environment
+    environment = (job.deploy.environment if job.deploy is not None else None) or job.environment
     yield (
         identity,
         facts.Job(
@@ -199,19 +191,6 @@ def _trigger_paths(pipeline: Pipeline) -> tuple[str, ...]:
     """Return the paths to which pull requests (or pushes) must make changes to start the pipeline; () for all."""
     starts = list(pipeline.find_starts("pull_request")) or list(pipeline.find_starts("push"))
     return starts[0].paths if starts and all(start.paths for start in starts) else ()
-
-
-def _find_authentication(
-    job: Job, actions: Actions, touches: list[Any] | None, identity: str, locate: Callable[[At], At]
-) -> tuple[Any, list[Gap]]:
-    """Return how the job authenticates, or a gap if that is unknown."""
-    authentication, (reason, hint) = find_authentication(job, touches, actions.used_tokens)
-    if authentication is not None:
-        return authentication, []
-    at = actions.unreadable_at or locate(job.at)
-    return None, [
-        job_gap(identity, "authentication", actions.unreadable_reason or reason, actions.unreadable_hint or hint, at)
-    ]
 
 
 def _build_id_tokens(job: Job, locate: Callable[[At], At]) -> list[IdentityToken]:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from auditor.collectors.gocdnext import scalars
 from auditor.collectors.gocdnext.schema import Either, KeyedMap, ListOf, MapOf, Shape
+from auditor.model.place import At
 from auditor.readers.text import yaml_mistakes
 from auditor.readers.text.located import Diagnostic, key_position, position, position_of
 from auditor.readers.text.scalars import resolve_tag
@@ -82,11 +83,8 @@ class _Validator:
             return
         for index, item in enumerate(node.items):
             if item.tag == "null":
-                self.ignored.append(
-                    Diagnostic(
-                        "empty-item", _prefix_job(job, f"an empty item in `{path}` is ignored"), position_of(item)
-                    )
-                )
+                message = f"an empty item in `{path}` is ignored"
+                self.ignored.append(_diagnostic("empty-item", job, message, position_of(item)))
             else:
                 self.value(item, shape.item, f"{path}[{index}]", job)
 
@@ -109,18 +107,13 @@ class _Validator:
         self.duplicates(node, path, job, lenient=shape.lenient)
         # upstream: klinux/gocdnext server/pkg/parser/schema.go, up to 0.93
         if shape.lenient and "<<" in node.keys and "<<" not in (node.entries or {}):
-            self.refused.append(
-                Diagnostic(
-                    "merged",
-                    _prefix_job(job, f"{_describe_value(path, job)} does not support `<<`: write its keys without it"),
-                    key_position(node, "<<"),
-                )
-            )
+            message = f"{_describe_value(path, job)} does not support `<<`: write its keys without it"
+            self.refused.append(_diagnostic("merged", job, message, key_position(node, "<<")))
         for key, value in node.pairs():
             if key not in shape.keys:
                 correction = f"; use `{shape.corrections[key]}`" if key in shape.corrections else ""
                 message = f"unknown key `{key[:80]}`{yaml_mistakes.odd_character_hint(key)} in {_describe_value(path, job)}{correction}"
-                self.refused.append(Diagnostic("unknown-key", _prefix_job(job, message), key_position(node, key)))
+                self.refused.append(_diagnostic("unknown-key", job, message, key_position(node, key)))
             else:
                 self.value(value, shape.keys[key], f"{path}.{key}" if path else key, job)
 
@@ -132,22 +125,14 @@ class _Validator:
     def duplicates(self, node: Node, path: str, job: str, *, lenient: bool) -> None:
         for key, line, column in node.duplicates:
             at = position(line, column, key_position(node, key).pointer)
+            message = f"duplicate key `{key[:80]}` in {_describe_value(path, job)}"
             if lenient:
-                message = f"duplicate key `{key[:80]}` in {_describe_value(path, job)}: only the last one is used"
-                self.ignored.append(Diagnostic("duplicate-key", _prefix_job(job, message), at))
+                self.ignored.append(_diagnostic("duplicate-key", job, f"{message}: only the last one is used", at))
             else:
-                self.refused.append(
-                    Diagnostic(
-                        "duplicate-key",
-                        _prefix_job(job, f"duplicate key `{key[:80]}` in {_describe_value(path, job)}"),
-                        at,
-                    )
-                )
+                self.refused.append(_diagnostic("duplicate-key", job, message, at))
 
     def refuse(self, code: str, path: str, problem: str, node: Node, job: str) -> None:
-        self.refused.append(
-            Diagnostic(code, _prefix_job(job, f"{_describe_value(path, job)} {problem}"), position_of(node))
-        )
+        self.refused.append(_diagnostic(code, job, f"{_describe_value(path, job)} {problem}", position_of(node)))
 
 
 def _describe_value(path: str, job: str) -> str:
@@ -155,6 +140,6 @@ def _describe_value(path: str, job: str) -> str:
     return f"`{path}`" if path else "the job" if job else "the pipeline"
 
 
-def _prefix_job(job: str, message: str) -> str:
-    """Add the name of the job to a message."""
-    return f'job "{job}": {message}' if job else message
+def _diagnostic(code: str, job: str, message: str, at: At) -> Diagnostic:
+    """Return a diagnostic whose message begins with the name of the job, if there is one."""
+    return Diagnostic(code, f'job "{job}": {message}' if job else message, at)

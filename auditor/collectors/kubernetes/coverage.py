@@ -7,6 +7,7 @@ and the worst case are both computed. The result is known where they agree.
 from __future__ import annotations
 
 from collections.abc import Callable
+from itertools import product
 
 from msgspec import UNSET, Struct
 
@@ -74,12 +75,7 @@ class Coverage:
             result.escapes = dict.fromkeys(FORMS)
             result.doubts.append("the image patterns are too numerous or too long to compare")
             return result
-        extents = [
-            self._extent(rule, view, operation, modern)
-            for rule in self.rules
-            for operation in OPERATIONS
-            for modern in self.kyverno.modes()
-        ]
+        extents = self._all_extents(view)
         result.doubts = list(
             dict.fromkeys(doubt for extent in extents if extent.high == ALWAYS for doubt in extent.doubts)
         )
@@ -103,13 +99,11 @@ class Coverage:
 
     def rejects_nothing(self) -> bool:
         """Return whether no rule can reject anything in any namespace."""
-        extents = [
-            self._extent(rule, ANYWHERE, operation, modern)
-            for rule in self.rules
-            for operation in OPERATIONS
-            for modern in self.kyverno.modes()
-        ]
-        return all(extent.high == NEVER for extent in extents)
+        return all(extent.high == NEVER for extent in self._all_extents(ANYWHERE))
+
+    def _all_extents(self, view: NamespaceView) -> list[Applicability]:
+        cases = product(self.rules, OPERATIONS, self.kyverno.modes())
+        return [self._extent(rule, view, operation, modern) for rule, operation, modern in cases]
 
     def _certain_escape(self, view: NamespaceView, pattern: str, form: Form) -> str | None:
         worst = [self._escape(view, pattern, form, modern, best=False) for modern in self.kyverno.modes()]

@@ -9,6 +9,7 @@ from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.admission.default_places import declared_location
 from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption
 from auditor.collectors.kubernetes.admission.extent import SOMETIMES
+from auditor.collectors.kubernetes.admission.facts import doubt_sentence
 from auditor.collectors.kubernetes.admission.requests import OPERATIONS
 from auditor.collectors.kubernetes.admission.rules import PREDICATES, Demand
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
@@ -86,7 +87,8 @@ class CoverageFacts:
             escapes = covered.escapes
             for form, value in escapes.items():
                 if value is None:
-                    yield Gap(kind=f"admission_coverage.{form}_escapes", path=identity, reason=_doubt_sentence(covered))
+                    reason = doubt_sentence(covered.doubts)
+                    yield Gap(kind=f"admission_coverage.{form}_escapes", path=identity, reason=reason)
             fact = AdmissionCoverage(
                 at=at,
                 cluster=self.cluster,
@@ -164,9 +166,8 @@ class CoverageFacts:
             for form in FORMS:
                 doubtful = next((covered for covered in coverage.values() if covered.escapes[form] is None), None)
                 if doubtful is not None:
-                    yield Gap(
-                        kind=f"attestation_coverage.escapes.{form}", path=identity, reason=_doubt_sentence(doubtful)
-                    )
+                    reason = doubt_sentence(doubtful.doubts)
+                    yield Gap(kind=f"attestation_coverage.escapes.{form}", path=identity, reason=reason)
             fact = AttestationCoverage(
                 at=at,
                 cluster=self.cluster,
@@ -271,10 +272,6 @@ class CoverageFacts:
         """Return whether an exemption admits images that do not meet any one of the requirements."""
         results = [coverage.admits_unverified(exemption, view, pattern) for coverage in self.coverages.values()]
         return True if True in results else None if None in results else False
-
-
-def _doubt_sentence(covered: PatternCoverage) -> str:
-    return sentence(covered.doubts[0] if covered.doubts else "the result depends on evidence that is missing")
 
 
 def _unique_near_misses(coverages: Iterable[PatternCoverage]) -> list[NearMiss]:

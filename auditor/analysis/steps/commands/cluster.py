@@ -114,9 +114,8 @@ def _effect_and_images(
 ) -> tuple[str, list[ImageSetting]]:
     """Return whether a command deploys or only changes something, and the images that it sets."""
     if verb == "set" and operands[:1] == ["image"]:
-        return "deploy", _images_from_assignments(
-            operands[2:] if "/" in "".join(operands[1:2]) else operands[3:], command, context
-        )
+        assignments = operands[2:] if "/" in "".join(operands[1:2]) else operands[3:]  # CONTAINER=IMAGE
+        return "deploy", assigned_images(command, assignments, context, any_key=True)
     if verb == "run" or (verb == "create" and {"deployment", "deploy", "job", "cronjob"} & set(operands[:1])):
         return "deploy", referenced_images(command, arguments.all("--image"), context)
     if verb in {"apply", "replace"} or (verb == "create" and arguments.has("-f", "--filename", "-k", "--kustomize")):
@@ -154,17 +153,6 @@ def _images_from_sed(command: Command, context: JobContext) -> list[ImageSetting
     return images
 
 
-def _images_from_assignments(words: list[str], command: Command, context: JobContext) -> list[ImageSetting]:
-    """Return the images of `kubectl set image` from its arguments `CONTAINER=IMAGE`."""
-    images = []
-    for word in words:
-        key, equals, value = word.partition("=")
-        image = reference_setting(command, word, key, value, context) if equals else None
-        if image is not None:
-            images.append(image)
-    return images
-
-
 def _images_from_patch(arguments: Options, command: Command, context: JobContext) -> tuple[str, list[ImageSetting]]:
     """Return effect and image of `kubectl patch`."""
     patch = arguments.last("-p", "--patch")
@@ -192,7 +180,7 @@ def _record_argo_rollouts(command: Command, context: JobContext, arguments: Opti
     if verb in {"version", "lint", "dashboard", "completion", ""}:
         return
     sets_image = operands[:2] == ["set", "image"]
-    images = _images_from_assignments(operands[3:], command, context) if sets_image else []
+    images = assigned_images(command, operands[3:], context, any_key=True) if sets_image else []
     waits, name, why = waiting.parse_argo_wait(verb, operands[2:] if sets_image else operands[1:], arguments)
     skips_steps = verb == "promote" and any(word in {"--full", "--full=true"} for word in command.words)
     command_text = "promote --full" if skips_steps else ""

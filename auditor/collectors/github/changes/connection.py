@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator
 from typing import Any
 
@@ -14,6 +15,23 @@ MAX_PAGES = 2000
 """Enough for 100,000 pull requests or 200,000 commits."""
 PAGE_SIZE = 100
 """The maximum number of entries per page."""
+
+
+def query_repository(repository: GithubRepository, name: str, text: str, **options: Any) -> dict[str, Any]:
+    """Return the values of these fields of the repository. Raises RequestError."""
+    query = (
+        f"query($owner: String!, $repository: String!) {{ repository(owner: $owner, name: $repository) {{ {text} }} }}"
+    )
+    fields: dict[str, Any] = repository.query(name, query, **options).value["data"]["repository"]
+    return fields
+
+
+def commit_fields(commits: list[str], fields: str) -> str:
+    """Return the query for the same fields of several commits, which have the aliases `c0`, `c1` and so on."""
+    return " ".join(
+        f"c{number}: object(oid: {json.dumps(commit)}) {{ ... on Commit {{ {fields} }} }}"
+        for number, commit in enumerate(commits)
+    )
 
 
 def read_pages(

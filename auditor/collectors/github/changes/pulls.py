@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
-from auditor.collectors.github.changes.connection import PAGE_INFO, read_pages, read_remaining_pages
+from auditor.collectors.github.changes.connection import PAGE_INFO, query_repository, read_pages, read_remaining_pages
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.evidence import Period
 from auditor.model.place import At
@@ -163,13 +163,9 @@ def find_base_merges(repository: GithubRepository, pulls: list[Pull]) -> set[str
 
 def _find_base_merges(repository: GithubRepository, pulls: list[Pull]) -> set[str]:
     text = " ".join(f"p{pull.number}: pullRequest(number: {pull.number}) {{ {_MERGES} }}" for pull in pulls)
-    query = (
-        f"query($owner: String!, $repository: String!) {{ repository(owner: $owner, name: $repository) {{ {text} }} }}"
-    )
+    name = f"merges:{','.join(str(pull.number) for pull in pulls)}"
     try:
-        response = repository.query(
-            f"merges:{','.join(str(pull.number) for pull in pulls)}", query, needs=NEEDS, merged=True
-        )
+        values = query_repository(repository, name, text, needs=NEEDS, merged=True)
     except RequestError as error:
         if not error.too_large or len(pulls) == 1:
             raise
@@ -178,7 +174,7 @@ def _find_base_merges(repository: GithubRepository, pulls: list[Pull]) -> set[st
     merges: set[str] = set()
     for pull in pulls:
         pull_commits = {commit["oid"] for commit in pull.commits}
-        nodes = response.value["data"]["repository"][f"p{pull.number}"]["commits"]["nodes"]
+        nodes = values[f"p{pull.number}"]["commits"]["nodes"]
         merges |= {node["commit"]["oid"] for node in nodes if _is_base_merge(node["commit"], pull_commits)}
     return merges
 

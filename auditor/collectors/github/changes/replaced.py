@@ -3,13 +3,13 @@ someone combined all commits into one."""
 
 from __future__ import annotations
 
-import json
 from collections import defaultdict
 from collections.abc import Container, Iterable
 from dataclasses import replace
 from typing import Any
 
 from auditor.collectors.github.changes.activity import NO_COMMIT, Activity, BranchUpdate
+from auditor.collectors.github.changes.connection import commit_fields, query_repository
 from auditor.collectors.github.changes.pulls import COMMIT_FIELDS, MAX_COMMITS, NEEDS, Pull, is_signed_by_github
 from auditor.collectors.github.repository import GithubRepository
 from auditor.readers.http.errors import RequestError
@@ -254,15 +254,9 @@ class _Commits:
 
 def _read_commits(repository: GithubRepository, oids: list[str]) -> dict[str, dict[str, Any] | None]:
     """Return commits by their IDs, and None for those that GitHub has deleted. Raises RequestError."""
-    text = " ".join(
-        f"c{number}: object(oid: {json.dumps(oid)}) {{ ... on Commit {{ {COMMIT_FIELDS} parents(first: 2) {{ nodes {{ oid }} }} }} }}"
-        for number, oid in enumerate(oids)
-    )
-    query = (
-        f"query($owner: String!, $repository: String!) {{ repository(owner: $owner, name: $repository) {{ {text} }} }}"
-    )
-    response = repository.query(f"replaced:{','.join(oid[:12] for oid in oids)}", query, needs=NEEDS, merged=True)
-    commits = response.value["data"]["repository"]
+    text = commit_fields(oids, f"{COMMIT_FIELDS} parents(first: 2) {{ nodes {{ oid }} }}")
+    name = f"replaced:{','.join(oid[:12] for oid in oids)}"
+    commits = query_repository(repository, name, text, needs=NEEDS, merged=True)
     return {oid: commits.get(f"c{number}") for number, oid in enumerate(oids)}
 
 

@@ -10,9 +10,9 @@ from typing import Any, Literal
 
 from auditor.collectors.github import moment
 from auditor.collectors.github.api import encode_path
-from auditor.collectors.github.changes.connection import PAGE_INFO
+from auditor.collectors.github.changes.connection import PAGE_INFO, commit_fields, query_repository
 from auditor.collectors.github.changes.writers import actor_login
-from auditor.collectors.github.register.requests import explain, query_repository
+from auditor.collectors.github.register.requests import explain
 from auditor.collectors.github.register.retention import Retention
 from auditor.collectors.github.register.texts import clean_title
 from auditor.collectors.github.repository import GithubRepository
@@ -167,10 +167,7 @@ class Checks:
         return runs
 
     def _query(self, commits: list[str], fields: str) -> list[Any]:
-        text = " ".join(
-            f"c{number}: object(oid: {json.dumps(commit)}) {{ ... on Commit {{ {fields} }} }}"
-            for number, commit in enumerate(commits)
-        )
+        text = commit_fields(commits, fields)
         name = f"checks:{hashlib.sha256(text.encode()).hexdigest()[:16]}"
         values = query_repository(self._repository, name, text, needs=NEEDS)
         return [values[f"c{number}"] for number in range(len(commits))]

@@ -10,10 +10,9 @@ from typing import Any
 
 from auditor.collectors.github import moment
 from auditor.collectors.github.changes import history
-from auditor.collectors.github.changes.connection import PAGE_INFO, read_pages
+from auditor.collectors.github.changes.connection import PAGE_INFO, commit_fields, query_repository, read_pages
 from auditor.collectors.github.changes.history import History, Tip
 from auditor.collectors.github.deployments.commits import FIELDS, CommitGraph
-from auditor.collectors.github.register.requests import query_repository
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.readings import Base
 from auditor.readers.http.errors import RequestError
@@ -88,12 +87,9 @@ class Commits(CommitGraph):
 
     def _read_all(self, commits: list[str]) -> None:
         """Read many commits with few requests. After an error, each is requested when it is needed."""
-        fields = f"... on Commit {{ history(first: 5) {{ nodes {{ {FIELDS} }} }} }}"
+        fields = f"history(first: 5) {{ nodes {{ {FIELDS} }} }}"
         for start in range(0, len(commits), COMMITS_PER_QUERY):
-            text = " ".join(
-                f"c{number}: object(oid: {json.dumps(commit)}) {{ {fields} }}"
-                for number, commit in enumerate(commits[start : start + COMMITS_PER_QUERY])
-            )
+            text = commit_fields(commits[start : start + COMMITS_PER_QUERY], fields)
             name = f"ancestors:{hashlib.sha256(text.encode()).hexdigest()[:16]}"
             with contextlib.suppress(RequestError):
                 values = query_repository(self._repository, name, text, needs=history.NEEDS).values()

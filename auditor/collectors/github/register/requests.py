@@ -114,12 +114,3 @@ def stopping_on_errors() -> Iterator[None]:
         log.debug("a response of GitHub", exc_info=True)
         reason = f"GitHub returned data in an unexpected format ({type(error).__name__})."
         raise Interrupted(RequestError(reason, "Run the command again with `-vv` and report the output.")) from None
-
-
-def query_repository(repository: GithubRepository, name: str, text: str, *, needs: str) -> dict[str, Any]:
-    """Return the current values of these fields of the repository. Raises RequestError."""
-    query = (
-        f"query($owner: String!, $repository: String!) {{ repository(owner: $owner, name: $repository) {{ {text} }} }}"
-    )
-    fields: dict[str, Any] = repository.query(name, query, needs=needs).value["data"]["repository"]
-    return fields

@@ -80,16 +80,9 @@ def _known_since(rules: BranchRules, start: str, now: str) -> str:
 
 def _list_rulesets(repository: GithubRepository) -> list[dict[str, Any]]:
     """Return the rulesets for branches, also inactive ones and those of the organization. Raises RequestError."""
-    try:
-        pages = list(repository.pages("/rulesets", needs="Metadata: read", includes_parents="true", targets="branch"))
-    except RequestError as error:
-        if is_missing_in_plan(error):
-            return []
-        raise
     return [
         rulesets.read_ruleset(repository, int(entry["id"])).value
-        for page in pages
-        for entry in page.value
+        for entry in rulesets.list_rulesets(repository, "branch")
         if entry.get("target", "branch") == "branch"
     ]
 

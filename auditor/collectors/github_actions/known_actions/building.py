@@ -113,7 +113,7 @@ def build_for_nais(step: ActionStep) -> None:
     suffix = f"-{step.value('image_suffix')}" if step.value("image_suffix") else ""
     image, tag = f"{step.value('team', 'nais')}/{repository}{suffix}", step.value("tag", "{{date}}-{{sha}}")
     pushes = step.may_be_enabled("push_image", default=True)
-    record_build(step.context, image, [tag], step.at, pushes=pushes, defaulted=False, digest="")
+    record_build(step.context, image, [tag], step.at, pushes=pushes)
     _add_digest_outputs(step, image, image_id=False)
     step.outputs["image"] = step.outputs["tag"] = Trace(kind="tag", text=f"{image}:{tag}")
 
@@ -139,15 +139,8 @@ def build_dev_container(step: ActionStep) -> None:
         mode != "never" and (not step.starts or any(start.event in events for start in step.starts))
     )
     tags = step.items("imagetag") or ["latest"]
-    record_build(
-        step.context,
-        image,
-        tags,
-        step.input_location("imagename"),
-        pushes=bool(image) and pushes,
-        defaulted="imagetag" not in step.inputs,
-        digest="",
-    )
+    at, defaulted = step.input_location("imagename"), "imagetag" not in step.inputs
+    record_build(step.context, image, tags, at, pushes=bool(image) and pushes, defaulted=defaulted)
 
 
 def create_manifest(step: ActionStep) -> None:

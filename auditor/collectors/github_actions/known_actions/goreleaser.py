@@ -49,7 +49,7 @@ def _record_configured_images(step: ActionStep, configuration: Node) -> None:
         tags.setdefault(image, []).append(tag or "latest")
     for image, image_tags in tags.items():
         names = list(dict.fromkeys(image_tags))
-        record_build(step.context, image, names, step.at, pushes=True, defaulted=False, digest="")
+        record_build(step.context, image, names, step.at, pushes=True)
     if tags:
         step.context.actions.digest_files["dist/digests.txt"] = "build"
     if tags and configuration.get("docker_signs") is not None:

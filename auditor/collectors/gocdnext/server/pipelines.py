@@ -7,6 +7,7 @@ from datetime import UTC
 from functools import partial
 
 from auditor.collectors import Yielded
+from auditor.collectors.gocdnext.collecting import build_start
 from auditor.collectors.gocdnext.server import drift, records
 from auditor.collectors.gocdnext.server.definitions import Definition
 from auditor.collectors.gocdnext.server.missing import Fields, Missing, Once
@@ -92,16 +93,7 @@ def _missing_on_server(project: Project, git: Definition) -> list[Remark]:
 
 def _starts(project: Project, name: str) -> list[Start]:
     definition = project.definition(name)
-    return [
-        Start(
-            cause=start.cause,
-            branches=list(start.branches or ()),
-            paths=list(start.paths),
-            source=start.upstream.partition("/")[0],
-            at=definition.locate(start.at),
-        )
-        for start in definition.pipeline.starts
-    ]
+    return [build_start(start, definition.locate) for start in definition.pipeline.starts]
 
 
 def _schedules(schedules: Once[list[records.Schedule]], pipeline: records.ProjectPipeline) -> list[Remark]:

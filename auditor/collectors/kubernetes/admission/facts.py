@@ -3,7 +3,7 @@ value."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any, Literal, Protocol, cast
 
 from msgspec import UNSET, UnsetType
@@ -26,9 +26,9 @@ def reaches_production_pods(extent: Applicability) -> bool | None:
     return True if extent.low > NEVER else False if extent.high == NEVER else None
 
 
-def doubt_sentence(extent: Applicability) -> str:
-    """Return why a range is uncertain, as a sentence."""
-    return sentence(extent.doubts[0] if extent.doubts else "the result depends on evidence that is missing")
+def doubt_sentence(doubts: Sequence[str]) -> str:
+    """Return why a result is uncertain, as a sentence."""
+    return sentence(doubts[0] if doubts else "the result depends on evidence that is missing")
 
 
 class AnyPolicy(Protocol):
@@ -74,7 +74,7 @@ def admission_policy(
         yield Gap(
             kind="admission_policy.reaches_production",
             path=policy.id,
-            reason=doubt_sentence(reaches),
+            reason=doubt_sentence(reaches.doubts),
             source=obj.document.source,
             hint=obj.hint,
         )
@@ -112,7 +112,7 @@ def verify_rule(
         yield Gap(
             kind="verify_rule.reaches_production",
             path=identity,
-            reason=doubt_sentence(reaches),
+            reason=doubt_sentence(reaches.doubts),
             source=policy.object.document.source,
             hint=policy.object.hint,
         )

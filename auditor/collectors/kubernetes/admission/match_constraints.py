@@ -95,7 +95,7 @@ def _match_resources(obj: Object, view: NamespaceView, operation: str, gvk: Grou
     return all_of(parts)
 
 
-def selected_objects(constraints: Node, view: NamespaceView, obj: Object) -> Applicability:
+def selected_objects(constraints: Node, view: NamespaceView, obj: Object, noun: str = "objects") -> Applicability:
     """Return whether `namespaceSelector` and `objectSelector` select the objects of a namespace."""
     selector, of_objects = constraints.get("namespaceSelector"), constraints.get("objectSelector")
     parts: list[Applicability] = []
@@ -108,7 +108,7 @@ def selected_objects(constraints: Node, view: NamespaceView, obj: Object) -> App
         )
         parts.append(Applicability(extent.low, extent.high, why, extent.doubts))
     if of_objects is not None and not of_objects.is_null and not is_empty(of_objects):
-        parts.append(sometimes("its `objectSelector` selects only objects with certain labels", obj.at(of_objects)))
+        parts.append(sometimes(f"its `objectSelector` selects only {noun} with certain labels", obj.at(of_objects)))
     return all_of(parts)
 
 

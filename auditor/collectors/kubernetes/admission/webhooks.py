@@ -85,9 +85,15 @@ def some_requests(_rule: object, _view: NamespaceView, _operation: str) -> Appli
     return Applicability(SOMETIMES, SOMETIMES)
 
 
-def requests_in_namespace(name: str) -> Takes:
-    """Return an exemption for all requests in a namespace."""
-    return lambda _rule, view, _operation: YES if view.name == name and not view.glob else NO
+def label_exemption(identity: str, namespace: Object, label: str, engine: str, product: str) -> PossibleExemption:
+    """Return the exemption for all requests in a namespace that opts out with a label."""
+
+    def takes(_rule: object, view: NamespaceView, _operation: str) -> Applicability:
+        return YES if view.name == namespace.name and not view.glob else NO
+
+    at = namespace.at(namespace.node.get("metadata", "labels", label))
+    how = f"The label `{label}` exempts the namespace from {product}"
+    return PossibleExemption(f"{identity}#{label}", "namespace label", at, how, takes, engine=engine)
 
 
 def excluded_requests(selector: Node) -> Takes:

@@ -30,7 +30,7 @@ from auditor.collectors.kubernetes.admission.namespaces import labels_of
 from auditor.collectors.kubernetes.admission.requests import DEBUGGING
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule, Claim
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
-from auditor.collectors.kubernetes.admission.webhooks import MOST_SECONDS, requests_in_namespace
+from auditor.collectors.kubernetes.admission.webhooks import MOST_SECONDS, label_exemption
 from auditor.collectors.kubernetes.connaisseur.attestors import trust_roots
 from auditor.collectors.kubernetes.connaisseur.configuration import Configuration, Rule, read_configuration
 from auditor.collectors.kubernetes.connaisseur.engine import (
@@ -210,16 +210,7 @@ class Connaisseur:
             return
         for obj in self.manifests.objects if self.controller.mode != "validate" else ():
             if obj.is_a("", "Namespace") and labels_of(obj).get(LABEL) == "ignore":
-                how = f"The label `{LABEL}` exempts the namespace from Connaisseur"
-                label = obj.node.get("metadata", "labels", LABEL)
-                yield PossibleExemption(
-                    f"{identities[id(obj)]}#{LABEL}",
-                    "namespace label",
-                    obj.at(label),
-                    how,
-                    requests_in_namespace(obj.name),
-                    engine=CONNAISSEUR,
-                )
+                yield label_exemption(identities[id(obj)], obj, LABEL, CONNAISSEUR, "Connaisseur")
 
     def facts(self, identities: dict[int, str], views: list[NamespaceView], lookup: KeyLookup) -> Iterator[Yielded]:
         """Return the configuration as a policy, with its rules and attestors."""

@@ -75,7 +75,7 @@ def _entry_attestors(node: Node, rule: Rule, entry: Entry, lookup: KeyLookup, de
             attestors = (
                 _keys(value, rule, lookup)
                 if form == "keys"
-                else [_read_keyless_attestor(value)]
+                else [replace(_base(value, "keyless"), identities=split_identity(identity(value)))]
                 if form == "keyless"
                 else _certificates(value, rule, lookup)
             )
@@ -83,17 +83,19 @@ def _entry_attestors(node: Node, rule: Rule, entry: Entry, lookup: KeyLookup, de
     return [TrustedAttestor("", node, "", "none")]
 
 
-def _logs(node: Node) -> tuple[bool, bool]:
+def _base(node: Node, form: str) -> TrustedAttestor:
+    """Return an attestor without a key or identity, with its settings for the logs."""
+
     def is_true(*path: str) -> bool:
         value = node.get(*path)
         return value is not None and value.tag == "bool" and value.text.lower() in {"true", "yes", "on"}
 
-    return is_true("rekor", "ignoreTlog"), is_true("ctlog", "ignoreSCT")
+    tlog, sct = is_true("rekor", "ignoreTlog"), is_true("ctlog", "ignoreSCT")
+    return TrustedAttestor("", node, "", form, ignores_transparency_log=tlog, ignores_certificate_transparency=sct)
 
 
 def _keys(node: Node, rule: Rule, lookup: KeyLookup) -> list[TrustedAttestor]:
-    tlog, sct = _logs(node)
-    base = TrustedAttestor("", node, "", "key", ignores_transparency_log=tlog, ignores_certificate_transparency=sct)
+    base = _base(node, "key")
     secret, kms, public = node.get("secret"), node.get("kms"), node.get("publicKeys")
     # upstream: kyverno/kyverno pkg/engine/internal/imageverifier.go, up to 1.19
     if public is not None and public.text:
@@ -124,8 +126,11 @@ def _variable(base: TrustedAttestor, text: str, rule: Node, lookup: KeyLookup) -
     """Return the attestor for a key from a variable. The key is known if a manifest contains the ConfigMap. A key that
     depends on the request is chosen by the author of the workload."""
     reference = " ".join(text.split())[:200]
+    base = replace(base, reference=reference)
+    chosen_by_tenant = replace(base, key_state="tenant")
+    unknown = replace(base, key_state="variable", unread=f"the variable `{reference}` sets the key")
     if "request." in text:
-        return [replace(base, key_state="tenant", reference=reference)]
+        return [chosen_by_tenant]
     match = _VARIABLE.search(text)
     for context in items(rule, "context"):
         if match is None or _text(context, "name") != match[1]:
@@ -138,54 +143,21 @@ def _variable(base: TrustedAttestor, text: str, rule: Node, lookup: KeyLookup) -
             tenant = "request." in namespace + name or (
                 source is None and "request." in _text(context.get("apiCall"), "urlPath")
             )
-            return [
-                replace(
-                    base,
-                    key_state="tenant" if tenant else "variable",
-                    reference=reference,
-                    unread="" if tenant else f"the variable `{reference}` sets the key",
-                )
-            ]
+            return [chosen_by_tenant if tenant else unknown]
         field = text.partition(".data.")[2].strip(" }")
         text_of_key = lookup.text("ConfigMap", namespace, name, field) if field else None
         if text_of_key is not None:
-            return [replace(t, reference=reference) for t in attestors_in_text(base, text_of_key)]
-        return [
-            replace(
-                base,
-                key_state="variable",
-                reference=reference,
-                unread=f"no manifest contains {f'`{field}` of ' if field else ''}ConfigMap `{namespace}/{name}`",
-            )
-        ]
-    return [replace(base, key_state="variable", reference=reference, unread=f"the variable `{reference}` sets the key")]
-
-
-def _read_keyless_attestor(node: Node) -> TrustedAttestor:
-    tlog, sct = _logs(node)
-    identities = split_identity(identity(node))
-    return TrustedAttestor(
-        "",
-        node,
-        "",
-        "keyless",
-        identities=identities,
-        ignores_transparency_log=tlog,
-        ignores_certificate_transparency=sct,
-    )
+            return attestors_in_text(base, text_of_key)
+        part = f"`{field}` of " if field else ""
+        return [replace(unknown, unread=f"no manifest contains {part}ConfigMap `{namespace}/{name}`")]
+    return [unknown]
 
 
 def _certificates(node: Node, rule: Rule, lookup: KeyLookup) -> list[TrustedAttestor]:
-    tlog, sct = _logs(node)
-    base = TrustedAttestor(
-        "", node, "", "certificate", ignores_transparency_log=tlog, ignores_certificate_transparency=sct
-    )
+    base = _base(node, "certificate")
     cert, chain = node.get("cert"), node.get("certChain")
     if cert is not None and cert.text:
-        return [
-            replace(t, pinned_leaf=True)
-            for t in attestors_from_text(replace(base, node=cert), cert.text, rule.node, lookup)
-        ]
+        return attestors_from_text(replace(base, node=cert, pinned_leaf=True), cert.text, rule.node, lookup)
     return [replace(base, node=chain if chain is not None else node)]
 
 

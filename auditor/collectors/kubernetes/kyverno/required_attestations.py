@@ -145,7 +145,7 @@ def _fact(
     source = of.object.document.source
     reaches_production = reaches_production_pods(reaches)
     for name, value, reason, hint in (
-        ("reaches_production", reaches_production, doubt_sentence(reaches), of.object.hint),
+        ("reaches_production", reaches_production, doubt_sentence(reaches.doubts), of.object.hint),
         ("builders", fields["builders"], unsure, ""),
         ("references", fields["references"], "a variable or an expression selects which images are verified", ""),
     ):

@@ -37,7 +37,7 @@ def requirements(
         at = policy.at(node.get("predicateType") or node)
         where = policy.at(node.get("policy") or node)
         for name, missing, reason in (
-            ("reaches_production", reaches is None, doubt_sentence(extent)),
+            ("reaches_production", reaches is None, doubt_sentence(extent.doubts)),
             ("builders", accepted.ids is None, accepted.unsure),
         ):
             if missing:

@@ -20,7 +20,7 @@ from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption
 from auditor.collectors.kubernetes.admission.extent import YES, Applicability, never, uncertain
 from auditor.collectors.kubernetes.admission.namespaces import labels_of
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
-from auditor.collectors.kubernetes.admission.webhooks import Webhook, requests_in_namespace
+from auditor.collectors.kubernetes.admission.webhooks import Webhook, label_exemption
 from auditor.collectors.kubernetes.engines import POLICY_CONTROLLER
 from auditor.model.place import At
 from auditor.readers.text.yaml import Node
@@ -127,16 +127,8 @@ class PolicyController(Struct, frozen=True):
             yield from self.webhook.exemptions(identities[id(self.webhook.object)], POLICY_CONTROLLER)
         for name, obj in self.namespaces.items():
             if EXCLUDE in labels_of(obj):
-                how = f"The label `{EXCLUDE}` exempts the namespace from policy-controller"
-                label = obj.node.get("metadata", "labels", EXCLUDE)
-                yield PossibleExemption(
-                    f"{cluster}/Namespace/{name}#{EXCLUDE}",
-                    "namespace label",
-                    obj.at(label),
-                    how,
-                    requests_in_namespace(name),
-                    engine=POLICY_CONTROLLER,
-                )
+                identity = f"{cluster}/Namespace/{name}"
+                yield label_exemption(identity, obj, EXCLUDE, POLICY_CONTROLLER, "policy-controller")
 
 
 def find_controller(manifests: Manifests, default: At) -> PolicyController:

@@ -21,9 +21,10 @@ from auditor.collectors.kubernetes.admission.extent import (
     sometimes,
 )
 from auditor.collectors.kubernetes.admission.match_conditions import meets_conditions
+from auditor.collectors.kubernetes.admission.match_constraints import selected_objects
 from auditor.collectors.kubernetes.admission.requests import DEBUGGING
 from auditor.collectors.kubernetes.admission.rules import NAMES, PREDICATES, AdmissionRule, Claim, Demand, in_namespace
-from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_labels
+from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.collectors.kubernetes.kyverno.controller import Kyverno
 from auditor.collectors.kubernetes.kyverno.image_policies.filters import includes_all_images, limit_claim
 from auditor.collectors.kubernetes.kyverno.image_policies.policies import ImagePolicy, effective_settings
@@ -245,18 +246,7 @@ def _sees(policy: ImagePolicy, view: NamespaceView, operation: str) -> Applicabi
     ]
     if operation == "UPDATE":
         parts.append(_includes_ephemeral_containers(policy, constraints, excluded))
-    selector, of_objects = constraints.get("namespaceSelector"), constraints.get("objectSelector")
-    if selector is not None and not selector.is_null:
-        extent = match_labels(selector, view)
-        reasons = (
-            ()
-            if extent.low
-            else never(f"its `namespaceSelector` does not select namespace `{view.name}`", policy.at(selector)).why
-        )
-        parts.append(Applicability(extent.low, extent.high, reasons, extent.doubts))
-    if of_objects is not None and not of_objects.is_null and not is_empty(of_objects):
-        parts.append(sometimes("its `objectSelector` selects only Pods with certain labels", policy.at(of_objects)))
-    return all_of(parts)
+    return all_of([*parts, selected_objects(constraints, view, policy.object, "Pods")])
 
 
 def _any_rule(policy: ImagePolicy, constraints: Node, operation: str) -> Applicability:
