@@ -671,11 +671,8 @@ def _explain(tree: Tree) -> Iterator[Action]:
             yield from _statement(kind, node)
 
 
-def _opaque(statement: str) -> Callable[[Tree], Iterator[Action]]:
-    def context(tree: Tree) -> Iterator[Action]:
-        raise Opaque(f"the effect of `{statement}` is unknown")
-
-    return context
+def _execute(tree: Tree) -> Iterator[Action]:
+    raise Opaque("the effect of `EXECUTE` is unknown")
 
 
 def _index(tree: Tree) -> Iterator[Action]:
@@ -721,7 +718,7 @@ _READERS: dict[str, Callable[[Tree], Iterator[Action]]] = {
     "DoStmt": _do,
     "CallStmt": _call,
     "ExplainStmt": _explain,
-    "ExecuteStmt": _opaque("EXECUTE"),
+    "ExecuteStmt": _execute,
     "IndexStmt": _index,
     "CreateTrigStmt": _trigger,
     "AlterDomainStmt": _domain,

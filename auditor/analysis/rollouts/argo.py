@@ -78,11 +78,8 @@ def _check_template(spec: Node | None, defects: Defects) -> None:
         if template is not None and template.entries:
             defects.add("The Rollout has both `template` and `workloadRef`.", template)
         return
-    labels = (
-        {key: value.text for key, value in (find_node(template, "metadata", "labels") or spec).pairs()}
-        if find_node(template, "metadata", "labels") is not None
-        else {}
-    )
+    label_node = find_node(template, "metadata", "labels")
+    labels = {key: value.text for key, value in label_node.pairs()} if label_node is not None else {}
     selected_labels = find_node(spec, "selector", "matchLabels")
     if template is None:
         defects.add("The Rollout has neither `template` nor `workloadRef`.", spec)
@@ -214,15 +211,8 @@ def _read_background_analysis(
     defects = Defects(item)
     resolved = _resolve_analysis(item, node, templates, defects)
     start = defects.read_integer(find_node(node, "startingStep"), "startingStep")
-    return _build_analysis(
-        item,
-        "background",
-        node,
-        resolved,
-        defects,
-        waits=False,
-        harmless=_find_timing_problem(canary_steps, max(start, 0), resolved),
-    )
+    harmless = _find_timing_problem(canary_steps, max(start, 0), resolved)
+    return _build_analysis(item, "background", node, resolved, defects, waits=False, harmless=harmless)
 
 
 def _find_timing_problem(canary_steps: CanarySteps, start: int, resolved: ResolvedTemplates) -> list[str]:

@@ -99,9 +99,7 @@ def _read_weights(analysis: Node, defects: Defects) -> tuple[list[int], Node | N
     if step <= 0:
         return [], single_step
     max_weight = min(max_weight, 100) if max_weight > 0 else 100
-    return [min(weight, 100) for weight in range(step, max(max_weight, step) + 1, step)][:MAX_STEPS] or [
-        min(step, 100)
-    ], single_step
+    return [min(weight, 100) for weight in range(step, max(max_weight, step) + 1, step)][:MAX_STEPS], single_step
 
 
 def _build_analysis(item: Item, node: Node, templates: Templates) -> Analysis:

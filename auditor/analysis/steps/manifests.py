@@ -123,11 +123,9 @@ def rendered_images(
         effect_and_images = _images_from_kustomization(_kustomize_folder(command.words), command, context)
     except Unreadable:
         return {}
-    return (
-        dict.fromkeys(targets, effect_and_images[1] if effect_and_images is not None else [])
-        if effect_and_images is None or effect_and_images[1]
-        else {}
-    )
+    if effect_and_images is None:
+        return {target: [] for target in targets}
+    return dict.fromkeys(targets, effect_and_images[1]) if effect_and_images[1] else {}
 
 
 def _names_kind_without_pods(path: str) -> bool:

@@ -47,14 +47,7 @@ def find_created_sboms(
     if name == "trivy":
         return _create_with_trivy(words, context, files, read_variable)
     if (name == "docker" and words[1:3] in (["scout", "sbom"], ["sbom"])) or words[:2] == ["docker", "sbom"]:
-        return _create_with_docker(
-            options.parse(words[3 if words[1] == "scout" else 2 :], _SCOUT),
-            context,
-            files,
-            ("--output", "-o"),
-            "--format",
-            "other",
-        )
+        return _create_with_docker(words, context, files)
     if name == "cdxgen":
         arguments = options.parse(words[1:], _CDXGEN)
         subject = (
@@ -123,16 +116,11 @@ def record_sboms(command: Command, context: JobContext) -> None:
     elif name in {"cp", "mv"} and len(plain) == 2:
         sboms[plain[1]] = Sbom(NOTHING, "")  # the command replaces the SBOM with another file
     elif (created := find_created_sboms(command.words, context, command.files, command.variable)) is not None:
-        for file, sbom in created[0]:
-            sboms[file], context.actions.sbom_file_texts[file] = (
-                _add_platform(sboms.get(file), sbom),
-                command.files.get(file, ""),
-            )
-        for file in command.writes:
-            sboms[file], context.actions.sbom_file_texts[file] = (
-                _add_platform(sboms.get(file), created[1]),
-                command.output,
-            )
+        written = [(file, sbom, command.files.get(file, "")) for file, sbom in created[0]]
+        printed = [(file, created[1], command.output) for file in command.writes]
+        for file, sbom, text in written + printed:
+            sboms[file] = _add_platform(sboms.get(file), sbom)
+            context.actions.sbom_file_texts[file] = text
     elif name not in _READERS:
         context.actions.mentioned_files.update(
             word.rsplit("=", 1)[-1].rsplit("/", 1)[-1] for word in command.words[1:] if "." in word or "/" in word
@@ -181,22 +169,13 @@ def _create_with_trivy(
     return [(file, sbom) for file in arguments.all("--output", "-o")], sbom
 
 
-def _create_with_docker(
-    arguments: options.Options,
-    context: JobContext,
-    files: Mapping[str, str],
-    outputs: tuple[str, ...],
-    format_option: str,
-    default_format: str,
-) -> CreatedSboms | None:
+def _create_with_docker(words: list[str], context: JobContext, files: Mapping[str, str]) -> CreatedSboms | None:
+    arguments = options.parse(words[3 if words[1] == "scout" else 2 :], _SCOUT)
     if not arguments.positional:
         return None
-    sbom = Sbom(
-        _sbom_subject(arguments.positional[-1], context, files),
-        parse_format(arguments.last(format_option) or default_format),
-        arguments.last("--platform"),
-    )
-    return [(file, sbom) for file in arguments.all(*outputs)], sbom
+    source = _sbom_subject(arguments.positional[-1], context, files)
+    sbom = Sbom(source, parse_format(arguments.last("--format")), arguments.last("--platform"))
+    return [(file, sbom) for file in arguments.all("--output", "-o")], sbom
 
 
 def _sbom_subject(subject: str, context: JobContext, files: Mapping[str, str]) -> Trace:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from auditor.collectors.gocdnext import scalars
 from auditor.collectors.gocdnext.build import build_material, build_service, non_null, read_texts
 from auditor.collectors.gocdnext.graph import JobOrder
@@ -32,24 +34,20 @@ def check(pipeline: Pipeline, root: Node) -> list[Diagnostic]:
     ]
 
 
-def _check_names(pipeline: Pipeline) -> list[Diagnostic]:
-    diagnostics = []
+def _check_names(pipeline: Pipeline) -> Iterator[Diagnostic]:
     if ":" in pipeline.name:
-        diagnostics.append(Diagnostic("invalid-name", f'the pipeline name "{pipeline.name}" contains ":"', pipeline.at))
+        yield Diagnostic("invalid-name", f'the pipeline name "{pipeline.name}" contains ":"', pipeline.at)
     for field, value, allowed in (
         ("concurrency", pipeline.concurrency, ("parallel", "serial")),
         ("supersede", pipeline.supersede, ("off", "branch", "pipeline")),
     ):
         if value not in allowed:
-            diagnostics.append(
-                Diagnostic("invalid-value", f"`{field}` must be one of {', '.join(allowed)}", pipeline.at)
-            )
-    diagnostics += [
+            yield Diagnostic("invalid-value", f"`{field}` must be one of {', '.join(allowed)}", pipeline.at)
+    yield from (
         _invalid_value(stage, "is a reserved stage name", "reserved-name")
         for stage in pipeline.stages
         if stage.text == "_notifications"
-    ]
-    return diagnostics
+    )
 
 
 def _invalid_value(text: Text, problem: str, code: str = "invalid-value") -> Diagnostic:
@@ -57,22 +55,21 @@ def _invalid_value(text: Text, problem: str, code: str = "invalid-value") -> Dia
     return Diagnostic(code, f'"{text.text[:80]}" {problem}', text.at)
 
 
-def _check_when(when: Node | None) -> list[Diagnostic]:
+def _check_when(when: Node | None) -> Iterator[Diagnostic]:
     if when is None:
-        return []
-    diagnostics = [
+        return
+    yield from (
         _invalid_value(event, f"is not a valid event; use {', '.join(EVENTS)}")
         for event in read_texts(when.get("event"))
         if event.text not in EVENTS
-    ]
+    )
     status = when.get("status")
     if read_texts(status) and status is not None:
-        diagnostics.append(Diagnostic("not-implemented", "`when.status` is not supported", position_of(status)))
+        yield Diagnostic("not-implemented", "`when.status` is not supported", position_of(status))
     for glob in read_texts(when.get("paths")):
         problem = _find_glob_error(glob.text)
         if problem:
-            diagnostics.append(_invalid_value(glob, f"is not a valid path pattern: {problem}"))
-    return diagnostics
+            yield _invalid_value(glob, f"is not a valid path pattern: {problem}")
 
 
 def _find_glob_error(pattern: str) -> str:
@@ -102,63 +99,49 @@ def _find_glob_error(pattern: str) -> str:
     return "" if closed and not depth else "a bracket or brace is not closed"
 
 
-def _check_materials(root: Node, pipeline: Pipeline) -> list[Diagnostic]:
-    diagnostics = []
+def _check_materials(root: Node, pipeline: Pipeline) -> Iterator[Diagnostic]:
     materials = root.get("materials")
     for node in materials.children() if materials is not None else ():
         if not node.is_null and build_material(node) is None:
-            diagnostics.append(
-                Diagnostic(
-                    "invalid-material", "a material must be one of git, upstream, cron, manual", position_of(node)
-                )
+            yield Diagnostic(
+                "invalid-material", "a material must be one of git, upstream, cron, manual", position_of(node)
             )
     for declared in pipeline.materials:
-        diagnostics += [
+        yield from (
             _invalid_value(event, f"is not a valid event of a git material; use {', '.join(GIT_EVENTS)}")
             for event in declared.on
             if event.text not in GIT_EVENTS
-        ]
+        )
         interval = declared.fields.get("poll_interval")
         if interval is not None and interval.text.strip():
             seconds = scalars.duration(interval.text.strip())
             if seconds is None or not _MIN_POLL_INTERVAL <= seconds <= _MAX_POLL_INTERVAL:
-                diagnostics.append(_invalid_value(interval, "is not an interval between 1m and 24h"))
-    return diagnostics
+                yield _invalid_value(interval, "is not an interval between 1m and 24h")
 
 
-def _check_services(services: Node | None) -> list[Diagnostic]:
-    diagnostics = []
+def _check_services(services: Node | None) -> Iterator[Diagnostic]:
     nodes = [node for node in services.children() if not node.is_null] if services is not None else []
     for node in nodes:
         image = node.get("image")
         if image is None or not image.text.strip():
-            diagnostics.append(Diagnostic("missing-key", "a service requires `image`", position_of(node)))
+            yield Diagnostic("missing-key", "a service requires `image`", position_of(node))
         elif not build_service(node).name:
-            diagnostics.append(
-                Diagnostic("missing-key", "a service with this image requires `name`", position_of(node))
-            )
+            yield Diagnostic("missing-key", "a service with this image requires `name`", position_of(node))
         selectors, tolerations = node.get("node_selector"), node.get("tolerations")
         pairs = list(selectors.pairs()) if selectors is not None else []
         if len(pairs) > _MAX_SELECTORS and selectors is not None:
-            diagnostics.append(
-                Diagnostic("too-many", f"more than {_MAX_SELECTORS} node selectors", position_of(selectors))
-            )
+            yield Diagnostic("too-many", f"more than {_MAX_SELECTORS} node selectors", position_of(selectors))
         for key, value in pairs:
             if not _LABEL_KEY.fullmatch(key) or not _LABEL_VALUE.fullmatch(value.text):
-                diagnostics.append(
-                    Diagnostic("invalid-value", f'"{key[:80]}" is not a valid node selector', position_of(value))
-                )
+                yield Diagnostic("invalid-value", f'"{key[:80]}" is not a valid node selector', position_of(value))
         entries = [item for item in tolerations.children() if not item.is_null] if tolerations is not None else []
         if len(entries) > _MAX_SELECTORS and tolerations is not None:
-            diagnostics.append(
-                Diagnostic("too-many", f"more than {_MAX_SELECTORS} tolerations", position_of(tolerations))
-            )
-        diagnostics += [
+            yield Diagnostic("too-many", f"more than {_MAX_SELECTORS} tolerations", position_of(tolerations))
+        yield from (
             Diagnostic("invalid-value", problem, position_of(entry))
             for entry in entries
             if (problem := _find_toleration_error(entry))
-        ]
-    return diagnostics
+        )
 
 
 def _find_toleration_error(node: Node) -> str:
@@ -185,25 +168,20 @@ def _find_toleration_error(node: Node) -> str:
     return ""
 
 
-def _check_notifications(pipeline: Pipeline) -> list[Diagnostic]:
-    diagnostics = []
+def _check_notifications(pipeline: Pipeline) -> Iterator[Diagnostic]:
     for notification in pipeline.notifications or ():
         moment = notification.on
         if moment is None or moment.text.strip().lower() not in NOTIFICATION_EVENTS:
             at = moment.at if moment is not None else notification.at
-            diagnostics.append(
-                Diagnostic(
-                    "invalid-value", f"`on` of a notification must be one of {', '.join(NOTIFICATION_EVENTS)}", at
-                )
+            yield Diagnostic(
+                "invalid-value", f"`on` of a notification must be one of {', '.join(NOTIFICATION_EVENTS)}", at
             )
         if notification.uses is None or not notification.uses.text.strip():
-            diagnostics.append(Diagnostic("missing-key", "a notification requires `uses`", notification.at))
-    return diagnostics
+            yield Diagnostic("missing-key", "a notification requires `uses`", notification.at)
 
 
-def _check_order(pipeline: Pipeline) -> list[Diagnostic]:
+def _check_order(pipeline: Pipeline) -> Iterator[Diagnostic]:
     """Check stages and `needs`: missing or undeclared stages, unknown jobs, jobs of later stages, and cycles."""
-    diagnostics = []
     position = {stage.text: index for index, stage in enumerate(pipeline.stages)}
     for job in pipeline.jobs.values():
         stage_name = job.stage.text if job.stage is not None else ""
@@ -214,36 +192,31 @@ def _check_order(pipeline: Pipeline) -> list[Diagnostic]:
                 if stage_name
                 else f'job "{job.name}" has no stage'
             )
-            diagnostics.append(Diagnostic("unknown-stage", problem, at))
+            yield Diagnostic("unknown-stage", problem, at)
         for need in job.needs:
             other = pipeline.jobs.get(need.text)
             if need.text == job.name:
-                diagnostics.append(Diagnostic("needs-itself", f'job "{job.name}" needs itself', need.at))
+                yield Diagnostic("needs-itself", f'job "{job.name}" needs itself', need.at)
             elif other is None:
-                diagnostics.append(
-                    Diagnostic(
-                        "needs-unknown",
-                        f'job "{job.name}" needs "{need.text[:80]}", which is not a job of this pipeline',
-                        need.at,
-                    )
+                yield Diagnostic(
+                    "needs-unknown",
+                    f'job "{job.name}" needs "{need.text[:80]}", which is not a job of this pipeline',
+                    need.at,
                 )
             elif (
                 stage_name in position
                 and other.stage is not None
                 and position.get(other.stage.text, -1) > position[stage_name]
             ):
-                diagnostics.append(
-                    Diagnostic(
-                        "needs-later", f'job "{job.name}" needs "{need.text}", which is in a later stage', need.at
-                    )
+                yield Diagnostic(
+                    "needs-later", f'job "{job.name}" needs "{need.text}", which is in a later stage', need.at
                 )
     circle = [
         name
         for name in JobOrder(pipeline).jobs_in_cycles()
         if name not in {need.text for need in pipeline.jobs[name].needs}
     ]
-    diagnostics += [
+    yield from (
         Diagnostic("needs-cycle", f'job "{name}" needs itself through other jobs', pipeline.jobs[name].at)
         for name in circle
-    ]
-    return diagnostics
+    )

@@ -6,6 +6,8 @@ gocdnext starts with the parent, and the child can override only some keys. Othe
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from msgspec.structs import replace
 
 from auditor.collectors.gocdnext.pipeline import Job
@@ -100,29 +102,25 @@ def _has_value(job: Job, name: str) -> bool:
     return node is not None and not node.is_null
 
 
-def find_dropped_keys(parent: Job, child: Job) -> list[Diagnostic]:
+def find_dropped_keys(parent: Job, child: Job) -> Iterator[Diagnostic]:
     """Return a diagnostic for each key that seems to apply to the child, but does not."""
-    diagnostics = []
     for key in DROPPED_KEYS:
         node = child.own_nodes.get(key)
         if node is not None and not node.is_null:
             message = f"`{key}` is ignored in a job with `extends`: the value of the parent applies, if there is one"
-            diagnostics.append(Diagnostic("extends-dropped", message, position_of(node)))
+            yield Diagnostic("extends-dropped", message, position_of(node))
     if parent.environment is not None and child.environment is None:
         at = child.extends.at if child.extends is not None else child.at
-        diagnostics.append(
-            Diagnostic("extends-environment", "`environment` is not inherited from the parent, so the job has none", at)
+        yield Diagnostic(
+            "extends-environment", "`environment` is not inherited from the parent, so the job has none", at
         )
     docker = child.own_nodes.get("docker")
     if docker is not None and parent.docker and not child.docker and not docker.is_null:
-        diagnostics.append(
-            Diagnostic(
-                "extends-docker", "`docker: false` does not override `docker: true` of the parent", position_of(docker)
-            )
+        yield Diagnostic(
+            "extends-docker", "`docker: false` does not override `docker: true` of the parent", position_of(docker)
         )
     if parent.approval is not None and child.approval is not None:
         for key in parent.approval.keys:
             if key not in child.approval.keys:
                 message = f"`approval.{key}` of the parent is lost: `approval` of the job replaces all of its settings"
-                diagnostics.append(Diagnostic("extends-approval", message, child.approval.at))
-    return diagnostics
+                yield Diagnostic("extends-approval", message, child.approval.at)

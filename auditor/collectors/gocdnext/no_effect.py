@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from auditor.collectors.gocdnext import Version
 from auditor.collectors.gocdnext.build import non_null
 from auditor.collectors.gocdnext.expressions import find_references
@@ -18,80 +20,68 @@ _SHELL_OPERATORS = ("&&", "||", ";", "|", ">", "<")
 _INERT_GATE_KEYS = ("with", "rules", "when", "outputs", "test_reports", "coverage_report", "retry")
 
 
-def find_in_file(root: Node) -> list[Diagnostic]:
+def find_in_file(root: Node) -> Iterator[Diagnostic]:
     """Find top-level keys without effect, and materials with several types."""
-    diagnostics = []
     for key, reason in (
         ("include", "gocdnext includes no files"),
         ("template", "gocdnext has no templates"),
         ("version", "gocdnext does not read it"),
     ):
         if non_null(root.get(key)) is not None:
-            diagnostics.append(Diagnostic("no-effect", f"`{key}` has no effect: {reason}", key_position(root, key)))
+            yield Diagnostic("no-effect", f"`{key}` has no effect: {reason}", key_position(root, key))
     materials = root.get("materials")
     for node in materials.children() if materials is not None else ():
         kinds = [kind for kind in ("git", "upstream", "cron", "manual") if non_null(node.get(kind)) is not None]
         if len(kinds) > 1:
-            diagnostics.append(
-                Diagnostic(
-                    "material-twice",
-                    f"a material has the types {' and '.join(kinds)}: only `{kinds[0]}` is used",
-                    position_of(node),
-                )
+            yield Diagnostic(
+                "material-twice",
+                f"a material has the types {' and '.join(kinds)}: only `{kinds[0]}` is used",
+                position_of(node),
             )
-    return diagnostics
 
 
-def find_in_pipeline(pipeline: Pipeline, version: Version) -> list[Diagnostic]:
+def find_in_pipeline(pipeline: Pipeline, version: Version) -> Iterator[Diagnostic]:
     """Find jobs, approval gates, plugins and notifications with settings that have no effect. Some of them apply only
     to version 0.93."""
-    diagnostics: list[Diagnostic] = []
     seen: set[str] = set()
     for stage in pipeline.stages:
         if stage.text in seen:
-            diagnostics.append(
-                Diagnostic(
-                    "stage-twice",
-                    f'stage "{stage.text[:80]}" is listed twice, so its position is undefined',
-                    stage.at,
-                )
+            yield Diagnostic(
+                "stage-twice",
+                f'stage "{stage.text[:80]}" is listed twice, so its position is undefined',
+                stage.at,
             )
         seen.add(stage.text)
     for job in pipeline.jobs.values():
-        diagnostics += _find_in_job(job)
+        yield from _find_in_job(job)
         if job.approval is not None:
-            diagnostics += _find_in_gate(job, pipeline, version)
+            yield from _find_in_gate(job, pipeline, version)
         plugin = job.plugin
         if plugin is not None:
-            diagnostics += _find_in_plugin(job, plugin, version)
-        diagnostics += find_unresolved_references(job, pipeline, version)
+            yield from _find_in_plugin(job, plugin, version)
+        yield from find_unresolved_references(job, pipeline, version)
     if version == "0.93":
-        diagnostics += _find_unset_variables(pipeline)
+        yield from _find_unset_variables(pipeline)
         for notification in pipeline.notifications or ():
             plugin = plugin_of_notification(notification, version)
-            diagnostics += [] if plugin is None else _find_unknown_inputs(plugin)
-    return diagnostics
+            if plugin is not None:
+                yield from _find_unknown_inputs(plugin)
 
 
-def _find_in_job(job: Job) -> list[Diagnostic]:
-    diagnostics = []
+def _find_in_job(job: Job) -> Iterator[Diagnostic]:
     gate = job.own_nodes.get("approval")
     if gate is not None and job.approval is None:
-        diagnostics.append(
-            Diagnostic(
-                "null-approval",
-                f'job "{job.name}": `approval` has no value, so the job is not an approval gate',
-                position_of(gate),
-            )
+        yield Diagnostic(
+            "null-approval",
+            f'job "{job.name}": `approval` has no value, so the job is not an approval gate',
+            position_of(gate),
         )
     keys = ("with",) if job.uses is None or not job.uses.text else ()
     for key in _INERT_GATE_KEYS if job.is_gate else keys:
         node = non_null(job.own_nodes.get(key))
         if node is not None and node.items != []:
             reason = "an approval gate runs nothing" if job.is_gate else "it requires `uses`"
-            diagnostics.append(
-                Diagnostic("no-effect", f'job "{job.name}": `{key}` has no effect: {reason}', position_of(node))
-            )
+            yield Diagnostic("no-effect", f'job "{job.name}": `{key}` has no effect: {reason}', position_of(node))
     settings = non_null(job.own_nodes.get("settings"))
     if (
         settings is not None
@@ -99,40 +89,34 @@ def _find_in_job(job: Job) -> list[Diagnostic]:
         and (job.script or (job.uses and job.uses.text) or not (job.image and job.image.text))
     ):
         problem = f'job "{job.name}": `settings` has no effect: it requires `image`, without `script` and `uses`'
-        diagnostics.append(Diagnostic("no-effect", problem, position_of(settings)))
+        yield Diagnostic("no-effect", problem, position_of(settings))
     if not job.is_gate and job.timeout is not None and job.timeout.text.strip():
-        diagnostics.append(
-            Diagnostic("no-effect", f'job "{job.name}": `timeout` applies only to approval gates', job.timeout.at)
-        )
-    return diagnostics
+        yield Diagnostic("no-effect", f'job "{job.name}": `timeout` applies only to approval gates', job.timeout.at)
 
 
-def _find_in_gate(job: Job, pipeline: Pipeline, version: Version) -> list[Diagnostic]:
+def _find_in_gate(job: Job, pipeline: Pipeline, version: Version) -> Iterator[Diagnostic]:
     gate = job.approval
     assert gate is not None
-    diagnostics = [
+    yield from (
         Diagnostic("blank-approver", f'job "{job.name}": an empty name in `{key}` matches no one', name.at)
         for key, names in (("approvers", gate.approvers), ("approver_groups", gate.groups))
         for name in names
         if not name.text.strip()
-    ]
+    )
     required = non_null(job.own_nodes["approval"].get("required")) if non_null(job.own_nodes.get("approval")) else None
     if required is not None and gate.required == 1 and required.text.lstrip("+-0_") == "":
-        diagnostics.append(
-            Diagnostic("required-zero", f'job "{job.name}": `required: 0` counts as 1', position_of(required))
-        )
+        yield Diagnostic("required-zero", f'job "{job.name}": `required: 0` counts as 1', position_of(required))
     if version == "0.93" and not any(pipeline.find_starts("pull_request")):
         gate.overrides_honoured = False if pipeline.starts_known else None
     if gate.overrides and gate.overrides_honoured is False:
         problem = (
             f'job "{job.name}": `quorum_by_label` has no effect: it applies only to runs that a pull request starts'
         )
-        diagnostics.append(Diagnostic("labels-inert", problem, gate.overrides[0].at))
-    return diagnostics
+        yield Diagnostic("labels-inert", problem, gate.overrides[0].at)
 
 
-def _find_in_plugin(job: Job, plugin: Plugin, version: Version) -> list[Diagnostic]:
-    diagnostics = _find_unknown_inputs(plugin)
+def _find_in_plugin(job: Job, plugin: Plugin, version: Version) -> Iterator[Diagnostic]:
+    yield from _find_unknown_inputs(plugin)
     manifest = plugin.manifest
     if manifest is not None and manifest.outputs is not None:
         for output in job.outputs.values():
@@ -141,7 +125,7 @@ def _find_in_plugin(job: Job, plugin: Plugin, version: Version) -> list[Diagnost
                     f'job "{job.name}": plugin {manifest.name} has no output {output.env.text[:80] or "without a name"}, '
                     "so the job fails"
                 )
-                diagnostics.append(Diagnostic("output-not-written", problem, output.at))
+                yield Diagnostic("output-not-written", problem, output.at)
     command = plugin.inputs.get("command")
     if version == "0.93" and command is not None and manifest is not None and manifest.runs_without_shell:
         words = [word for word in _SHELL_OPERATORS if word in command.text.split()]
@@ -149,8 +133,7 @@ def _find_in_plugin(job: Job, plugin: Plugin, version: Version) -> list[Diagnost
             problem = (
                 f'job "{job.name}": plugin {plugin.name} runs `command` without a shell, so `{words[0]}` is an argument'
             )
-            diagnostics.append(Diagnostic("command-no-shell", problem, command.at))
-    return diagnostics
+            yield Diagnostic("command-no-shell", problem, command.at)
 
 
 def _find_unknown_inputs(plugin: Plugin) -> list[Diagnostic]:
@@ -197,16 +180,15 @@ def _find_unset_variables(pipeline: Pipeline) -> list[Diagnostic]:
     ]
 
 
-def find_apply_errors(pipeline: Pipeline, version: Version) -> list[Diagnostic]:
+def find_apply_errors(pipeline: Pipeline, version: Version) -> Iterator[Diagnostic]:
     """Find errors that only the server reports: unknown and missing plugin inputs, and reserved names."""
-    diagnostics = []
     if pipeline.name == "_compliance":
-        diagnostics.append(Diagnostic("reserved-name", "the pipeline name `_compliance` is reserved", pipeline.at))
-    diagnostics += [
+        yield Diagnostic("reserved-name", "the pipeline name `_compliance` is reserved", pipeline.at)
+    yield from (
         Diagnostic("reserved-name", f'stage "{stage.text[:80]}" has a name reserved for compliance policies', stage.at)
         for stage in pipeline.stages
         if stage.text.startswith(_RESERVED_PREFIX)
-    ]
+    )
     plugins = [(job.name, job.at, job.plugin) for job in pipeline.jobs.values()]
     plugins += [
         ("", notification.at, plugin_of_notification(notification, version))
@@ -214,19 +196,14 @@ def find_apply_errors(pipeline: Pipeline, version: Version) -> list[Diagnostic]:
     ]
     for name, at, plugin in plugins:
         if name.startswith(_RESERVED_PREFIX):
-            diagnostics.append(
-                Diagnostic("reserved-name", f'job "{name[:80]}" has a name reserved for compliance policies', at)
-            )
+            yield Diagnostic("reserved-name", f'job "{name[:80]}" has a name reserved for compliance policies', at)
         if plugin is None or plugin.manifest is None or plugin.identity.catalogue_name != plugin.manifest.name:
             continue
         for key, value in plugin.written_inputs.items():
             if key not in plugin.manifest.inputs:
-                diagnostics.append(
-                    Diagnostic("unknown-input", f"plugin {plugin.name} has no input `{key[:80]}`", value.at)
-                )
+                yield Diagnostic("unknown-input", f"plugin {plugin.name} has no input `{key[:80]}`", value.at)
         for key, input_ in plugin.manifest.inputs.items():
             if input_.required and key not in plugin.written_inputs:
-                diagnostics.append(
-                    Diagnostic("missing-input", f"plugin {plugin.name} requires the input `{key}`", plugin.reference.at)
+                yield Diagnostic(
+                    "missing-input", f"plugin {plugin.name} requires the input `{key}`", plugin.reference.at
                 )
-    return diagnostics

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from auditor.collectors.gocdnext.pipeline import Pipeline, PipelineFile
 from auditor.readers.text.located import Diagnostic
 
@@ -58,12 +60,11 @@ def _referenced_pipelines(file: PipelineFile) -> set[str]:
     }
 
 
-def _find_unmatched_checks(file: PipelineFile, pipelines: dict[str, Pipeline]) -> list[Diagnostic]:
+def _find_unmatched_checks(file: PipelineFile, pipelines: dict[str, Pipeline]) -> Iterator[Diagnostic]:
     """Find uses of `check-pipeline-run` with `tag` that never match, because the checked pipeline is not started by
     tags."""
     if file.version == "documented" or file.pipeline is None:
-        return []
-    diagnostics = []
+        return
     for job in file.pipeline.jobs.values():
         plugin = job.plugin
         if plugin is None or plugin.name != "check-pipeline-run" or "tag" not in plugin.inputs:
@@ -71,30 +72,23 @@ def _find_unmatched_checks(file: PipelineFile, pipelines: dict[str, Pipeline]) -
         checked = pipelines.get(plugin.value("pipeline"))
         if checked is not None and checked.starts_known and not any(checked.find_starts("tag")):
             problem = f'job "{job.name}": `tag` never finds a run of "{checked.name}", because no pushed tag starts that pipeline'
-            diagnostics.append(Diagnostic("tag-never-matches", problem, plugin.inputs["tag"].at))
-    return diagnostics
+            yield Diagnostic("tag-never-matches", problem, plugin.inputs["tag"].at)
 
 
-def _find_unknown_upstreams(pipeline: Pipeline, pipelines: dict[str, Pipeline]) -> list[Diagnostic]:
-    diagnostics = []
+def _find_unknown_upstreams(pipeline: Pipeline, pipelines: dict[str, Pipeline]) -> Iterator[Diagnostic]:
     for start in pipeline.find_starts("upstream"):
         name, _, stage = start.upstream.partition("/")
         if start.declared_in != "material":
             continue
         if name not in pipelines:
-            diagnostics.append(
-                Diagnostic(
-                    "upstream-unknown",
-                    f'there is no pipeline "{name[:80]}", so it never starts this one',
-                    start.at,
-                )
+            yield Diagnostic(
+                "upstream-unknown",
+                f'there is no pipeline "{name[:80]}", so it never starts this one',
+                start.at,
             )
         elif stage not in {declared.text for declared in pipelines[name].stages}:
-            diagnostics.append(
-                Diagnostic(
-                    "upstream-unknown",
-                    f'pipeline "{name[:80]}" has no stage "{stage[:80]}", so it never starts this one',
-                    start.at,
-                )
+            yield Diagnostic(
+                "upstream-unknown",
+                f'pipeline "{name[:80]}" has no stage "{stage[:80]}", so it never starts this one',
+                start.at,
             )
-    return diagnostics

@@ -3,16 +3,17 @@ keys."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from auditor.collectors.gocdnext import Version
 from auditor.collectors.gocdnext.expressions import JobText, Reference, find_references, job_texts
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline
 from auditor.readers.text.located import Diagnostic
 
 
-def find_unresolved_references(job: Job, pipeline: Pipeline, version: Version) -> list[Diagnostic]:
+def find_unresolved_references(job: Job, pipeline: Pipeline, version: Version) -> Iterator[Diagnostic]:
     """Return one diagnostic for each key and reference. With `version: documented`, expressions also work in scripts,
     and outputs of all jobs can be used."""
-    diagnostics: list[Diagnostic] = []
     seen: set[tuple[str, str]] = set()
     for job_text in job_texts(job, containing="${{"):
         for reference in find_references(job_text.text.text):
@@ -21,14 +22,11 @@ def find_unresolved_references(job: Job, pipeline: Pipeline, version: Version) -
             seen.add((job_text.key, reference.raw))
             code, problem = _find_problem(job, pipeline, version, job_text, reference)
             if problem:
-                diagnostics.append(
-                    Diagnostic(
-                        code,
-                        f'job "{job.name}": `{_format_reference(reference)}` in `{job_text.key}` {problem}',
-                        job_text.text.at,
-                    )
+                yield Diagnostic(
+                    code,
+                    f'job "{job.name}": `{_format_reference(reference)}` in `{job_text.key}` {problem}',
+                    job_text.text.at,
                 )
-    return diagnostics
 
 
 def _format_reference(reference: Reference) -> str:

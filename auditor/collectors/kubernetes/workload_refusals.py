@@ -14,6 +14,7 @@ from auditor.collectors.kubernetes.admission import applied
 from auditor.collectors.kubernetes.admission.default_places import declared_location, default_location
 from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, exemptions_with_doubt
 from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, SOMETIMES, Applicability
+from auditor.collectors.kubernetes.admission.facts import doubt_sentence
 from auditor.collectors.kubernetes.admission.requests import DEPLOYMENT, OPERATIONS
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
@@ -32,7 +33,6 @@ from auditor.evidence.context import CollectContext
 from auditor.model.facts.rollouts import WorkloadRefusal
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, Remark
-from auditor.readers.text.sentence import sentence
 
 MAX_NEAR_MISSES = 5
 """Maximum number of reasons in a fact why policies do not reject Deployments."""
@@ -79,11 +79,7 @@ def refusal_facts(
         unsure = [operation for operation, result in results.items() if result.possible and not result.sure]
         if unsure:
             doubts = [doubt for operation in unsure for doubt in results[operation].doubts]
-            yield Gap(
-                kind="workload_refusal.escapes",
-                path=identity,
-                reason=sentence(doubts[0] if doubts else "the result depends on evidence that is missing"),
-            )
+            yield Gap(kind="workload_refusal.escapes", path=identity, reason=doubt_sentence(doubts))
         misses = list(dict.fromkeys((m.message, m.at) for result in results.values() for m in result.misses))
         if hidden and not misses and not any(result.possible for result in results.values()):
             yield Gap(kind="workload_refusal.escapes", path=identity, reason=hidden)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from auditor.analysis.steps import options
+from auditor.analysis.steps.commands.nested import skip_options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.images import record_builds, record_copy, record_push
@@ -14,7 +15,6 @@ from auditor.readers.text.images import split
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "images.yaml")
-_RUN_FLAGS = _LISTS.words("run_flags")
 _KANIKO = _LISTS.words("kaniko_options")
 
 _BUILD = _LISTS.words("build_options")
@@ -128,16 +128,14 @@ def _push(command: Command, words: list[str], context: JobContext) -> None:
 
 def _run_container(command: Command, words: list[str], context: JobContext, run_tool: RunTool | None) -> None:
     """Record the effects of a tool that runs from its image, such as `docker run aquasec/trivy image X`."""
-    index = 0
-    while index < len(words) and words[index].startswith("-"):
-        index += 1 if words[index] in _RUN_FLAGS or "=" in words[index] else 2
-    if index >= len(words):
+    operands = skip_options(words)
+    if not operands:
         return
-    name = split(words[index])[0].rsplit("/", 1)[-1]
-    inner = words[index + 1 :]
+    image, *inner = operands
+    name = split(image)[0].rsplit("/", 1)[-1]
     is_shell = bool(inner) and inner[0].rsplit("/", 1)[-1] in {"sh", "bash"}
     if is_shell or run_tool is None or not run_tool(command, name, inner, context):
-        context.add_unknown_effect(f"the effect of the container {words[index]} is unknown", command.at, words[index])
+        context.add_unknown_effect(f"the effect of the container {image} is unknown", command.at, image)
 
 
 def kaniko(command: Command, context: JobContext) -> None:

@@ -17,7 +17,9 @@ from auditor.readers.text.word_lists import WordLists
 
 _CONTAINERS = frozenset({"kubectl", "oc", "docker", "podman", "nerdctl", "docker-compose"})
 _ENDS = frozenset({"&&", "||", ";", "|", "&", "\n"})
-_SSH = frozenset(["-i", "-p", "-l", "-o", "-F", "-J", "-L", "-R", "-D", "-E", "-b", "-c", "-e", "-m", "-W", "-P"])
+SSH_OPTIONS = frozenset(
+    ["-i", "-p", "-l", "-o", "-F", "-J", "-L", "-R", "-D", "-E", "-b", "-c", "-e", "-m", "-W", "-P"]
+)
 _FLAGS = WordLists(__file__, "images.yaml").words("run_flags")
 _DETACHES = compile_lazily(r"-[itT]*d[itT]*")
 MAX_TEXT = 16 * 1024
@@ -38,7 +40,7 @@ def nested_commands(command: Command) -> Iterator[Command]:
             for index in range(3, min(len(words), 12)):
                 yield from _unwrap_command(command, words[index:])
     elif command.name == "ssh":
-        arguments = options.parse(words[1:], _SSH).positional[1:]
+        arguments = options.parse(words[1:], SSH_OPTIONS).positional[1:]
         yield from _split_text(command, " ".join(arguments) or command.stdin)
     elif command.name in {"su", "runuser"} and "-c" in words[:-1]:
         yield from _split_text(command, words[words.index("-c") + 1])
@@ -48,9 +50,9 @@ def container_command(command: Command) -> Command | None:
     """Return the command of `docker run`, `docker exec` or their forms for Compose, if its exit code is the result."""
     if command.name not in _CONTAINERS - {"kubectl", "oc"}:
         return None
-    words = _skip_options(command.words[1:])
-    words = _skip_options(words[1:]) if words[:1] == ["compose"] else words
-    operands = _skip_options(words[1:]) if words[:1] in (["run"], ["exec"]) else []
+    words = skip_options(command.words[1:])
+    words = skip_options(words[1:]) if words[:1] == ["compose"] else words
+    operands = skip_options(words[1:]) if words[:1] in (["run"], ["exec"]) else []
     flags = [word.partition("=")[0] for word in words[1 : len(words) - len(operands)]]
     if any(flag in {"--detach", "--entrypoint"} or _DETACHES.fullmatch(flag) for flag in flags):
         return None
@@ -58,7 +60,7 @@ def container_command(command: Command) -> Command | None:
     return replace(command, words=inner) if inner else None
 
 
-def _skip_options(words: list[str]) -> list[str]:
+def skip_options(words: list[str]) -> list[str]:
     """Return the words after the options of Docker at the beginning."""
     index = 0
     while index < len(words) and words[index].startswith("-"):

@@ -6,6 +6,7 @@ import re
 
 from auditor.analysis.production.names import resembles_production
 from auditor.analysis.steps import options, terraform_variables
+from auditor.analysis.steps.commands.nested import SSH_OPTIONS
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch, referenced_images
 from auditor.analysis.steps.workspace import join_path
@@ -41,10 +42,7 @@ _LOCAL = _LISTS.words("local_cloud_commands")
 
 
 def ssh(command: Command, context: JobContext) -> None:
-    arguments = options.parse(
-        command.words[1:],
-        frozenset(["-i", "-p", "-l", "-o", "-F", "-J", "-L", "-R", "-D", "-E", "-b", "-c", "-e", "-m", "-W", "-P"]),
-    )
+    arguments = options.parse(command.words[1:], SSH_OPTIONS)
     if command.name in {"scp", "rsync", "sftp"} and not any(_HOST.match(word) for word in arguments.positional):
         return
     key = arguments.last("-i")

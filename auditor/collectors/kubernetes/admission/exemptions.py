@@ -37,9 +37,8 @@ class PossibleExemption(Struct, frozen=True):
     """Admission controller whose rules it can affect."""
 
 
-def skip_lists(rules: list[AdmissionRule]) -> list[PossibleExemption]:
+def skip_lists(rules: list[AdmissionRule]) -> Iterator[PossibleExemption]:
     """Return the exemptions that `skipImageReferences` of the rules create."""
-    exemptions: list[PossibleExemption] = []
     for rule in {rule.id: rule for rule in rules}.values():
         claims = {
             id(claim): claim for same_rule in rules if same_rule.id == rule.id for claim in same_rule.claims
@@ -47,17 +46,14 @@ def skip_lists(rules: list[AdmissionRule]) -> list[PossibleExemption]:
         skipping = [claim for claim in claims if claim.skips]
         for number, claim in enumerate(skipping, 1):
             suffix = f" {number}" if len(skipping) > 1 else ""
-            exemptions.append(
-                PossibleExemption(
-                    id=f"{rule.id}/skipImageReferences{suffix}",
-                    what="skipImageReferences",
-                    at=claim.skip_at,
-                    description="`skipImageReferences` exempts images from verification",
-                    applies_to=_applies_to_rule(rule),
-                    claim=claim,
-                )
+            yield PossibleExemption(
+                id=f"{rule.id}/skipImageReferences{suffix}",
+                what="skipImageReferences",
+                at=claim.skip_at,
+                description="`skipImageReferences` exempts images from verification",
+                applies_to=_applies_to_rule(rule),
+                claim=claim,
             )
-    return exemptions
 
 
 def exemptions_with_doubt(exemptions: Iterable[PossibleExemption], doubt: str) -> Iterator[PossibleExemption]:

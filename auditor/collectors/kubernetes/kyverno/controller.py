@@ -65,11 +65,10 @@ class Kyverno(Struct, frozen=True):
 
     def is_set(self, flag: str, *, default: bool = False) -> bool | None:
         """Return the value of a Boolean flag. None if a file that could not be read may set it."""
-        if flag in self.flags and is_open(self.flags[flag][0]):
+        value = self.text(flag)
+        if value is None:
             return None
-        if flag in self.flags:
-            return self.flags[flag][0].lower() in {"true", "1", "t"}
-        return default if self.certain or self.seen else None
+        return value.lower() in {"true", "1", "t"} if flag in self.flags else default
 
     def text(self, flag: str) -> str | None:
         """Return the value of another flag, "" if it is not set. None if the value is unknown."""

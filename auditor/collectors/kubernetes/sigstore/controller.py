@@ -158,12 +158,10 @@ def find_controller(manifests: Manifests, default: At) -> PolicyController:
 
 def _webhook(configuration: Object | None) -> Webhook | None:
     """Return the webhook with the name of the configuration. The controller updates only this one."""
-    for node in items(configuration.node, "webhooks") if configuration is not None else ():
-        if (
-            configuration is not None
-            and (name_node := node.get("name")) is not None
-            and name_node.text == configuration.name
-        ):
+    if configuration is None:
+        return None
+    for node in items(configuration.node, "webhooks"):
+        if (name := node.get("name")) is not None and name.text == configuration.name:
             return Webhook(configuration, node)
     return None
 

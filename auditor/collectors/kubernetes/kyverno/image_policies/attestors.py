@@ -85,10 +85,9 @@ def _form(base: TrustedAttestor, cosign: Node, form: str, policy: Node, lookup: 
     cert = value.get("cert", "value") or value.get("cert")
     if cert is None or cert.kind != "scalar":
         return [replace(base, node=value, form="certificate")]
-    return [
-        replace(t, pinned_leaf=True)
-        for t in attestors_from_text(replace(base, node=cert, form="certificate"), cert.text, policy, lookup)
-    ]
+    return attestors_from_text(
+        replace(base, node=cert, form="certificate", pinned_leaf=True), cert.text, policy, lookup
+    )
 
 
 def _key(base: TrustedAttestor, key: Node, policy: Node, lookup: KeyLookup) -> list[TrustedAttestor]:
