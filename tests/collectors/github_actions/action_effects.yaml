@@ -1,0 +1,420 @@
+# The inputs and effects of each known action. Write the effects from the `action.yml` and the documentation of the action.
+#
+# A row is a step (`uses`, `with`, `env`) in a job that a push to `main` starts. Its ID is `action`. Optional keys:
+# `before` and `after` (other steps), `files` (of the repository) and `when` (other triggers).
+# `effects` contains all lists of the job that are not empty, with the fields in `COMPARED` of test_action_effects.py, and
+# the `logins` of the step. `null` means unknown. A comment "Not recorded" names a real effect that `auditor` misses.
+
+shared:
+  - &secret ${{ secrets.SHOP_KEY }}  # A name that suggests no purpose, so that only the inputs make it a credential.
+  - &image ghcr.io/my-org/shop:v1.4.0
+  - &built {of: build, blocks: true}
+  - &linted {checks: [{of: lint, blocks: true}]}
+  - &tested {checks: [{of: tests, blocks: true}]}
+  - &pushed
+    builds: &pushed-builds [{image: ghcr.io/my-org/shop, tags: [v1.4.0], pushes: true}]
+    publishes: &publishes [{image: ghcr.io/my-org/shop, tag: v1.4.0, by: build}]
+    checks: [*built]
+  - &not-pushed
+    builds: [{image: ghcr.io/my-org/shop, tags: [v1.4.0], pushes: false}]
+    checks: [*built]
+  - &push {id: push, uses: docker/build-push-action@v7, with: {push: true, tags: *image}}
+  - &sign {run: 'cosign sign --yes ghcr.io/my-org/shop@${{ steps.action.outputs.digest }}'}
+  - &signed [{target: build, key: keyless}]
+  - &deploy [{run: kubectl set image deploy/shop shop=ghcr.io/my-org/shop:v1.4.0 -n prod}]
+  - &set-image {verb: deploy, namespace: prod, images: [tag]}
+  - &aws {uses: aws-actions/configure-aws-credentials@v6, with: {role-to-assume: "arn:aws:iam::1:role/ci", aws-region: eu-west-1}}
+  - &aws-login [{cloud: aws, role: "arn:aws:iam::1:role/ci"}]
+  - &google {uses: google-github-actions/auth@v3, with: {workload_identity_provider: projects/1, service_account: ci@shop.example}}
+  - &google-login [{cloud: gcp, role: ci@shop.example}]
+  - &azure {uses: azure/login@v3, with: {client-id: ci, tenant-id: t, subscription-id: s}}
+  - &azure-login [{cloud: azure, role: ci}]
+  - &write-digest {run: 'echo "${{ steps.push.outputs.digest }}" > digest.txt'}
+  - &upload-digest {uses: actions/upload-artifact@v6, with: {name: digest, path: digest.txt}}
+  - &sign-download {run: 'cosign sign --yes "ghcr.io/my-org/shop@$(cat in/digest.txt)"'}
+  - &gitops {uses: actions/checkout@v7, with: {repository: my-org/gitops, path: gitops, token: *secret}}
+  - &edit {run: "yq -i '.image.tag = \"v1.4.0\"' gitops/prod/values.yaml"}
+  - &gitops-push
+    touches:
+      - {verb: deploy, environment: prod, credential: SHOP_KEY, images: [tag], commits: [push my-org/gitops prod/values.yaml]}
+  - &dispatched {dispatches: [{repository: my-org/deployments, event: workflow_dispatch, name: deploy.yml}]}
+  - &released {tag_creations: [{what: release}]}
+
+rows:
+  # Artifacts
+  - uses: actions/upload-artifact@v6
+    with: {name: digest, path: digest.txt}
+    before: [*push, *write-digest]
+    after: [{uses: actions/download-artifact@v7, with: {name: digest, path: in}}, *sign-download]
+    effects: {<<: *pushed, signs: *signed}
+  - uses: actions/upload-artifact/merge@v6
+    with: {name: all, pattern: dig*}
+    before: [*push, *write-digest, *upload-digest]
+    after: [{uses: actions/download-artifact@v7, with: {name: all, path: in}}, *sign-download]
+    effects: {<<: *pushed, signs: *signed}
+  - uses: actions/download-artifact@v7
+    with: {name: digest, path: in}
+    before: [*push, *write-digest, *upload-digest]
+    after: [*sign-download]
+    effects: {<<: *pushed, signs: *signed}
+  - uses: dawidd6/action-download-artifact@v11
+    with: {workflow: build.yml, name: digest, path: in}
+    after: [*sign-download]
+    effects: {signs: [{target: unknown, key: keyless}]}
+
+  # Builds and packages
+  - {uses: docker/build-push-action@v7, with: {push: true, tags: *image}, after: [*sign], effects: {<<: *pushed, signs: *signed}}
+  - {uses: docker/build-push-action@v7, with: {tags: *image}, effects: *not-pushed}
+  - {uses: depot/build-push-action@v1, with: {project: p, push: true, tags: *image}, after: [*sign], effects: {<<: *pushed, signs: *signed}}
+  - {uses: depot/build-push-action@v1, with: {project: p, tags: *image}, effects: *not-pushed}
+  - {uses: useblacksmith/build-push-action@v2, with: {push: true, tags: *image}, effects: *pushed}
+  - {uses: useblacksmith/build-push-action@v1, with: {tags: *image}, effects: *not-pushed}
+  - {uses: docker/bake-action@v6, with: {push: true, set: "*.tags=ghcr.io/my-org/shop:v1.4.0"}, effects: *pushed}
+  - {uses: docker/bake-action@v6, with: {set: "*.tags=ghcr.io/my-org/shop:v1.4.0"}, effects: *not-pushed}
+  - uses: docker/bake-action@v6
+    with: {push: true}
+    effects: {unread: [{message: the images that `docker buildx bake` pushes are not specified in the pipeline}]}
+  - {uses: depot/bake-action@v1, with: {project: p, push: true, set: "*.tags=ghcr.io/my-org/shop:v1.4.0"}, effects: *pushed}
+  - uses: redhat-actions/buildah-build@v2
+    with: {image: ghcr.io/my-org/shop, tags: v1.4.0, containerfiles: Containerfile}
+    effects: *not-pushed
+  - uses: redhat-actions/push-to-registry@v2
+    with: {image: shop, tags: v1.4.0, registry: ghcr.io/my-org}
+    before: [{uses: redhat-actions/buildah-build@v2, with: {image: shop, tags: v1.4.0, containerfiles: Containerfile}}]
+    after: [*sign]
+    effects: {<<: *pushed, signs: *signed}
+  # The next two actions name the image after the repository, which is `my-org` here.
+  - uses: nais/docker-build-push@v0  # Not recorded: the check `build`; without `salsa: false`, a signature and an SBOM.
+    with: {team: pay, salsa: false}
+    effects:
+      builds: [{image: pay/my-org, tags: ["{{date}}-{{sha}}"], pushes: true}]
+      publishes: [{image: pay/my-org, tag: "{{date}}-{{sha}}", by: build}]
+  - uses: bcgov/action-builder-ghcr@v4
+    with: {package: api, tags: v1.4.0}
+    effects:
+      builds: [{image: ghcr.io/my-org/api, tags: [v1.4.0], pushes: true}]
+      publishes: [{image: ghcr.io/my-org/api, tag: v1.4.0, by: build}]
+      checks: [*built]
+  - uses: devcontainers/ci@v0.3  # Not recorded: the check `build`.
+    with: {imageName: ghcr.io/my-org/shop, imageTag: v1.4.0}
+    effects: {builds: *pushed-builds, publishes: *publishes}
+  - uses: devcontainers/ci@v0.3
+    with: {imageName: ghcr.io/my-org/shop, imageTag: v1.4.0, push: never}
+    effects: {builds: [{image: ghcr.io/my-org/shop, tags: [v1.4.0], pushes: false}]}
+  - uses: kphrx/docker-buildx-imagetools-action@v0.1.2
+    with: {sources: "ghcr.io/my-org/shop:candidate", tags: *image}
+    effects: {publishes: [{image: ghcr.io/my-org/shop, tag: v1.4.0, by: promotion}]}
+  - {uses: kphrx/docker-buildx-imagetools-action@v0.1.2, with: {sources: "ghcr.io/my-org/shop:candidate", tags: *image, dry-run: true}, effects: {}}
+  - {uses: pypa/gh-action-pypi-publish@release/v1, effects: {uploads: [{what: package}]}}
+  - {uses: JS-DevTools/npm-publish@v4, with: {token: *secret}, effects: {uploads: [{what: package}]}}
+  - {uses: JS-DevTools/npm-publish@v4, with: {token: *secret, dry-run: true}, effects: {}}
+  - {uses: helm/chart-releaser-action@v1, effects: {uploads: [{what: chart}]}}  # Not recorded: a release on GitHub.
+  - {uses: stefanprodan/helm-gh-pages@v1.7.0, with: {token: *secret, linting: "off"}, effects: {uploads: [{what: chart}]}}
+  - uses: appany/helm-oci-chart-releaser@v0.5.0
+    with: {name: shop, repository: my-org, tag: 1.4.0, registry: ghcr.io, registry_username: ci, registry_password: *secret}
+    effects: {uploads: [{what: chart}]}
+  - uses: docker/metadata-action@v6
+    with: {images: ghcr.io/my-org/shop, tags: "type=raw,value=v1.4.0"}
+    after: [{uses: docker/build-push-action@v7, with: {push: true, tags: "${{ steps.action.outputs.tags }}"}}]
+    effects: *pushed
+
+  # Logins. A later deployment uses the login at a cloud or cluster, but not the login at a registry.
+  - uses: docker/login-action@v4
+    with: {registry: ghcr.io, username: ci, password: *secret}
+    after: *deploy
+    effects: &registry-login {logins: [registry secret], touches: [*set-image]}
+  - {uses: azure/docker-login@v2, with: {login-server: ghcr.io, username: ci, password: *secret}, after: *deploy, effects: *registry-login}
+  - {uses: redhat-actions/podman-login@v1, with: {registry: ghcr.io, username: ci, password: *secret}, after: *deploy, effects: *registry-login}
+  - {uses: aws-actions/amazon-ecr-login@v2, before: [*aws], effects: {logins: [registry identity], cloud_logins: *aws-login}}
+  - {<<: *aws, effects: {logins: [cloud identity], cloud_logins: *aws-login}}
+  - uses: aws-actions/configure-aws-credentials@v6
+    with: {aws-access-key-id: ci, aws-secret-access-key: *secret, role-to-assume: "arn:aws:iam::1:role/ci", aws-region: eu-west-1}
+    after: *deploy
+    effects: &cloud-key {logins: [cloud secret], touches: &deployed-with-secret [{<<: *set-image, credential: SHOP_KEY}]}
+  - {<<: *google, effects: {logins: [cloud identity], cloud_logins: *google-login}}
+  - {uses: google-github-actions/auth@v3, with: {credentials_json: *secret}, after: *deploy, effects: *cloud-key}
+  - {uses: google-github-actions/setup-gcloud@v0, with: {service_account_key: *secret}, after: *deploy, effects: *cloud-key}
+  - {uses: google-github-actions/setup-gcloud@v3, effects: {}}
+  - {<<: *azure, effects: {logins: [cloud identity], cloud_logins: *azure-login}}
+  - {uses: azure/login@v3, with: {creds: *secret}, after: *deploy, effects: *cloud-key}
+  - {uses: digitalocean/action-doctl@v2, with: {token: *secret}, after: *deploy, effects: *cloud-key}
+  - uses: google-github-actions/get-gke-credentials@v3
+    with: {cluster_name: eu-1, location: europe-west1}
+    before: [*google]
+    after: *deploy
+    effects: {logins: [cluster identity], touches: [{<<: *set-image, cluster: eu-1}], cloud_logins: *google-login}
+  - uses: azure/aks-set-context@v4
+    with: {resource-group: shop, cluster-name: eu-1}
+    before: [*azure]
+    after: *deploy
+    effects: {logins: [cluster identity], touches: [{<<: *set-image, cluster: eu-1}], cloud_logins: *azure-login}
+  - uses: azure/k8s-set-context@v4
+    with: {method: kubeconfig, kubeconfig: *secret}
+    after: *deploy
+    effects: &cluster-key {logins: [cluster secret], touches: *deployed-with-secret}
+  - uses: redhat-actions/oc-login@v1
+    with: {openshift_server_url: "https://api.example.com", openshift_token: *secret, namespace: prod}
+    after: [{run: oc set image deploy/shop shop=ghcr.io/my-org/shop:v1.4.0}]
+    effects: *cluster-key
+
+  # A deployment to a temporary cluster changes no external system.
+  - {uses: helm/kind-action@v1, after: *deploy, effects: {}}
+  - {uses: helm/kind-action@v1, with: {install_only: true}, after: *deploy, effects: {touches: [*set-image]}}
+  - {uses: engineerd/setup-kind@v0.6.2, after: *deploy, effects: {}}
+  - {uses: container-tools/kind-action@v2, after: *deploy, effects: {}}
+  - {uses: AbsaOSS/k3d-action@v2, with: {cluster-name: test}, after: *deploy, effects: {}}
+  - {uses: jupyterhub/action-k3s-helm@v4, after: *deploy, effects: {}}
+  - {uses: medyagh/setup-minikube@latest, after: *deploy, effects: {}}
+  - {uses: manusa/actions-setup-minikube@v2, with: {minikube version: v1.36.0, kubernetes version: v1.33.1}, after: *deploy, effects: {}}
+  - {uses: nolar/setup-k3d-k3s@v1, after: *deploy, effects: {}}
+  - {uses: chainguard-dev/actions/setup-kind@main, with: {k8s-version: 1.33.x}, after: *deploy, effects: {}}
+
+  # Scans and checks
+  - uses: aquasecurity/trivy-action@v0.36.0
+    with: {image-ref: *image, exit-code: "1", severity: "HIGH,CRITICAL"}
+    effects: &image-scanned
+      scans: [{subject: image, finds: vulnerabilities, severities: [HIGH, CRITICAL], fails: true, target: tag}]
+      checks: &blocks-vulnerabilities [{of: vulnerabilities, blocks: true}]
+  - uses: aquasecurity/trivy-action@v0.36.0
+    with: {image-ref: *image}
+    effects: &image-reported
+      scans: [{subject: image, finds: vulnerabilities, fails: false, target: tag}]
+      checks: &reports-vulnerabilities [{of: vulnerabilities, blocks: false}]
+  - {uses: anchore/scan-action@v7, with: {image: *image, severity-cutoff: high}, effects: *image-scanned}
+  - {uses: snyk/actions/docker@master, with: {image: *image, args: --severity-threshold=high}, effects: *image-scanned}
+  - uses: snyk/actions/node@master
+    effects: &files-scanned {scans: [{subject: filesystem, finds: vulnerabilities, fails: true}], checks: *blocks-vulnerabilities}
+  - {uses: snyk/actions/setup@master, effects: {}}
+  - {uses: docker/scout-action@v1, with: {command: cves, image: *image, only-severities: "high,critical", exit-code: true}, effects: *image-scanned}
+  - {uses: docker/scout-action@v1, with: {command: cves, image: *image}, effects: *image-reported}
+  - uses: bridgecrewio/checkov-action@v12
+    effects: &configuration-scanned {<<: *linted, scans: [{subject: configuration, finds: misconfigurations, fails: true}]}
+  - uses: bridgecrewio/checkov-action@v12
+    with: {soft_fail: true}
+    effects: &configuration-reported
+      scans: [{subject: configuration, finds: misconfigurations, fails: false}]
+      checks: [{of: lint, blocks: false}]
+  - {uses: aquasecurity/tfsec-action@v1.0.3, effects: *configuration-scanned}
+  - {uses: aquasecurity/tfsec-action@v1.0.3, with: {soft_fail: true}, effects: *configuration-reported}
+  - uses: trufflesecurity/trufflehog@main
+    effects: &secrets-scanned {scans: [{subject: repository, finds: secrets, fails: true}], checks: [{of: secrets, blocks: true}]}
+  - {uses: gitleaks/gitleaks-action@v2, effects: *secrets-scanned}
+  - uses: actions/dependency-review-action@v4
+    when: pull_request
+    with: {fail-on-severity: high}
+    effects: {scans: [{subject: filesystem, finds: vulnerabilities, severities: [HIGH, CRITICAL], fails: true}], checks: *blocks-vulnerabilities}
+  - uses: actions/dependency-review-action@v4
+    when: pull_request
+    with: {warn-only: true}
+    effects: {scans: [{subject: filesystem, finds: vulnerabilities, fails: false}], checks: *reports-vulnerabilities}
+  - {uses: golang/govulncheck-action@v1, effects: *files-scanned}
+  - {uses: pypa/gh-action-pip-audit@v1.1.0, with: {inputs: requirements.txt}, effects: *files-scanned}
+  - {uses: hadolint/hadolint-action@v3.3.0, effects: *configuration-scanned}
+  - {uses: hadolint/hadolint-action@v3.3.0, with: {no-fail: true}, effects: *configuration-reported}
+  - {uses: golangci/golangci-lint-action@v9, effects: *linted}
+  - {uses: ludeeus/action-shellcheck@2.0.0, effects: *linted}
+  - {uses: ibiqlik/action-yamllint@v3, effects: *linted}
+  - {uses: stackrox/kube-linter-action@v1, with: {directory: k8s}, effects: *configuration-scanned}
+  - {uses: astral-sh/ruff-action@v3, effects: *linted}
+  - {uses: psf/black@stable, effects: *linted}
+  - {uses: pre-commit/action@v3.0.1, effects: *linted}
+  - {uses: j178/prek-action@v1, effects: *linted}
+  - {uses: super-linter/super-linter@v8, effects: *linted}
+  - {uses: github/super-linter@v7, effects: *linted}
+  - {uses: erzz/dockle-action@v1, with: {image: *image}, effects: *linted}
+  - {uses: cypress-io/github-action@v6, effects: *tested}
+
+  # Attestations
+  - uses: anchore/sbom-action@v0
+    with: &sbom {image: "ghcr.io/my-org/shop@${{ steps.push.outputs.digest }}", format: cyclonedx-json, output-file: sbom.json}
+    before: [*push]
+    after: [{run: 'cosign attest --yes --type cyclonedx --predicate sbom.json ghcr.io/my-org/shop@${{ steps.push.outputs.digest }}'}]
+    effects: &sbom-attested {<<: *pushed, attests: [{target: build, body: cyclonedx, source: build, key: keyless, where: registry}]}
+  - uses: actions/attest@v4
+    with: &attest-sbom
+      {subject-name: ghcr.io/my-org/shop, subject-digest: "${{ steps.push.outputs.digest }}", sbom-path: sbom.json, push-to-registry: true}
+    before: &push-and-describe [*push, {uses: anchore/sbom-action@v0, with: *sbom}]
+    effects: *sbom-attested
+  - {uses: actions/attest-sbom@v3, with: *attest-sbom, before: *push-and-describe, effects: *sbom-attested}
+  - uses: actions/attest-build-provenance@v4
+    with: {subject-name: ghcr.io/my-org/shop, subject-digest: "${{ steps.push.outputs.digest }}"}
+    before: [*push]
+    effects: {<<: *pushed, attests: [{target: build, body: provenance v1, key: keyless, where: github}]}
+  - uses: slsa-framework/slsa-github-generator/.github/workflows/generator_container_slsa3.yml@v2.1.0
+    with: {image: ghcr.io/my-org/shop, digest: "sha256:aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa", registry-username: ci}
+    effects: {attests: [{target: literal, body: provenance v0.2, key: keyless, where: registry}]}
+
+  # Deployments
+  - uses: aws-actions/amazon-ecs-render-task-definition@v1
+    with: {task-definition: task.json, container-name: shop, image: *image}
+    after:
+      - uses: aws-actions/amazon-ecs-deploy-task-definition@v2
+        with: {task-definition: "${{ steps.action.outputs.task-definition }}", cluster: prod, service: shop}
+    effects: {touches: [{verb: deploy, cluster: prod, images: [tag]}]}
+  - uses: aws-actions/amazon-ecs-deploy-task-definition@v2
+    with: {task-definition: task.json, cluster: prod, service: shop, wait-for-service-stability: true}
+    files: {task.json: '{"containerDefinitions": [{"name": "shop", "image": "ghcr.io/my-org/shop:v1.4.0"}]}'}
+    effects: {touches: [{verb: deploy, cluster: prod, images: [tag], waits: deployment}]}
+  - {uses: aws-actions/aws-cloudformation-github-deploy@v2, with: {name: shop, template: stack.yaml}, effects: {touches: [{verb: deploy, cluster: shop}]}}
+  - uses: google-github-actions/deploy-cloudrun@v3
+    with: {service: shop, image: *image, project_id: shop-prod}
+    effects: {touches: [{verb: deploy, namespace: null, cluster: shop-prod, images: [tag], waits: deployment}]}
+  - {uses: google-github-actions/deploy-appengine@v3, with: {project_id: shop-prod}, effects: {touches: [{verb: deploy, namespace: null, cluster: shop-prod}]}}
+  - uses: google-github-actions/deploy-cloud-functions@v4
+    with: {name: shop, runtime: nodejs22, project_id: shop-prod}
+    effects: {touches: [{verb: deploy, namespace: null, cluster: shop-prod}]}
+  - uses: google-github-actions/upload-cloud-storage@v3
+    with: {path: dist, destination: shop-prod/assets}
+    effects: {touches: [{verb: change, namespace: null, cluster: "gs://shop-prod/assets"}]}
+  - uses: azure/k8s-deploy@v5
+    with: {namespace: prod, manifests: k8s/, images: *image}
+    effects: {touches: [*set-image, {verb: observe, namespace: prod, waits: deployment}]}
+  - uses: azure/bicep-deploy@v2
+    with: {type: deployment, operation: create, scope: resourceGroup, resource-group-name: shop-prod, template-file: main.bicep}
+    effects: {touches: [{verb: change, namespace: null, cluster: shop-prod}]}
+  - uses: azure/bicep-deploy@v2
+    with: {type: deployment, operation: whatIf, scope: resourceGroup, resource-group-name: shop-prod, template-file: main.bicep}
+    effects: {touches: [{verb: observe, cluster: shop-prod}]}
+  - {uses: azure/arm-deploy@v2, with: {resourceGroupName: shop-prod, template: main.json}, effects: {touches: [{verb: change, namespace: null, cluster: shop-prod}]}}
+  - {uses: azure/webapps-deploy@v3, with: {app-name: shop, images: *image}, effects: {touches: [{verb: deploy, environment: production, images: [tag]}]}}
+  - uses: azure/functions-action@v1
+    with: {app-name: shop, package: dist, publish-profile: *secret}
+    effects: {touches: [{verb: deploy, environment: production, credential: SHOP_KEY}]}
+  - uses: azure/container-apps-deploy-action@v2
+    with: {containerAppName: shop, resourceGroup: shop-prod, imageToDeploy: *image}
+    effects: {touches: [{verb: deploy, namespace: null, cluster: shop-prod, images: [tag]}]}
+  - uses: azure/cli@v2
+    with: {inlineScript: "az containerapp update --name shop --resource-group shop-prod --min-replicas 2"}
+    effects: {touches: [{verb: change, namespace: null, cluster: shop-prod}]}
+  - uses: nais/deploy/actions/deploy@v2
+    env: &nais {CLUSTER: prod-gcp, RESOURCE: .nais/app.yaml, VAR: "image=ghcr.io/my-org/shop:v1.4.0"}
+    effects: &nais-deployed {touches: [{verb: deploy, namespace: null, cluster: prod-gcp, images: [tag], waits: deployment}]}
+  - {uses: nais/deploy@v1, env: *nais, effects: *nais-deployed}
+  - uses: appleboy/ssh-action@v1
+    with: {host: shop.example.com, username: ci, key: *secret, script: systemctl restart shop}
+    effects: &server-changed {touches: [{verb: change, cluster: shop.example.com, credential: SHOP_KEY}]}
+  - {uses: appleboy/scp-action@v1, with: {host: shop.example.com, username: ci, key: *secret, source: dist, target: /srv}, effects: *server-changed}
+  - {uses: easingthemes/ssh-deploy@v5, with: {REMOTE_HOST: shop.example.com, REMOTE_USER: ci, SSH_PRIVATE_KEY: *secret}, effects: *server-changed}
+  - uses: burnett01/rsync-deployments@v8
+    with: {switches: -avz, remote_path: /srv, remote_host: shop.example.com, remote_user: ci, remote_key: *secret}
+    effects: *server-changed
+  - {uses: SamKirkland/FTP-Deploy-Action@v4.3.6, with: {server: shop.example.com, username: ci, password: *secret}, effects: *server-changed}
+  - uses: bcgov/action-deployer-openshift@v4
+    with: {file: deploy.yml, oc_namespace: prod, oc_server: "https://api.example.com", oc_token: *secret}
+    files: {deploy.yml: "kind: Template\nobjects: [{kind: Deployment}]\n"}
+    effects: {touches: [{verb: deploy, namespace: prod, credential: SHOP_KEY, waits: deployment}]}
+  - uses: bcgov/action-oc-runner@v1  # Not recorded: `oc_token` as the credential.
+    with: {oc_namespace: prod, oc_server: "https://api.example.com", oc_token: *secret, commands: oc set image deploy/shop shop=ghcr.io/my-org/shop:v1.4.0}
+    effects: {touches: [*set-image]}
+  - uses: cloud-gov/cg-cli-tools@main
+    with: {cf_username: ci, cf_password: *secret, cf_org: shop, cf_space: prod, cf_command: push}
+    effects: {touches: [{verb: deploy, environment: prod, credential: SHOP_KEY}]}
+  - uses: cloudflare/wrangler-action@v3
+    with: {apiToken: *secret, environment: production}
+    effects: &site-deployed {touches: [{verb: deploy, environment: production, credential: SHOP_KEY}]}
+  - {uses: pulumi/actions@v6, with: {command: up, stack-name: my-org/prod}, effects: {touches: [{verb: change, environment: prod}]}}
+  - {uses: pulumi/actions@v6, effects: {}}
+  - {uses: helmfile/helmfile-action@v2, with: {helmfile-args: apply -e production}, effects: {touches: [{verb: deploy, environment: production, images: [unknown]}]}}
+  - {uses: serverless/github-action@v3, with: {args: deploy --stage prod}, effects: {touches: [{verb: deploy, cluster: prod}]}}
+  - {uses: clowdhaus/argo-cd-action@main, with: {command: app sync shop}, effects: {touches: [{verb: deploy, namespace: null}]}}
+  - uses: actions-hub/kubectl@master
+    env: {KUBE_CONFIG: "${{ secrets.KUBE_CONFIG }}"}
+    with: {args: set image deploy/shop shop=ghcr.io/my-org/shop:v1.4.0 -n prod}
+    effects: {touches: [{<<: *set-image, credential: KUBE_CONFIG}]}
+  - {uses: amondnet/vercel-action@v25, with: {vercel-token: *secret, vercel-args: --prod}, effects: *site-deployed}
+  - {uses: nwtgck/actions-netlify@v3, with: {publish-dir: dist, production-deploy: true}, effects: {touches: [{verb: deploy, environment: production}]}}
+  - {uses: nwtgck/actions-netlify@v3, with: {publish-dir: dist, production-branch: main}, effects: {touches: [{verb: deploy, environment: production}]}}
+  - {uses: FirebaseExtended/action-hosting-deploy@v0, with: {firebaseServiceAccount: *secret, channelId: live}, effects: *site-deployed}
+  - uses: FirebaseExtended/action-hosting-deploy@v0
+    when: pull_request
+    with: {firebaseServiceAccount: *secret}
+    effects: {touches: [{verb: deploy, environment: preview, credential: SHOP_KEY}]}
+  - {uses: azure/static-web-apps-deploy@v1, with: {action: upload, app_location: /, azure_static_web_apps_api_token: *secret}, effects: *site-deployed}
+  - {uses: cloudflare/pages-action@v1, with: {apiToken: *secret, accountId: a, projectName: shop, directory: dist, branch: main}, effects: *site-deployed}
+  - {uses: actions/deploy-pages@v4, effects: &pages-deployed {touches: [{verb: deploy, environment: github-pages}]}}
+  - {uses: peaceiris/actions-gh-pages@v4, with: {github_token: "${{ secrets.GITHUB_TOKEN }}", publish_dir: dist}, effects: *pages-deployed}
+  - {uses: JamesIves/github-pages-deploy-action@v4, with: {folder: dist}, effects: *pages-deployed}
+  - {uses: dflook/terraform-apply@v2, with: {path: infra, auto_approve: true}, effects: {touches: [{verb: change, namespace: null}]}}
+  - {uses: dflook/terraform-destroy@v2, with: {path: infra}, effects: {touches: [{verb: change, namespace: null}]}}
+  - {uses: dflook/terraform-plan@v2, with: {path: infra}, effects: {touches: [{verb: observe}]}}
+
+  # Actions that run commands
+  - {uses: nick-fields/retry@v3, with: {timeout_minutes: 5, max_attempts: 3, command: npm test}, effects: *tested}
+  - {uses: nick-invision/retry@v2, with: {timeout_minutes: 5, max_attempts: 3, command: npm test}, effects: *tested}
+  - {uses: mathiasvr/command-output@v2, with: {run: npm test}, effects: *tested}
+  - {uses: bcgov/action-test-and-analyse@v1, with: {dir: api, commands: npm test}, effects: *tested}
+  - {uses: bcgov/action-test-and-analyse-java@v1, with: {dir: api, java-version: "21", commands: mvn test}, effects: *tested}
+
+  # Tags and releases. `revision: null`: GitHub creates a missing tag at the head of the default branch.
+  - {uses: softprops/action-gh-release@v2, with: {tag_name: v1.4.0, target_commitish: "${{ github.sha }}"}, effects: *released}
+  - {uses: softprops/action-gh-release@v2, with: {tag_name: v1.4.0}, effects: &released-at-head {tag_creations: [{what: release, revision: null}]}}
+  - {uses: ncipollo/release-action@v1, with: {tag: v1.4.0, commit: "${{ github.sha }}"}, effects: *released}
+  - {uses: ncipollo/release-action@v1, with: {tag: v1.4.0, draft: true}, effects: {}}
+  - {uses: actions/create-release@v1, with: {tag_name: v1.4.0, commitish: "${{ github.sha }}"}, effects: *released}
+  - {uses: googleapis/release-please-action@v4, effects: *released}
+  - {uses: googleapis/release-please-action@v4, with: {skip-github-release: true}, effects: {}}
+  - {uses: google-github-actions/release-please-action@v3, with: {release-type: node}, effects: *released}
+  - {uses: cycjimmy/semantic-release-action@v6, effects: *released}
+  - {uses: cycjimmy/semantic-release-action@v6, with: {dry_run: true}, effects: {}}
+  - {uses: mathieudutour/github-tag-action@v6.2, effects: {tag_creations: [{what: tag}]}}
+  - {uses: mathieudutour/github-tag-action@v6.2, with: {dry_run: true}, effects: {}}
+  - {uses: anothrNick/github-tag-action@v1, effects: {tag_creations: [{what: tag}]}}
+  - uses: goreleaser/goreleaser-action@v7
+    when: {push: {tags: [v*]}}
+    with: {args: release --clean}
+    files: {.goreleaser.yaml: "dockers: [{image_templates: ['ghcr.io/my-org/shop:v1.4.0']}]\n"}
+    effects: {<<: *released, builds: *pushed-builds, publishes: *publishes}  # Not recorded: the check `build`.
+  - {uses: changesets/action@v1, with: {publish: npm run release}, effects: {<<: *released, uploads: [{what: package}]}}
+  - {uses: changesets/action@v1, effects: {}}
+  - {uses: release-drafter/release-drafter@v6, with: {publish: true}, effects: *released-at-head}
+  - {uses: release-drafter/release-drafter@v6, effects: {}}
+
+  # Other repositories, workflows and systems
+  - {<<: *gitops, after: [*edit, {run: cd gitops && git commit -am release && git push}], effects: *gitops-push}
+  - uses: peter-evans/repository-dispatch@v4
+    with: {repository: my-org/deployments, event-type: deploy, token: *secret}
+    effects: {dispatches: [{repository: my-org/deployments, event: repository_dispatch, name: deploy}]}
+  - {uses: benc-uk/workflow-dispatch@v1, with: &dispatch {workflow: deploy.yml, repo: my-org/deployments, token: *secret}, effects: *dispatched}
+  - {uses: aurelien-baudet/workflow-dispatch@v2, with: *dispatch, effects: *dispatched}
+  - {uses: the-actions-org/workflow-dispatch@v4, with: *dispatch, effects: *dispatched}
+  - uses: convictional/trigger-workflow-and-wait@v1.6.5
+    with: {owner: my-org, repo: deployments, workflow_file_name: deploy.yml, github_token: *secret}
+    effects: *dispatched
+  - {uses: codex-/return-dispatch@v2, with: {owner: my-org, repo: deployments, workflow: deploy.yml, ref: main, token: *secret}, effects: *dispatched}
+  - uses: lidofinance/dispatch-workflow@v1
+    env: {APP_ID: "1", APP_PRIVATE_KEY: *secret, TARGET_REPO: my-org/deployments, TARGET_WORKFLOW: deploy.yml}
+    effects: *dispatched
+  - uses: fjogeleit/yaml-update-action@main
+    with: {workDir: gitops, repository: my-org/gitops, branch: main, valueFile: prod/values.yaml, propertyPath: image.tag, value: v1.4.0, token: *secret}
+    before: [*gitops]
+    effects: *gitops-push
+  - uses: mikefarah/yq@v4
+    with: {cmd: "yq -i '.image.tag = \"v1.4.0\"' gitops/prod/values.yaml"}
+    before: [*gitops]
+    after: [{run: cd gitops && git commit -am release && git push}]
+    effects: *gitops-push
+  - {uses: hmarr/auto-approve-action@v4, when: pull_request, effects: &approved {merges: [{how: approval}]}}
+  - {uses: juliangruber/approve-pull-request-action@v2, with: {github-token: *secret, number: 1}, effects: *approved}
+  - uses: guardian/actions-riff-raff@v4
+    with: {roleArn: "arn:aws:iam::1:role/ci", githubToken: *secret, projectName: shop, configPath: riff-raff.yaml, contentDirectories: "shop: [dist]"}
+    effects: {touches: null, unread: [{message: "shop may be deployed elsewhere, by `actions-riff-raff`"}]}
+  - uses: govuk-one-login/devplatform-upload-action@v3
+    with: {artifact-bucket-name: artifacts, signing-profile-name: ci}
+    effects: {unread: [{message: "the uploaded artifact may be deployed elsewhere, by `devplatform-upload-action`"}]}
+  - uses: peter-evans/create-pull-request@v8
+    with: {path: gitops, token: *secret}
+    before: [*gitops, *edit]
+    effects:
+      touches:
+        - {verb: deploy, environment: prod, credential: SHOP_KEY, images: [tag], commits: [pull request my-org/gitops prod/values.yaml]}
+  - {uses: stefanzweifel/git-auto-commit-action@v7, with: {repository: gitops}, before: [*gitops, *edit], effects: *gitops-push}
+  - {uses: stefanzweifel/git-auto-commit-action@v7, with: {tagging_message: v1.4.0}, effects: {tag_creations: [{what: tag}]}}
+  - {uses: EndBug/add-and-commit@v9, with: {cwd: gitops}, before: [*gitops, *edit], effects: *gitops-push}
+  - {uses: EndBug/add-and-commit@v9, with: {cwd: gitops, push: false}, before: [*gitops, *edit], effects: {}}
+  - uses: ad-m/github-push-action@v1
+    with: {directory: gitops, repository: my-org/gitops, github_token: *secret}
+    before: [*gitops, *edit, {run: git -C gitops commit -am release}]
+    effects: *gitops-push
+  - uses: actions/github-script@v9
+    with: {script: "await github.rest.actions.createWorkflowDispatch({owner: 'my-org', repo: 'deployments', workflow_id: 'deploy.yml', ref: 'main'})"}
+    effects: *dispatched
