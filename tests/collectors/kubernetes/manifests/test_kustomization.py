@@ -1,18 +1,23 @@
-"""What kustomizations make of two policies, `one` and `two`. What is expected is what `kubectl kustomize` (kustomize
-5.5) makes of the same files."""
+"""What kustomizations make of two policies, `one` and `two`. Each case is also compared with the output of
+`kustomize build`."""
 
 from __future__ import annotations
 
 import re
+import shutil
 from pathlib import Path
 
 import pytest
 
 from auditor.analysis.kubernetes.objects import Manifests
 from auditor.collectors.kubernetes.admission.namespaces import labels_of
+from auditor.collectors.kubernetes.manifests.building import MAX_NESTED
+from auditor.collectors.kubernetes.manifests.kustomization import is_kustomization
 from auditor.collectors.kubernetes.manifests.reading import read_manifests
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Production, Scope
+from tests import real
+from tests.collectors.kubernetes.manifests import real_kustomize
 
 POLICY = "apiVersion: kyverno.io/v1\nkind: ClusterPolicy\nmetadata: {name: %s}\nspec:\n  action: Audit\n  rules: [{name: a}, {name: b}]\n"
 BASE = {
@@ -29,7 +34,18 @@ def read(root: Path, files: dict[str, str]) -> Manifests:
     for name, text in (BASE | files).items():
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_text(text)
+    compare_with_kustomize(root, files)
     return read_manifests(["."], CollectContext(root, "2026-11-24T14:30:00Z", Scope(organization="my-org")))
+
+
+def compare_with_kustomize(root: Path, files: dict[str, str]) -> None:
+    """Compare the kustomizations of a case that kustomize builds without a download. Without kustomize,
+    test_real_kustomize.py fails or is skipped; it also has the cases that kustomize rejects."""
+    folders = {(root / name).parent for name in files if is_kustomization(Path(name))}
+    if len(folders) > MAX_NESTED or shutil.which("kustomize", path=real.search_path()) is None:
+        return
+    for folder in filter(real_kustomize.is_local, sorted(folders)):
+        assert real_kustomize.compare(root, folder)[0] in ([], [real_kustomize.REJECTED])
 
 
 def actions(found: Manifests) -> dict[str, str]:
