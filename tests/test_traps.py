@@ -1,14 +1,16 @@
-"""Every trap turns exactly the controls it names, on an input that is otherwise compliant. Adding one needs no Python:
-see fixtures/traps."""
+"""Each misconfiguration (trap) changes exactly the controls that it names, in a base that is otherwise compliant. To add
+one, see "Add a misconfiguration" in CONTRIBUTING.md."""
 
 from __future__ import annotations
 
 import functools
 import shutil
+import tempfile
 from pathlib import Path
 
 import msgspec
 import pytest
+from msgspec.structs import replace
 
 from auditor.model import Report
 from auditor.model.control import PEOPLE_CONTROL
@@ -24,6 +26,7 @@ OTHER_CAUSES = {
     "gocdnext/server-alone-two-accounts": "no control evaluates whether one person has two accounts in a group",
 }
 """Traps in which one person is enough although the controls that close the path pass -> reason."""
+KEYS = {"title", "base", "fails", "unknown", "no_results", "reason", "first", "changes"}
 
 
 def name(path: Path) -> str:
@@ -36,8 +39,6 @@ def base_folder(base: Path, target: Path) -> Path:
 
 @functools.cache
 def base_report(base: Path):
-    import tempfile
-
     with tempfile.TemporaryDirectory() as folder:
         return auditing.audit(base_folder(base, Path(folder)))
 
@@ -55,17 +56,56 @@ def unexplained_services(report: Report) -> list[str]:
     return unexplained
 
 
+def read_about(path: Path) -> dict:
+    """Return the content of `trap.yaml` or `base.yaml`. A base does not need the file."""
+    return msgspec.yaml.decode(path.read_bytes()) if path.exists() else {}
+
+
+def unknown_results(report: Report) -> set[tuple[str, str, str]]:
+    return {result.key for result in report.results if result.status == "unknown"}
+
+
+def evaluated_controls(report: Report) -> set[str]:
+    return {result.control for result in report.results if result.status != "not_applicable"}
+
+
+def changed_controls(before: Report, report: Report, wanted: set[str]) -> dict[str, set[str]]:
+    """Return the keys of `trap.yaml` that describe a report. `before`: report of the base; `wanted`: controls that must
+    fail. The control that counts people summarizes others, so `fails` does not have to name it."""
+    fails = auditing.controls_with(report, "fail") - auditing.controls_with(before, "fail")
+    return {
+        "fails": fails - ({PEOPLE_CONTROL} - wanted),
+        "unknown": {control for control, *_ in unknown_results(report) - unknown_results(before)},
+        "no_results": set() if wanted else evaluated_controls(before) - evaluated_controls(report),
+    }
+
+
+def check_statements(path: Path, actual: dict, stated: dict, report: Report) -> None:
+    """Fail if keys of a file do not describe the report. The message contains the results and the lines to write."""
+    lines, controls = [], set()
+    for key, value in actual.items():
+        if value != stated[key]:
+            items = value.items() if isinstance(value, dict) else ()
+            text = "".join(f"\n  {control}: [{', '.join(results)}]" for control, results in items)
+            lines.append(f"{key}:{text or ' [' + ', '.join(sorted(value)) + ']'}")
+            controls |= {*value, *stated[key]} if items else set(value) ^ set(stated[key])
+    if lines:
+        results = auditing.describe(report, controls)
+        advice = f"If these results are correct, write in {path.relative_to(auditing.ROOT)}:"
+        pytest.fail("\n".join([results, advice, *lines]), pytrace=False)
+
+
 @pytest.mark.parametrize("base", BASES, ids=name)
 def test_a_base_fails_nothing(base):
-    """A base is compliant: nothing fails and nothing is an error."""
-    report = base_report(base)
-    bad = auditing.controls_with(report, "fail") | auditing.controls_with(report, "error")
-    allowed = (
-        set((msgspec.yaml.decode((base / "base.yaml").read_bytes()) or {}).get("fails", []))
-        if (base / "base.yaml").exists()
-        else set()
-    )
-    assert bad == allowed, auditing.describe(report, bad)
+    """A base is compliant: it passes, and `base.yaml` states each failed control and each unknown result."""
+    report, about, unknown = base_report(base), read_about(base / "base.yaml"), {}
+    for control, aspect, resource in sorted(unknown_results(report)):
+        unknown.setdefault(control, []).append(f"{aspect} {resource}")
+    actual = {"fails": auditing.controls_with(report, "fail"), "unknown": unknown}
+    stated = {"fails": set(about.get("fails", ())), "unknown": about.get("unknown", {})}
+    check_statements(base / "base.yaml", actual, stated, report)
+    assert auditing.controls_with(report, "pass")
+    assert not auditing.controls_with(report, "error")
 
 
 @pytest.mark.parametrize("base", ["flow", "gocdnext-documented"])
@@ -93,37 +133,48 @@ def comparison():
     assert recorded.differences() == [], "The engines differ for these misconfigurations and controls."
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("trap", TRAPS, ids=name)
 def test_a_trap_turns_exactly_what_it_names(trap, tmp_path, comparison):
-    """The one change of a trap makes the controls that it names fail, no other, and those it says so of unknown; where
-    a file of it cannot be read, nothing passes for that. The control that counts people summarizes others, so a trap
-    does not have to name it."""
+    """A trap states exactly the controls that fail and those that get new unknown results. If none fails, it also
+    states those that lose all results. No result passes because a file of the trap cannot be read."""
     if trap.parent.name == "helm":
         real.needs_helm()
-    about = msgspec.yaml.decode((trap / "trap.yaml").read_bytes())
+    about = read_about(trap / "trap.yaml")
     base = auditing.FIXTURES / "base" / about["base"]
     before = base_report(base)
     folder = auditing.lay(base, trap, tmp_path / "tree")
     evidence = auditing.consistent_evidence(folder)
     report = auditing.judge(evidence, policies=comparison.recorder(name(trap), evidence))
-    turned = auditing.controls_with(report, "fail") - auditing.controls_with(before, "fail")
-    wanted = set(about["fails"])
-    turned -= {PEOPLE_CONTROL} - wanted
+    actual = changed_controls(before, report, set(about["fails"]))
+    check_statements(trap / "trap.yaml", actual, {key: set(about.get(key, ())) for key in actual}, report)
     assert name(trap) in OTHER_CAUSES or not unexplained_services(report)
-    assert turned == wanted, f"{about['title']}\n{auditing.describe(report, turned ^ wanted)}"
-    assert set(about.get("unknown", ())) <= auditing.controls_with(report, "unknown")
     assert not auditing.controls_with(report, "error")
     names = {str(path.relative_to(trap)) for path in trap.rglob("*")} | set(auditing.changes(trap))
     own = [path for name in sorted(names) if (path := folder / name).is_file() and path.name != "auditor.yaml"]
     assert not greened(folder, own, rows(evidence) if own else {})
 
 
-@pytest.mark.parametrize("trap", TRAPS, ids=name)
-def test_a_trap_says_what_it_is(trap):
+def test_a_trap_says_what_it_is():
     """Each trap has a title, an existing base and names only controls that exist."""
-    about = msgspec.yaml.decode((trap / "trap.yaml").read_bytes())
-    assert set(about) <= {"title", "base", "fails", "reason", "unknown", "first", "changes"}
-    assert about["title"]
-    assert (auditing.FIXTURES / "base" / about["base"] / "auditor.yaml").is_file()
-    assert {*about["fails"], *about.get("unknown", ())} <= set(auditing.library().controls)
+    for trap in TRAPS:
+        about = read_about(trap / "trap.yaml")
+        assert set(about) <= KEYS, name(trap)
+        assert about.get("title"), name(trap)
+        assert auditing.FIXTURES / "base" / about["base"] in BASES, name(trap)
+        named = {*about["fails"], *about.get("unknown", ()), *about.get("no_results", ())}
+        assert named <= auditing.library().controls.keys(), name(trap)
+
+
+def test_a_new_unknown_result_counts_in_a_control_that_is_already_unknown():
+    before = base_report(auditing.FIXTURES / "base" / "flow")
+    unknown = next(result for result in before.results if result.status == "unknown")
+    for other in (replace(unknown, subject="other"), replace(unknown, aspect="operation")):
+        report = replace(before, results=[*before.results, other])
+        assert changed_controls(before, report, set())["unknown"] == {unknown.control}
+
+
+def test_a_compliant_configuration_cannot_lose_its_results():
+    before = base_report(auditing.FIXTURES / "base" / "kyverno")
+    for results in ([], [replace(result, status="not_applicable") for result in before.results]):
+        lost = changed_controls(before, replace(before, results=results), set())["no_results"]
+        assert lost == auditing.controls_with(before, "pass")
