@@ -7,11 +7,12 @@ import pytest
 from msgspec.structs import replace
 
 from auditor import collect, config, evidence
-from auditor.cli.output import formats, write
+from auditor.api.files import write_file
 from auditor.collect.runner import EvidenceBuilder
 from auditor.errors import NothingToUpload
 from auditor.policy import verdict
 from auditor.readers.http.response_store import ResponseStore
+from auditor.reports import formats
 from auditor.reports import json as report_json
 from auditor.runs.bundle import replay, signing, verifying
 from tests import auditing
@@ -56,9 +57,9 @@ def test_a_stored_report_is_rendered_in_every_format(version):
 def test_a_report_that_is_written_again_keeps_its_mode(tmp_path, mode):
     """Who may read a report stays as somebody set it, though the file is a new one."""
     path = tmp_path / "report.csv"
-    write(path, [b"old"])
+    write_file(path, [b"old"])
     path.chmod(mode)
-    write(path, [b"new"])
+    write_file(path, [b"new"])
     assert (path.read_bytes(), path.stat().st_mode & 0o777) == (b"new", mode)
 
 

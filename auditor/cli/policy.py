@@ -26,12 +26,12 @@ def check() -> int:
 
     Without policies of your own, the built-in ones are checked. The exit code is 1 if there is a problem.
     """
-    from auditor.cli.running import policy_folders
+    from auditor.api.projects import policy_folders
     from auditor.policy.check import findings, notes
     from auditor.policy.library import load
     from auditor.reports.common.words import plural
 
-    folders = policy_folders()
+    folders = policy_folders(common.open_runtime())
     library = load(folders)
     errors = findings(library, only_users=bool(folders))
     for finding in (*errors, *notes(library)):
@@ -96,7 +96,7 @@ def new(control: str, folder: Path, built_in: bool) -> int:
     CONTROL is the new ID in the form FAMILY.NAME, such as team.stage_named.
     """
     from auditor import package_data
-    from auditor.cli.running import policy_folders
+    from auditor.api.projects import policy_folders
     from auditor.errors import UsageError
     from auditor.policy import library
     from auditor.policy.scaffold import scaffold, scaffold_built_in
@@ -118,7 +118,7 @@ def new(control: str, folder: Path, built_in: bool) -> int:
             )
     for path in scaffold(control, folder):
         common.print_note(f"Wrote {path}.")
-    configured = policy_folders()  # auditor.yaml may already list the folder that was just created
+    configured = policy_folders(common.open_runtime())  # auditor.yaml may already list the folder that was just created
     if folder.resolve() not in {built_in_folder.resolve(), *(Path(path).resolve() for path in configured)}:
         common.print_note(f"To enable the control, add this line to auditor.yaml: policies: [{folder}]")
     common.print_note("To check and test it, run `auditor policy check` and `auditor policy test`.")
@@ -127,7 +127,7 @@ def new(control: str, folder: Path, built_in: bool) -> int:
 
 def _library() -> Library:
     """Load the built-in policies and the user's, without checking them."""
-    from auditor.cli.running import policy_folders
+    from auditor.api.projects import policy_folders
     from auditor.policy import library
 
-    return library.load(policy_folders())
+    return library.load(policy_folders(common.open_runtime()))

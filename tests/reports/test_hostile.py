@@ -18,8 +18,7 @@ import pytest
 from cmarkgfm.cmark import Options
 from openpyxl.utils.escape import unescape
 
-from auditor.cli.output import formats
-from auditor.reports import csv, github, junit, markdown, ocsf, sarif, sarif_github, text, xlsx
+from auditor.reports import csv, formats, github, junit, markdown, ocsf, sarif, sarif_github, text, xlsx
 from auditor.reports.common.words import encode_text, escape_controls, escape_line, escape_workflow_commands, one_line
 from tests.reports import compared, hostile, schema
 

@@ -2,13 +2,12 @@
 
 import re
 
-import click
 import pytest
 
-from auditor.cli import output
+from auditor import api
 from auditor.model.history import Irregular, Line, Past, Seen
 from auditor.model.report import KnownLine
-from auditor.reports import html, markdown, text
+from auditor.reports import formats, html, markdown, text
 from auditor.reports.common.baseline import mark_existing
 from auditor.reports.common.changes import without_previous_run
 from tests.reports import compared, minimal
@@ -19,15 +18,9 @@ def _beside():
     return compared.report(whole=True, decides=False)
 
 
-@pytest.mark.parametrize("name", sorted(set(output.formats()) - output.WITH_PREVIOUS_RUN))
-def test_formats_for_programs_do_not_depend_on_the_run_store(tmp_path, name):
-    files = []
-    for number, report in enumerate((_beside(), without_previous_run(_beside()))):
-        file = tmp_path / f"{number}.out"
-        with click.Context(click.Command("audit")):
-            output.emit(report, [output.Target(name, file)])
-        files.append(file.read_bytes())
-    assert files[0] == files[1]
+@pytest.mark.parametrize("name", sorted(set(formats()) - {"html", "json", "markdown", "text"}))
+def test_formats_for_programs_do_not_depend_on_the_run_store(name):
+    assert api.render(_beside(), name) == api.render(without_previous_run(_beside()), name)
 
 
 @pytest.mark.parametrize(

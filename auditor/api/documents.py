@@ -1,0 +1,146 @@
+"""Read and write evidence files, reports and the findings of other tools."""
+
+from __future__ import annotations
+
+import codecs
+import sys
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+
+import msgspec
+from msgspec.structs import replace
+
+from auditor import evidence as documents
+from auditor.api.files import write_file
+from auditor.errors import EvidenceError
+from auditor.model.control import SEVERITIES
+from auditor.model.evidence import Evidence
+from auditor.model.report import ImportedRun, Report
+from auditor.readers.text import files
+
+MAX_DOCUMENT = 2 * 1024**3
+"""Maximum size in bytes. The evidence of 10,000 services has about 850 MB."""
+MAX_IMPORT = 100 * 1024 * 1024
+"""Maximum size of a SARIF file in bytes."""
+_CHUNK = 1024 * 1024
+_ENCODING_HINT = "Save it as UTF-8. To write a report without the shell, use `--format json=FILE`."
+
+
+def read_evidence(path: str | Path) -> Evidence:
+    """Read an evidence file, or stdin for `-`. Raises EvidenceError."""
+    with naming(path):
+        data = read_document(Path(path))
+        refuse_other(data, "report", f"To convert a report, run `auditor report {path}`.")
+        return documents.decode(data)
+
+
+def write_evidence(evidence: Evidence, path: str | Path) -> None:
+    """Write an evidence file completely or not at all. Raises AuditorError."""
+    write_file(Path(path), documents.pieces(evidence))
+
+
+def read_report(path: str | Path) -> Report:
+    """Read a JSON report, or stdin for `-`. Raises EvidenceError."""
+    with naming(path):
+        data = read_document(Path(path))
+        refuse_other(data, "evidence", f"To evaluate it, run `auditor evaluate {path}`.")
+        return decode_report(data)
+
+
+def read_imports(paths: Sequence[str | Path], folder: Path) -> list[ImportedRun]:
+    """Return the findings in SARIF files. Locations in `folder` become relative. Raises EvidenceError."""
+    runs: list[ImportedRun] = []
+    for path in dict.fromkeys(map(Path, paths)):
+        from auditor.readers import sarif
+
+        with naming(f"--import {path}"):
+            runs += sarif.parse(read_document(path, limit=MAX_IMPORT), folder)
+    return runs
+
+
+@contextmanager
+def naming(name: str | Path, hint: str = "") -> Iterator[None]:
+    """Add the name of a file to each EvidenceError. `hint` is the next step for errors that have none."""
+    try:
+        yield
+    except EvidenceError as error:
+        raise EvidenceError(f"{name}: {error}", error.hint or hint) from None
+
+
+def decode_report(data: bytes, beside: Report | None = None) -> Report:
+    """Decode a JSON report and check its verdicts. Raises EvidenceError without the name of the file. It shares equal
+    parts with the report `beside`."""
+    import auditor.reports.json as json_format
+
+    document = json_format.decode(data, beside)
+    _check_verdicts(document)
+    return document
+
+
+def _check_verdicts(report: Report) -> None:
+    """Raise EvidenceError if the exit code or the prerequisites do not match the results."""
+    from auditor.policy import verdict
+    from auditor.policy.baseline import exit_code
+
+    hint = "The file was edited or damaged. Create the report again."
+    expected = verdict.prerequisites(report.results, report.controls)
+    titles = {
+        name: prerequisite.title for name, prerequisite in report.prerequisites.items()
+    }  # they differ in reports of older versions
+    if report.prerequisites != {
+        name: replace(prerequisite, title=titles.get(name, prerequisite.title))
+        for name, prerequisite in expected.items()
+    }:
+        raise EvidenceError("the report is inconsistent: `prerequisites` does not match its results", hint)
+    if report.fail_on not in SEVERITIES or report.exit_code != exit_code(report):
+        raise EvidenceError("the report is inconsistent: `exit_code` does not match its results", hint)
+
+
+def read_document(path: Path, limit: int = MAX_DOCUMENT) -> bytes:
+    """Return the content of a file, or of stdin for `-`, with at most `limit` bytes. Raises EvidenceError without the
+    name of the file."""
+    if str(path) == "-":
+        data = sys.stdin.buffer.read(limit + 1)
+        if len(data) > limit:
+            raise EvidenceError(f"the input is larger than {limit // 1024**2} MiB")
+    else:
+        try:
+            data = files.read(path, limit=limit)
+        except files.Unreadable as trouble:
+            raise EvidenceError(trouble.reason, trouble.hint or "Check the path.") from None
+    _check_json(data)
+    return data
+
+
+def _check_json(data: bytes) -> None:
+    """Raise EvidenceError for a JSON document that is incomplete or was saved in another encoding."""
+    if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE, b"{\0", b"\0{")):
+        raise EvidenceError("the file is saved as UTF-16, not as UTF-8", _ENCODING_HINT)
+    if not data.startswith(b"{"):
+        return
+    if not data[-1024:].rstrip().endswith(b"}"):
+        raise EvidenceError("the file is incomplete: its end is missing", "Download or create it again.")
+    decoder = codecs.getincrementaldecoder("utf-8")()
+    try:
+        for start in range(0, 0 if data.isascii() else len(data), _CHUNK):
+            decoder.decode(data[start : start + _CHUNK])
+    except UnicodeDecodeError:
+        raise EvidenceError(
+            "the file is saved in another encoding than UTF-8, such as Latin-1", _ENCODING_HINT
+        ) from None
+
+
+_TYPICAL_KEYS = {"report": {"results", "prerequisites"}, "evidence": {"containers", "readable"}}
+"""Type of document -> keys that only this type has."""
+
+
+def refuse_other(data: bytes, unexpected: str, hint: str) -> None:
+    """Raise EvidenceError if the document has the type `unexpected`, `report` or `evidence`. `hint` is the command to
+    use instead."""
+    try:
+        keys = msgspec.json.decode(data, type=dict[str, msgspec.Raw]).keys()
+    except (msgspec.DecodeError, RecursionError):
+        return
+    if _TYPICAL_KEYS[unexpected] <= keys:
+        raise EvidenceError("this is a report" if unexpected == "report" else "this is an evidence file", hint)
