@@ -101,6 +101,8 @@ _REMEDIATION = """{family}.{name}:
 _MISCONFIGURATION = """title: "The stage of a job is missing (`{family}.{name}`)."
 base: gocdnext-0.93
 fails: [{family}.{name}, pipelines.honoured_keys]
+unknown: [{family}.{name}, credentials.not_on_argv, pipelines.pr_never_publishes, pipelines.pr_validates,
+  pipelines.roles, pipelines.scan_blocks]
 changes:
   .gocdnext/pr.yaml: {{jobs: {{lint-go: {{stage: null}}}}}}
 """
