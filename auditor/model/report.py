@@ -5,6 +5,8 @@ import hashlib
 from collections.abc import Sequence
 from typing import Any, Literal
 
+from msgspec import UNSET, UnsetType
+
 from auditor.model.comparison import Comparison
 from auditor.model.configuration import Known, Scope, WaiverSpec
 from auditor.model.control import (
@@ -58,6 +60,8 @@ class Finding(Record, frozen=True, kw_only=True):
     """Lines of the source. Empty if there is nothing to quote."""
     excerpt_start: int = 0
     """Number of the first line in `excerpt`."""
+    people: int | UnsetType = UNSET
+    """Number of people who are enough to change production. Only findings of `duties.two_people_at_least` have it."""
 
     @property
     def whole_fix(self) -> str:
@@ -183,10 +187,18 @@ class AskedControl(Record, frozen=True, kw_only=True):
     """Aspects that were evaluated."""
     reason: dict[str, str] = {}
     """Aspect -> reason why it was not evaluated."""
+    missing: dict[str, list[str]] | UnsetType = UNSET
+    """Aspect -> sources or options of which it requires one, such as `sources.github`. Missing if no aspect lacks one."""
+    excluded_by: Literal["select", "ignore"] | UnsetType = UNSET
+    """Key under `controls` in auditor.yaml that excludes the control. Missing if none does."""
     population: Population
     """Number of evaluated resources."""
     enforced: bool = True
     """Whether findings affect the exit code. `false` if the control only gives advice."""
+
+    def missing_for(self, aspect: str) -> list[str]:
+        """Return the sources or options of which an aspect requires one, [] if it lacks none."""
+        return (self.missing or {}).get(aspect, [])
 
     @property
     def max_days(self) -> int | None:
