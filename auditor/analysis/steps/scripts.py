@@ -9,7 +9,6 @@ from collections.abc import Callable, Mapping
 import msgspec
 
 from auditor.analysis.steps import origins, sboms, written_files
-from auditor.analysis.steps.commands import interpret
 from auditor.analysis.steps.context import UNRESOLVED, JobContext
 from auditor.analysis.steps.digest_origin import ANY_OUTPUT, NOTHING, UNKNOWN, file_origin, locate_file, output_origin
 from auditor.analysis.steps.leaked_secrets import record_disclosures
@@ -45,9 +44,16 @@ def run_script(
     known_variables = {
         name: values for name, values in context.variables.items() if any(values) and name not in context.secrets
     }
+
+    def read_script(path: str) -> Script | None:
+        context.actions.unreadable_script = path
+        script = (find_script or context.find_script)(path)
+        context.actions.unreadable_script = ""
+        return script
+
     state = State(
         locate=locate,
-        find_script=find_script or context.find_script,
+        find_script=read_script,
         resolve_expression=context.resolve_expression,
         variables=known_variables,
         files=dict(context.actions.files),
@@ -70,8 +76,8 @@ def _mark_unreadable(context: JobContext, reason: str, at: At) -> None:
 
 def _record_script(state: State, context: JobContext) -> None:
     """Record the effects of all commands, then the outputs of the job."""
-    for message, at in state.unread:
-        context.add_unknown_effect(message, at)
+    for message, at, text, is_hidden in state.unread:
+        context.add_unknown_effect(message, at, text, "hidden" if is_hidden else "")
     if state.sourced_files:
         origin = next(
             (trace for path in state.sourced_files if (trace := file_origin(path, context, state.files)) is not None),
@@ -81,19 +87,18 @@ def _record_script(state: State, context: JobContext) -> None:
         context.actions.sourced_origin = origin or (UNKNOWN if is_unknown else Trace(kind="other"))
     context.actions.storage.outside_folder = ""
     for command in state.commands:
-        (written_files.interpret_with_files if context.orders_steps else interpret)(command, context)
+        written_files.interpret_with_files(command, context)
     record_disclosures(state, context)
     unknown = {remark.at for remark in context.actions.unknown_effects}
     context.actions.storage.ran_unknown_program = bool(state.unread or context.actions.unreadable_reason) or any(
         command.at in unknown for command in state.commands
     )
-    context.actions.files = written_files.finish_script(context, state.files) if context.orders_steps else state.files
+    context.actions.files = written_files.finish_script(context, state.files)
     sboms.update_written_sboms(context, state.files)
-    values = dict(_parse_assignments(state.files.get(context.output_file, "")))
+    values = read_outputs(context, context.output_file) if context.outputs else {}
     for alias, variable in context.outputs.items():
         if variable in values:
-            trace = _value_origin(values[variable], context, state.files)
-            context.actions.outputs[alias] = trace
+            trace = context.actions.outputs[alias] = values[variable][1]
             name_output(alias, trace, context)
         elif context.actions.unknown_effects and _DIGEST.search(f"{alias} {variable}"):
             # The unknown command may build the image and set this output.

@@ -20,10 +20,10 @@ from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.commit_targets import UNKNOWN_TARGET
 from auditor.collect.resolve.environment_gates import PULL_REQUEST
 from auditor.collect.resolve.gaps import GapIndex, build_gap
-from auditor.model.facts.actions import Dispatch, ImageSetting, Touch, Trace
+from auditor.model.facts.actions import Dispatch, ImageSetting, Touch, Trace, UnknownCommand
 from auditor.model.facts.pipelines import Job, Pipeline, Start
 from auditor.model.gap import Gap
-from auditor.model.record import Remark, container_of, prefixes
+from auditor.model.record import container_of, prefixes
 
 _RECEIVED = re.compile(r"\b(?:inputs|client_payload)(?:\.[\w-]+)*\.([\w-]+)")
 _TRACED = frozenset({"build", "check", "promotion"})
@@ -72,7 +72,10 @@ class _Workflows:
             for prefix in prefixes(gap.path) if gap.kind == "pipeline" and not gap.unapplied else ():
                 self._unread.setdefault(prefix, gap)
         self._pipelines: dict[str, dict[str, Pipeline]] = {}
+        self._starts: dict[str, list[Start]] = {}
+        """Pipeline of any CI system -> its triggers, without those that dispatches add."""
         for identity, pipeline in facts["pipeline"].items():
+            self._starts[identity] = pipeline.starts or []
             if pipeline.product == "GitHub Actions":
                 self._pipelines.setdefault(identity.partition("#")[0], {})[identity] = pipeline
         self.jobs: dict[str, list[str]] = {}
@@ -95,7 +98,7 @@ class _Workflows:
         selected = self._repositories.scope.production.repositories
         if "$" in target:
             reason = "The job starts a workflow in a repository that a variable names."
-            return dispatch, reason, "Write the name of the repository into the workflow."
+            return dispatch, reason, "Write the name of the repository into the pipeline."
         reason = f"The job starts a workflow in {target}, which may deploy"
         if not matches:
             hint = (
@@ -167,7 +170,7 @@ class _Workflows:
     def _find_causes(self, link: _Link, seen: set[str]) -> list[str]:
         """Return the events that start a sender, also through other dispatches. Adds the visited pipelines to `seen`."""
         pipeline = link.job.pipeline
-        starts = self._pipelines[pipeline.partition("#")[0]][pipeline].starts or ()
+        starts = self._starts.get(pipeline, ())
         causes = [str(start.cause) for start in starts if start.cause not in {None, "call"} and not start.sender]
         if pipeline not in seen:
             seen.add(pipeline)
@@ -213,7 +216,7 @@ def _mark_unknown(
     touch = Touch(
         verb="change", tool=dispatch.event, namespace=None, environment="", cluster="", credential="", at=dispatch.at
     )
-    unread = [*job.unread, Remark(message=reason, at=dispatch.at)]
+    unread = [*job.unread, UnknownCommand(message=reason, at=dispatch.at, command=dispatch.event, runs="deployment")]
     if job.gates == [identity + PULL_REQUEST] and job.approved is not None:  # the review does not cover the dispatch
         job = replace(job, gates=None)
         yield build_gap("job.gates", identity, dispatch.at, reason, hint)
