@@ -153,7 +153,7 @@ def world() -> World:
 def _files(name: str, kind: str) -> dict[str, bytes]:
     """Return the files in MORE for a compliant service. `deployed` has all of them."""
     found = {"README.md": name.encode()}
-    for path in sorted(SERVICE.rglob("*")):
+    for path in sorted(set(SERVICE.rglob("*")) - {SERVICE / "base.yaml"}):
         if path.is_file() and path.name != "auditor.yaml" and (kind == "deployed" or path.name in MORE[kind]):
             place = path.relative_to(SERVICE).as_posix().replace("my-app", name)
             found[place] = path.read_bytes().replace(b"my-app", name.encode())
