@@ -77,8 +77,8 @@ def answers() -> dict[Path, str]:
 
 def renderings() -> dict[Path, str]:
     """The demo's charts as the real Helm renders them, for where there is no Helm."""
-    from auditor.collectors.helm.rendering import record_rendering
     from auditor.evidence.context import CollectContext
+    from tests.collectors.helm.recording import record_rendering
 
     with package_data.unpacked_demo() as folder:
         configuration = config.load(folder / config.NAME)

@@ -4,9 +4,6 @@ from __future__ import annotations
 
 import contextlib
 
-import msgspec
-from msgspec.structs import replace
-
 from auditor.collectors.helm import HINT_INSTALL, ChartSpec, cluster_information, dependencies, recordings
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.prepare import (
@@ -14,11 +11,9 @@ from auditor.collectors.helm.prepare import (
     ChartError,
     PreparedChart,
     allowed_root,
-    prepare,
     resolve_path,
 )
 from auditor.collectors.helm.render import HINT_EXECUTABLE, RenderError, RenderResult, Request, render
-from auditor.collectors.helm.rollout_switches import find_rollout_switches
 from auditor.collectors.helm.third_party import runs_only_third_party_images
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
@@ -185,12 +180,3 @@ def check_doubts(prepared: PreparedChart, request: Request, rendering: RenderRes
         raise ChartError(
             f"{doubt.template}: {doubt.reason}", hint, file=file, line=0 if "!" in doubt.template else doubt.line
         )
-
-
-def record_rendering(spec: ChartSpec, context: CollectContext) -> str:
-    """Render a chart, and return the text of the recording for `rendered`. Requires Helm. Raises ChartError and
-    Unreadable."""
-    prepared = prepare(spec, charts.load((context.root / spec.path).absolute()), context)
-    result, request, _ = obtain_rendering(msgspec.structs.replace(spec, rendered=""), prepared, context)
-    switches, needs = find_rollout_switches(spec, request, result, context)
-    return recordings.write(request, replace(result, switches=switches, needs=needs))

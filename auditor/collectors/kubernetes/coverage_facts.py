@@ -83,7 +83,7 @@ class CoverageFacts:
         ]
         yield from self._missing_patterns("admission_coverage", idle)
         for identity, view, pattern in (*self._pairs(idle), *self._all_images(idle)):
-            covered = signed.evaluate(view, pattern) if view in idle else self._coverage("signature", view, pattern)
+            covered = self._coverage("signature", view, pattern, is_idle=view in idle)
             escapes = covered.escapes
             for form, value in escapes.items():
                 if value is None:
@@ -133,11 +133,10 @@ class CoverageFacts:
             for pattern in (*(self.patterns or self.running.get(view.name, ())), *unmatched):
                 yield f"{self.cluster}/{view.name}|{pattern}", view, pattern
 
-    def _evaluate(self, demand: Demand, view: NamespaceView, pattern: str) -> PatternCoverage:
-        return self.coverages[demand].evaluate(view, pattern)
-
-    def _coverage(self, demand: Demand, view: NamespaceView, pattern: str) -> PatternCoverage:
-        covered = self._evaluate(demand, view, pattern)
+    def _coverage(self, demand: Demand, view: NamespaceView, pattern: str, *, is_idle: bool) -> PatternCoverage:
+        covered = self.coverages[demand].evaluate(view, pattern)
+        if is_idle:
+            return covered
         if self.elsewhere and any(covered.escapes.values()):
             covered.escapes = {form: None if image else image for form, image in covered.escapes.items()}
             covered.doubts.insert(0, self.elsewhere)
@@ -161,8 +160,7 @@ class CoverageFacts:
         ]
         yield from self._missing_patterns("attestation_coverage", idle)
         for identity, view, pattern in (*self._pairs(idle), *self._all_images(idle)):
-            evaluate = self._evaluate if view in idle else self._coverage
-            coverage = {predicate: evaluate(predicate, view, pattern) for predicate in PREDICATES}
+            coverage = {name: self._coverage(name, view, pattern, is_idle=view in idle) for name in PREDICATES}
             for form in FORMS:
                 doubtful = next((covered for covered in coverage.values() if covered.escapes[form] is None), None)
                 if doubtful is not None:

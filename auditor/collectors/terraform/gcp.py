@@ -25,7 +25,7 @@ from auditor.collectors.terraform.values import (
 )
 from auditor.model.place import At
 from auditor.readers.text.cel import CelError, Term, parse
-from auditor.readers.text.hcl import Body
+from auditor.readers.text.hcl import Body, Expr
 
 PROVIDER = "google_iam_workload_identity_pool_provider"
 POLICY = "data.google_iam_policy"
@@ -149,6 +149,8 @@ class Member(NamedTuple):
     at: At
     role: Any
     """The role that the member receives."""
+    expression: Expr
+    """The expression of the member."""
 
 
 def _list_members(resource: Resource, values: Values) -> Iterator[Member]:
@@ -159,7 +161,7 @@ def _list_members(resource: Resource, values: Values) -> Iterator[Member]:
     role = values.attribute(resource.body, "role")
     member = resource.body.attributes.get("member")
     if member is not None:
-        yield Member("", values.evaluate(member), resource.at(member.line, member.column), role)
+        yield Member("", values.evaluate(member), resource.at(member.line, member.column), role, member)
     yield from _read_members(resource, resource.body, values, "", role)
 
 
@@ -173,7 +175,9 @@ def _read_members(resource: Resource, body: Body, values: Values, part: str, rol
     for index, member in enumerate(members if isinstance(members, list) else [members]):
         member_expression = expressions[index] if index < len(expressions) else argument
         name = f"[{index}]" if isinstance(members, list) and len(members) > 1 else ""
-        yield Member(part + name, member, resource.at(member_expression.line, member_expression.column), role)
+        yield Member(
+            part + name, member, resource.at(member_expression.line, member_expression.column), role, member_expression
+        )
 
 
 def _read_policy_members(resource: Resource, values: Values) -> Iterator[Member]:
@@ -190,14 +194,14 @@ def _read_policy_members(resource: Resource, values: Values) -> Iterator[Member]
     if document is not None:
         policy = expand_dynamic_blocks(document.body, values)
         if is_dynamic(policy, "binding"):
-            yield Member("", Unknown(f"it is in a dynamic block of {document.address}"), at, None)
+            yield Member("", Unknown(f"it is in a dynamic block of {document.address}"), at, None, argument)
         for number, body in enumerate(nested_bodies(policy, "binding")):
             yield from _read_members(document, body, values, f"#{number}", values.attribute(body, "role"))
         return
     decoded_policy = parse_json(policy_data) if isinstance(policy_data, str) else policy_data
     for number, binding in enumerate(decoded_policy.get("bindings") or [] if isinstance(decoded_policy, dict) else []):
         for index, member in enumerate(binding.get("members") or [] if isinstance(binding, dict) else []):
-            yield Member(f"#{number}[{index}]", member, at, binding.get("role"))
+            yield Member(f"#{number}[{index}]", member, at, binding.get("role"), argument)
 
 
 def _find_binding_trusts(

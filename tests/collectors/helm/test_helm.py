@@ -10,12 +10,12 @@ import pytest
 
 from auditor.collectors.helm import HINT_INSTALL, ChartSpec, render, sdk_process
 from auditor.collectors.helm.prepare import PLACEHOLDER_DIGEST
-from auditor.collectors.helm.rendering import record_rendering
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.readers.text import files
 from auditor.readers.text.images import is_digest
 from tests.collectors.helm.example import FILES, Collect, write
+from tests.collectors.helm.recording import record_rendering
 from tests.real import needs_helm, tool
 
 GIVEN = "sha256:" + PLACEHOLDER_DIGEST

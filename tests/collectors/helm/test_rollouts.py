@@ -7,7 +7,6 @@ from pathlib import Path
 import pytest
 
 from auditor.collectors.helm import ChartSpec, Config, collect
-from auditor.collectors.helm.rendering import record_rendering
 from auditor.collectors.helm.template_lines import map_lines
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.facts.charts import Chart
@@ -15,6 +14,7 @@ from auditor.model.facts.rollouts import Analysis, AnalysisTemplate, Rollout
 from auditor.model.gap import Gap
 from tests import auditing, real
 from tests.collectors.helm.example import FILES, write
+from tests.collectors.helm.recording import record_rendering
 
 pytestmark = pytest.mark.helm
 BASE = auditing.FIXTURES / "base/flow"

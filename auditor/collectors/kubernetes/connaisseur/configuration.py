@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
-from auditor.analysis.kubernetes.values import Reader, items, repeated_keys
+from auditor.analysis.kubernetes.values import Reader, items
 from auditor.collectors.kubernetes.patterns.automata import TooComplex
 from auditor.collectors.kubernetes.patterns.globs import expand
 from auditor.model.place import At
@@ -71,10 +71,7 @@ def read_configuration(obj: Object, identity: str, root: Node, *, complete: bool
         *(defect for v in validators.values() for defect in _validator_defects(v)),
     ):
         reader.defects.append(Remark(message=message, at=configuration.at(node)))
-    for key, line, column in repeated_keys(root):
-        reader.defects.append(
-            Remark(message=f"the key `{key}` is duplicated", at=configuration.at(Node(line, column, "", "str", key)))
-        )
+    reader.check_keys(root)
     configuration.defects.extend(reader.defects)
     return configuration
 

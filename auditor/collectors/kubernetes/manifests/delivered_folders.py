@@ -201,7 +201,7 @@ def _matching_folders(
     Returns none if the path contains only expressions and the generator lists no folders.
     """
     generated_folders = [
-        (target, partial(_fill, parameters))
+        (target, partial(fill, parameters=parameters))
         for parameters in (generate_parameters(obj, home.absolute()) if obj.kind == "ApplicationSet" else ())
         if "{{" not in (generated_path := fill(path, parameters))
         and (target := _folder(generated_path, home)) is not None
@@ -235,11 +235,7 @@ def _matching_folders(
                 **dict(zip(names, match.groups(), strict=False)),
                 "path.basename": posixpath.basename(folder),
             }
-            yield Path(folder), partial(_fill, expressions)
-
-
-def _fill(parameters: Mapping[str, str], text: str) -> str:
-    return fill(text, parameters)
+            yield Path(folder), partial(fill, parameters=expressions)
 
 
 def _generators(obj: Object) -> Iterator[Node]:
