@@ -17,7 +17,8 @@ from auditor.api.collection import collect_project
 from auditor.api.projects import Project
 from auditor.collect.defaults import assume, with_detected_sources
 from auditor.evidence.consistency import inconsistencies
-from auditor.model import Evidence, Report
+from auditor.model import KINDS, Evidence, Report
+from auditor.model.earlier_messages import upgrade_fact
 from auditor.model.gap import contains_kind
 from auditor.policy import library as policies
 from auditor.policy.engine import Policies, open_engine
@@ -143,6 +144,8 @@ def consistent_evidence(folder: Path) -> Evidence:
     """Return the evidence of a folder after asserting that it has no inconsistencies."""
     evidence = collect(folder)
     assert not list(inconsistencies(evidence))
+    facts = (fact for part in (evidence, evidence.live) for kind in KINDS for fact in getattr(part, kind).values())
+    assert not [fact for fact in facts if upgrade_fact(fact) != fact]  # loading would change the hash of the evidence
     assert not [gap for gap in evidence.gaps if gap.reason.startswith("Internal error while counting")]
     return evidence
 

@@ -73,10 +73,10 @@ def test_a_stored_register_gives_the_same_rows(auditor):
 
 
 def test_a_stored_bundle_with_a_register_is_verified(auditor):
-    """Only the time is not proven: the bundle has no timestamp, and its runs were written after their dates."""
+    """It has no timestamp, its runs were written after their dates, and its policies are those of another build."""
     folder = STORED / LATEST
     outcome = auditor("verify", folder / "evidence.zip", "--key", folder / "evidence.pub", "--format", "json")
-    states = {check["what"]: check["state"] for check in json.loads(outcome.out)["checks"]}
+    checks = {check["what"]: check for check in json.loads(outcome.out)["checks"]}
     assert outcome.code == 0
-    assert {"signature", "judgement", "answers", "register"} <= states.keys()
-    assert [name for name in states if states[name] != "proven"] == ["time", "origin"]
+    assert [checks[name]["state"] for name in ("signature", "runs", "answers", "register")] == ["proven"] * 4
+    assert checks["judgement"]["said"].startswith("2 of 2 runs were evaluated again")

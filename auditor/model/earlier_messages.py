@@ -7,6 +7,7 @@ a message, and do not add new ones.
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from typing import Any, TypeVar
 
 from msgspec import UNSET
@@ -90,7 +91,7 @@ def _missing_fields(fact: object) -> dict[str, Any]:
     return {}
 
 
-def _with_causes(records: list[Any] | None, field: str, beginnings: dict[str, tuple[str, ...]]) -> list[Any] | None:
+def _with_causes(records: list[Any] | None, field: str, beginnings: Mapping[str, tuple[str, ...]]) -> list[Any] | None:
     """Return the records with a `cause`. `beginnings`: cause -> how the text in `field` begins."""
 
     def with_cause(record: Any) -> Any:
