@@ -87,6 +87,12 @@ test_fail_no_pull_request_pipeline if {
 	absent == {"pipeline.starts", "repository.default_branch", "repository.other_pipelines"}
 }
 
+test_fail_no_example_for_another_ci_system if {
+	doc := _with_pipeline("pr", {"product": "Other", "starts": []})
+	found := data.controls.pipelines.roles.failures with input as doc
+	{[failure.fix, failure.example] | some failure in found} == {["", ""]}
+}
+
 test_fail_pull_requests_of_another_branch if {
 	doc := _with_pipeline("pr", {"starts": [_start("pull_request", ["develop"])]})
 	messages := _said(doc)
