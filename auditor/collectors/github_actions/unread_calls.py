@@ -15,8 +15,9 @@ from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.permissions import permissions_of
 from auditor.collectors.github_actions.possible_deployment import PossibleDeployment
-from auditor.collectors.github_actions.workflow import Text, local_path
+from auditor.collectors.github_actions.workflow import local_path
 from auditor.model.place import At
+from auditor.readers.text.located import Text
 
 # Names of called workflows that manage issues and pull requests.
 _HARMLESS_CALL = re.compile(r"label|issue|stale|triage|assign|comment|welcome|add-.*project|references", re.IGNORECASE)
@@ -33,7 +34,7 @@ def record_unread_call(lookup: Lookup, context: JobContext, declarations: Mappin
         return
     if known_actions.run_action(_describe_call(lookup, context, node.job.at)):
         return
-    context.add_unknown_effect(node.problem, at)
+    context.add_unknown_effect(node.problem, at, node.job.uses.text[:200])
     file_name = name.rpartition("/")[2]
     if _HARMLESS_CALL.search(file_name) and not suggests_deployment(file_name):
         return
