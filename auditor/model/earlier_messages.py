@@ -12,6 +12,7 @@ from typing import Any, TypeVar
 from msgspec import UNSET
 from msgspec.structs import replace
 
+from auditor.model.facts.actions import UnknownCommand
 from auditor.model.facts.attestations import AttestationCoverage
 from auditor.model.facts.hosting import HostedCodeOwners
 from auditor.model.facts.kubernetes import AdmissionCoverage, AdmissionPolicy, NearMiss
@@ -74,6 +75,7 @@ def _missing_fields(fact: object) -> dict[str, Any]:
             "scans": _with_causes(fact.scans, "why", _SCANS),
             "checks": _with_causes(fact.checks, "why", _CHECKS),
             "touches": _with_causes(fact.touches, "why", _TOUCHES),
+            "unread": [effect if effect.command else _upgrade_command(effect) for effect in fact.unread],
         }
     if isinstance(fact, PipelineFile) and fact.product == "gocdnext":
         return {
@@ -88,6 +90,11 @@ def _missing_fields(fact: object) -> dict[str, Any]:
     if isinstance(fact, AdmissionCoverage | AttestationCoverage) and fact.near_misses:
         return {"near_misses": [_upgrade_near_miss(miss) for miss in fact.near_misses]}
     return {}
+
+
+def _upgrade_command(effect: UnknownCommand) -> UnknownCommand:
+    is_hidden = effect.message.endswith(("` runs are unknown", "is a variable"))
+    return replace(effect, command=effect.message, runs="hidden" if is_hidden else "")
 
 
 def _with_causes(records: list[Any] | None, field: str, beginnings: dict[str, tuple[str, ...]]) -> list[Any] | None:

@@ -6,6 +6,7 @@ import msgspec
 import pytest
 
 from auditor.analysis.steps.job_fields import ACTIONS
+from auditor.evidence.compressed import with_entries
 from tests import auditing
 
 CONFIGURATION = """\
@@ -121,3 +122,10 @@ def test_a_commit_to_the_production_overlay_needs_an_approval(evidence):
     statuses = auditing.statuses(auditing.judge(evidence))
     for pipeline in ("p", "w.yml"):
         assert statuses["duties.production_gated", "design", f"my-org#{pipeline}/commit"] == "fail"
+
+
+def test_only_jobs_with_commits_or_dispatches_are_decoded_for_them(evidence):
+    found = {identity for identity, _ in with_entries(evidence.job, "commits", "dispatches")}
+    jobs = evidence.job.items()
+    assert found == {name for name, job in jobs if job.dispatches or any(touch.commits for touch in job.touches)}
+    assert 0 < len(found) < len(evidence.job)

@@ -389,7 +389,7 @@ class JobContext(Struct, kw_only=True):
 
     def add_unknown_effect(self, message: str, at: At, command: str, runs: UnknownRun = "") -> None:
         """Record a command whose effect is unknown."""
-        remark = UnknownCommand(message=remove_marks(message), at=at, command=remove_marks(command), runs=runs)
+        remark = UnknownCommand(message=remove_marks(message), at=at, command=remove_marks(command) or "-", runs=runs)
         if remark not in self.actions.unknown_effects and len(self.actions.unknown_effects) < 100:
             self.actions.unknown_effects.append(remark)
 

@@ -23,9 +23,8 @@ def suggests_deployment(text: str) -> bool:
 
 
 def may_deploy(effect: UnknownCommand) -> bool:
-    """Return whether an unknown command seems to deploy, or can run any other command. Stored evidence can lack
-    `command`."""
-    return effect.runs in {"hidden", "push", "deployment"} or suggests_deployment(effect.command or effect.message)
+    """Return whether an unknown command seems to deploy, or can run any other command."""
+    return effect.runs in {"hidden", "push", "deployment"} or suggests_deployment(effect.command)
 
 
 def find_unknown_deployment(context: JobContext, effects: list[UnknownCommand]) -> tuple[str, UnknownCommand] | None:

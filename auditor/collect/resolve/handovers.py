@@ -10,7 +10,7 @@ from auditor.collect.resolve.commit_targets import resolve_commit_targets
 from auditor.collect.resolve.dispatches import resolve_dispatches
 from auditor.collect.resolve.environment_gates import resolve_environment_gates
 from auditor.collect.resolve.review_gates import resolve_review_gates
-from auditor.evidence.compressed import candidates
+from auditor.evidence.compressed import with_entries
 from auditor.model.gap import Gap
 from auditor.model.record import Fact
 
@@ -24,13 +24,10 @@ def resolve_handovers(
     of the previous ones. `has_workflows`: whether there are jobs of GitHub Actions, which can have environments.
     """
     jobs, hosting = facts["job"], repositories.hosting
-    committing = [
-        identity
-        for identity, job in candidates(jobs, "way", "push", "pull request")
-        if any(touch.commits for touch in job.touches or ())
-    ]
-    dispatching = candidates(jobs, "event", "repository_dispatch", "workflow_dispatch")
-    sending = [identity for identity, job in dispatching if job.dispatches]
+    committing, sending = list[str](), list[str]()
+    for identity, job in with_entries(jobs, "commits", "dispatches"):
+        committing += [identity] if any(touch.commits for touch in job.touches or ()) else []
+        sending += [identity] if job.dispatches else []
     yield from resolve_commit_targets(committing, facts, gaps, repositories)
     if has_workflows:
         yield from resolve_environment_gates(jobs, facts["environment"], list(gaps), hosting, repositories.scope)

@@ -14,7 +14,7 @@ from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.environment_gates import PULL_REQUEST
 from auditor.collect.resolve.gaps import GapIndex, build_gap
 from auditor.collect.resolve.hosting import COMMAND
-from auditor.evidence.compressed import candidates
+from auditor.evidence.compressed import with_entries
 from auditor.model.facts.actions import Commit, Merge, Touch
 from auditor.model.facts.hosting import Reviews
 from auditor.model.facts.pipelines import Gate, Job
@@ -63,7 +63,7 @@ def resolve_review_gates(
 def _merges_by_job(facts: Mapping[str, Any]) -> dict[str, list[Merge]]:
     """Return the approvals and merges of pull requests that each job and the jobs after it perform."""
     merges: dict[str, list[Merge]] = {}
-    for identity, job in candidates(facts["job"], "how", "approval", "bypass"):
+    for identity, job in with_entries(facts["job"], "merges"):
         for name in {identity, *job.after, *job.needs} if job.merges else ():
             merges.setdefault(name, []).extend(job.merges)
     return merges

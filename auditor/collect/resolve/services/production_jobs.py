@@ -92,8 +92,7 @@ def _find_unread_deployment(job: Job) -> Unread:
         return ()
     has_credentials = job.id_tokens or any(not is_public_name(secret.name) for secret in job.secrets)
     for remark in job.unread if has_credentials and not names_other_environment(job.environment) else ():
-        text = remark.command or remark.message  # stored evidence can lack `command`
-        if names_production(text) and (remark.runs == "deployment" or "deploy" in text.lower()):
+        if names_production(remark.command) and (remark.runs == "deployment" or "deploy" in remark.command.lower()):
             reason = f"Job `{job.name}` may deploy to production: {remark.message.rstrip('.')}."
             return doubt(reason, "Run the deployment tool directly in the job, or in a shell script.", remark.at)
     return ()
