@@ -56,7 +56,7 @@ def test_a_commit_for_staging_does_not_hide_an_unknown_deployment(tmp_path):
 
 
 def test_an_output_is_no_file_of_a_commit(tmp_path):
-    script = 'echo "IMAGE=ghcr.io/my-org/pay:1.2.3" >> "$GOCDNEXT_OUTPUT_FILE"\ngit push'
+    script = 'echo "NOTE=new image: ghcr.io/my-org/pay:1.2.3" >> "$GOCDNEXT_OUTPUT_FILE"\ngit push'
     assert audit(tmp_path, script).evidence.job[JOB].touches == []
 
 

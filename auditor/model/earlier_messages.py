@@ -7,6 +7,7 @@ a message, and do not add new ones.
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from typing import Any, TypeVar
 
 from msgspec import UNSET
@@ -97,7 +98,7 @@ def _upgrade_command(effect: UnknownCommand) -> UnknownCommand:
     return replace(effect, command=effect.message, runs="hidden" if is_hidden else "")
 
 
-def _with_causes(records: list[Any] | None, field: str, beginnings: dict[str, tuple[str, ...]]) -> list[Any] | None:
+def _with_causes(records: list[Any] | None, field: str, beginnings: Mapping[str, tuple[str, ...]]) -> list[Any] | None:
     """Return the records with a `cause`. `beginnings`: cause -> how the text in `field` begins."""
 
     def with_cause(record: Any) -> Any:

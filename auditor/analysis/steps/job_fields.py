@@ -60,6 +60,13 @@ def action_fields(
     return fields, [*gaps, *_find_detail_gaps(actions, identity), *_find_setting_gaps(identity, fields)]
 
 
+def remove_duplicates(actions: Actions) -> None:
+    """Keep each effect once, although several jobs of a matrix have it."""
+    for items in _get_lists(actions):
+        if len(items) > 1:
+            items[:] = [item for index, item in enumerate(items) if items.index(item) == index]
+
+
 def job_gap(identity: str, field: str, reason: str, hint: str, at: At) -> Gap:
     """Return a gap for a field of a job."""
     return Gap(kind=f"job.{field}", path=identity, reason=sentence(reason), hint=hint, source=at.source, line=at.line)

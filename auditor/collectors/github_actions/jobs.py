@@ -11,7 +11,7 @@ from msgspec import Struct
 from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.context import Actions, JobContext
-from auditor.analysis.steps.job_fields import ACTIONS, action_fields, job_gap
+from auditor.analysis.steps.job_fields import action_fields, job_gap, remove_duplicates
 from auditor.analysis.steps.uncertain_targets import UNRESOLVED_NAMESPACE, clear_uncertain_namespaces
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions import PRODUCT, DeclaredAction
@@ -187,7 +187,7 @@ def _analyze(
     context.actions.run_checks += list_run_checks(node, pipeline.graph)
     apply_call_declaration(reader.possible, lookup, repository.declared_actions)
     reader.possible.mark()
-    _remove_duplicates(context.actions)
+    remove_duplicates(context.actions)
     return AnalyzedJob(
         id=f"{identity}/{node.id}",
         node=node,
@@ -211,16 +211,6 @@ def _tag_variables(pipeline: Pipeline) -> dict[str, Any]:
         | dict.fromkeys(names, "release" if by_tag else "moving")
         | {"github.event.release.tag_name": "release"}
     )
-
-
-def _remove_duplicates(actions: Actions) -> None:
-    """Keep each effect once, although several variants of the job have it."""
-    for name in ACTIONS:
-        unique: list[Any] = []
-        for action in getattr(actions, name):
-            if action not in unique:
-                unique.append(action)
-        setattr(actions, name, unique)
 
 
 def job_facts(

@@ -8,7 +8,7 @@ from typing import Any
 
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.context import Actions, JobContext
-from auditor.analysis.steps.job_fields import ACTIONS, action_fields, job_gap
+from auditor.analysis.steps.job_fields import action_fields, job_gap, remove_duplicates
 from auditor.analysis.steps.scripts import note_missing_outputs, run_script
 from auditor.analysis.steps.uncertain_targets import UNRESOLVED_NAMESPACE, clear_uncertain_namespaces
 from auditor.collectors.gocdnext import Version
@@ -117,14 +117,7 @@ def _analyze_plugin(plugin: Plugin, context: JobContext, pipeline_context: Pipel
     for cell in cells if len(cells) <= MAX_MATRIX_CELLS else [()]:
         context.variables = variables | {name: (value,) for name, value in zip(matrix_values, cell, strict=False)}
         run_plugin(plugin, context, pipeline_context)
-    for name in ACTIONS:
-        if len(getattr(context.actions, name)) < 2:
-            continue
-        unique: list[Any] = []
-        for action in getattr(context.actions, name):
-            if action not in unique:
-                unique.append(action)
-        setattr(context.actions, name, unique)
+    remove_duplicates(context.actions)
 
 
 def _build_job(
