@@ -228,7 +228,7 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
             source=at.source,
             line=line,
             hint="Add `-- +goose Up` before the first statement."
-            if "`-- +goose Up`" in reason
+            if reason == scripts.NO_GOOSE_UP
             else "Write the statements explicitly.",
         )
     disabled = [

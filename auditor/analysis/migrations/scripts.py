@@ -22,6 +22,7 @@ from auditor.readers.text.files import MAX_BYTES
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError
 
+NO_GOOSE_UP = "goose rejects a file without `-- +goose Up` and stops"
 _MARK = compile_lazily(
     r"[ \t]*--[ \t]*\+goose[ \t]+(?P<goose>.*)|[ \t]*--[ \t]*\+migrate[ \t]+(?P<migrate>\w+).*"
     r"|[ \t]*--[ \t]*migrate:[ \t]*(?P<dbmate>up|down)\b.*|[ \t]*#[ \t]*---[ \t]*!(?P<play>Ups|Downs).*"
@@ -135,7 +136,7 @@ def step(folder: Folder, path: str, file: str, document: Document, text: str, id
         identity, file, names, version, key, document, repeatable=key is not None and key[0] == 1, place=key
     )
     if folder.tool == "goose" and text.strip() and not _GOOSE.search(text):
-        migration.troubles.append(("goose rejects a file without `-- +goose Up` and stops", 1))
+        migration.troubles.append((NO_GOOSE_UP, 1))
     for body, line in parts(text):
         script = cut(body, folder.dialect, line)
         migration.statements += script.statements

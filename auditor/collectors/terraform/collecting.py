@@ -36,7 +36,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
         source = context.mention(path, status=reason).source
         hint = (
             "Correct `sources.terraform.paths`."
-            if reason == "does not exist"
+            if reason == modules.MISSING
             else "Make it readable for the user who runs the audit."
         )
         yield Gap(

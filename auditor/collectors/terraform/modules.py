@@ -16,6 +16,7 @@ from auditor.readers.text.hcl import Block, Body, Expr, HclError, parse
 from auditor.readers.text.hcl.json_form import parse_json
 from auditor.readers.text.yaml import TextError, decode
 
+MISSING = "does not exist"
 MAX_TOTAL = 32 * 1024 * 1024
 
 
@@ -74,7 +75,7 @@ def find_files(paths: list[str], context: CollectContext) -> tuple[dict[Path, li
     for pattern in paths:
         starts = globs.find(pattern, context.root)
         if not starts:
-            errors.append((context.root / pattern, "does not exist"))
+            errors.append((context.root / pattern, MISSING))
         for start in starts:
             for entry in [start] if start.is_file() else walk(start):
                 if isinstance(entry, tuple):

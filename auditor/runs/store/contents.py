@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from auditor.evidence.chunks import hash_content
 from auditor.runs.store.objects import Objects
 
+MISSING = "is missing"
 CONTENTS = "contents"
 REGISTER = "register"
 """Folder of the register of changes. In place of a month, it selects the contents of readings, which are never pruned."""
@@ -71,7 +72,7 @@ def unpack(compressed: Iterable[bytes | None], names: Iterable[str]) -> Iterator
     """Yield each content, or a clause that says what is wrong with it, to follow its path in an error message."""
     for data, name in zip(compressed, names, strict=True):
         if data is None:
-            yield "is missing"
+            yield MISSING
             continue
         try:
             content = zlib.decompress(data)

@@ -19,7 +19,7 @@ from auditor.evidence.chunks import hash_content, hash_pieces
 from auditor.model.report import Report
 from auditor.model.run import Run
 from auditor.runs.store import CONTENTS, PRUNED, RUNS, Store, decode_record, pruned_path, record_path, references
-from auditor.runs.store.contents import content_path, unpack
+from auditor.runs.store.contents import MISSING, content_path, unpack
 from auditor.runs.store.timestamps import TIMESTAMPS, read_time, timestamp_path
 
 
@@ -202,7 +202,7 @@ class ContentChecker:
     def problems(self) -> list[Problem]:
         """Return the missing and changed contents."""
         return [
-            Problem("missing" if defect == "is missing" else "changed", path, defect, self.needed[path])
+            Problem("missing" if defect == MISSING else "changed", path, defect, self.needed[path])
             for path, defect in sorted(self._defects.items())
         ]
 
