@@ -7,11 +7,13 @@ a message, and do not add new ones.
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from typing import Any, TypeVar
 
 from msgspec import UNSET
 from msgspec.structs import replace
 
+from auditor.model.facts.actions import UnknownCommand
 from auditor.model.facts.attestations import AttestationCoverage
 from auditor.model.facts.hosting import HostedCodeOwners
 from auditor.model.facts.kubernetes import AdmissionCoverage, AdmissionPolicy, NearMiss
@@ -74,6 +76,7 @@ def _missing_fields(fact: object) -> dict[str, Any]:
             "scans": _with_causes(fact.scans, "why", _SCANS),
             "checks": _with_causes(fact.checks, "why", _CHECKS),
             "touches": _with_causes(fact.touches, "why", _TOUCHES),
+            "unread": [effect if effect.command else _upgrade_command(effect) for effect in fact.unread],
         }
     if isinstance(fact, PipelineFile) and fact.product == "gocdnext":
         return {
@@ -90,7 +93,12 @@ def _missing_fields(fact: object) -> dict[str, Any]:
     return {}
 
 
-def _with_causes(records: list[Any] | None, field: str, beginnings: dict[str, tuple[str, ...]]) -> list[Any] | None:
+def _upgrade_command(effect: UnknownCommand) -> UnknownCommand:
+    is_hidden = effect.message.endswith(("` runs are unknown", "is a variable"))
+    return replace(effect, command=effect.message, runs="hidden" if is_hidden else "")
+
+
+def _with_causes(records: list[Any] | None, field: str, beginnings: Mapping[str, tuple[str, ...]]) -> list[Any] | None:
     """Return the records with a `cause`. `beginnings`: cause -> how the text in `field` begins."""
 
     def with_cause(record: Any) -> Any:
