@@ -20,7 +20,7 @@ from auditor.errors import UsageError
 from auditor.evidence.context import RepositoryRoot
 from auditor.model.configuration import Known
 from auditor.model.report import Report
-from auditor.reports.common.words import plural
+from auditor.words import plural
 
 
 def write_baseline(folder: Path | None, runtime: Runtime, *, update: bool) -> None:

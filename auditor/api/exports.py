@@ -28,7 +28,6 @@ from auditor.model.configuration import ManagementResponse
 from auditor.model.run import Run
 from auditor.policy import frameworks
 from auditor.reports import json
-from auditor.reports.common.words import plural
 from auditor.runs.assessment import responses
 from auditor.runs.assessment.pseudonyms import ORIGINALS, list_original_records, replace_names
 from auditor.runs.assessment.wording import REGISTER_OMITTED
@@ -39,6 +38,7 @@ from auditor.runs.register import has_register
 from auditor.runs.store import NewRun, Store
 from auditor.runs.store.configuration import configuration_files
 from auditor.version import full_version
+from auditor.words import inflect, plural
 
 
 class Signing(Struct, frozen=True, kw_only=True):
@@ -193,8 +193,8 @@ def _report_missing_runs(
         )
     elif gone := len(selected) - len(complete):
         runtime.note(
-            f"{plural(gone, 'run')} of this period {'was' if gone == 1 else 'were'} pruned. The bundle contains only "
-            f"the record of {'this run' if gone == 1 else 'these runs'}."
+            f"{plural(gone, 'run')} of this period {inflect(gone, 'was', 'were')} pruned. The bundle contains only "
+            f"the record of {inflect(gone, 'this run', 'these runs')}."
         )
 
 

@@ -15,10 +15,11 @@ from auditor.browser.reading import Reading
 from auditor.errors import AuditorError, BundleError
 from auditor.model.bundle import Check, Verification
 from auditor.policy.engine import BrowserLimitation
-from auditor.reports.common.words import one_line, plural
+from auditor.reports.common.words import one_line
 from auditor.runs.bundle import signing, verifying
 from auditor.runs.bundle.archive import NOT_CHECKED_HERE, NotCheckedHere
 from auditor.runs.bundle.conclusion import state_verdict
+from auditor.words import plural
 
 MAX_MEBIBYTES = {"bundle": 1024, "key": 1, "authorities": 1}
 """Maximum size of each file."""

@@ -12,7 +12,7 @@ from auditor.cli import common, output
 from auditor.model.assessment import Sample
 from auditor.model.register import Register
 from auditor.reports.common.register import FORMATS, render
-from auditor.reports.common.words import plural
+from auditor.words import plural
 
 
 @click.command("changes")

@@ -17,7 +17,7 @@ from auditor.evidence.compressed import encode
 from auditor.evidence.views import evidence_for_origin
 from auditor.model.evidence import KINDS, Evidence
 from auditor.readers.text.decode import did_you_mean
-from auditor.reports.common.words import plural
+from auditor.words import plural
 
 
 @click.command("collect")

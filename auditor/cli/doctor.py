@@ -17,8 +17,9 @@ from auditor.cli import common, terminal
 from auditor.collect import settings
 from auditor.errors import AuditorError
 from auditor.readers.text import globs
-from auditor.reports.common.words import escape_controls, plural
+from auditor.reports.common.words import escape_controls
 from auditor.version import full_version
+from auditor.words import inflect, plural
 
 if TYPE_CHECKING:
     from auditor.collect.runner import Task
@@ -132,7 +133,7 @@ def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
         step += f": {', '.join(sorted(controls))}" if re.fullmatch(r"sources\.\w+\.url", needed) else ""
         subject = plural(len(controls), "control")
         if needed:
-            verb = "requires" if len(controls) == 1 else "require"
+            verb = inflect(len(controls), "requires", "require")
             yield "·", f"Not fully evaluated: {subject} that {verb} {needed}{step}"
         else:
             yield "·", f"Not evaluated: {subject} {skip.reason}"

@@ -21,6 +21,7 @@ from auditor.api.store import lookup
 from auditor.cli import common, options, terminal
 from auditor.errors import UsageError
 from auditor.model.control import PEOPLE_CONTROL
+from auditor.words import more_lines, plural
 
 if TYPE_CHECKING:
     from auditor.model.control import Control
@@ -301,7 +302,7 @@ def _print_waivers(report: Report, results: list[Result]) -> int:
 def _list_subjects(report: Report, control: str, subject: str, matching: list[Result]) -> int:
     """Print the resources of a control, worst first, as commands to copy. Returns the exit code."""
     from auditor.reports.common import shared
-    from auditor.reports.common.words import STATUS_NAMES, plural
+    from auditor.reports.common.words import STATUS_NAMES
     from auditor.reports.text.summary import command_for
 
     results = matching or [result for result in report.results if result.control == control]
@@ -317,11 +318,10 @@ def _list_subjects(report: Report, control: str, subject: str, matching: list[Re
         f"{STATUS_NAMES[result.status]:<{width}}  {command_for(result, terminal.explain_command())}"
         for result in reversed(subjects.values())
     ]
-    remaining = [f"and {len(commands) - MOST_SUGGESTIONS:,} more"] if len(commands) > MOST_SUGGESTIONS else []
     if matching:
         condition = f" that match `{subject}`" if subject else ""
         title = f"{control} has results for {plural(len(subjects), 'resource')}{condition}. Choose one:"
     else:
         title = f"{control} has no result for `{subject}`. Choose one of these resources:"
-    common.print_error(title, *commands[:MOST_SUGGESTIONS], *remaining)
+    common.print_error(title, *commands[:MOST_SUGGESTIONS], *more_lines(len(commands) - MOST_SUGGESTIONS))
     return 2

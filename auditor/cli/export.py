@@ -8,7 +8,7 @@ import click
 
 from auditor import api
 from auditor.cli import common, options
-from auditor.reports.common.words import plural
+from auditor.words import plural
 
 FILE = click.Path(path_type=Path, dir_okay=False, exists=True)
 

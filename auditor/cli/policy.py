@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 import click
 
 from auditor.cli import common
+from auditor.words import plural
 
 if TYPE_CHECKING:
     from auditor.policy.library import Library
@@ -29,7 +30,6 @@ def check() -> int:
     from auditor.api.projects import policy_folders
     from auditor.policy.check import findings, notes
     from auditor.policy.library import load
-    from auditor.reports.common.words import plural
 
     folders = policy_folders(common.open_runtime())
     library = load(folders)

@@ -10,6 +10,7 @@ from auditor.api.schedules import create_job_files
 from auditor.cli import common
 from auditor.config import Configuration, schedules
 from auditor.errors import UsageError
+from auditor.words import inflect
 
 _TITLES = {
     "cronjob": "Kubernetes CronJob",
@@ -47,5 +48,5 @@ def write(names: Sequence[str], configuration: Configuration, image: str, *, for
         path.parent.mkdir(parents=True, exist_ok=True)
         write_file(path, [text.encode()])
         lines = schedules.lines_to_complete(text)
-        where = f"line{'s' * (len(lines) > 1)} {', '.join(map(str, lines))}"
+        where = f"{inflect(len(lines), 'line')} {', '.join(map(str, lines))}"
         common.print_note(f"Wrote {path}." + (f" Complete the values marked `TODO` in {where}." if lines else ""))

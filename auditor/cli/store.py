@@ -17,6 +17,7 @@ from auditor.model.run import Run, RunOrigin
 from auditor.readers.text.durations import grace_period, parse_duration
 from auditor.readers.text.times import now, seconds_between
 from auditor.runs.store import Store
+from auditor.words import inflect, plural
 
 VERDICTS = ("controlled", "failed", "could not judge", "unknown", "nothing in scope")
 """Exit code -> verdict in JSON output."""
@@ -47,7 +48,7 @@ def command() -> None:
 @as_json
 def listing(store: str | None, form: str) -> int:
     """List the runs, with the latest at the end."""
-    from auditor.reports.common.words import format_time, one_line, plural
+    from auditor.reports.common.words import format_time, one_line
     from auditor.runs.provenance import describe_all
 
     opened = lookup.open_store(store, common.open_runtime())
@@ -73,7 +74,6 @@ def listing(store: str | None, form: str) -> int:
 
 def _describe_register(store: Store) -> str:
     """Return the size and age of the register of changes, "" if there is none."""
-    from auditor.reports.common.words import plural
     from auditor.runs.register.storing import load_records
 
     records = load_records(store)
@@ -133,7 +133,6 @@ def verify(store: str | None, form: str) -> int:
     The exit code is 1 if a file is missing or changed.
     """
     from auditor.reports import json
-    from auditor.reports.common.words import plural
     from auditor.runs.register.verifying import add_readings
     from auditor.runs.store import verifying
 
@@ -193,7 +192,6 @@ def prune(store: str | None, keep: str | None, dry_run: bool) -> int:
     Runs are deleted by month. Their records stay, so that `auditor store list` still shows them. The register of
     changes is never deleted.
     """
-    from auditor.reports.common.words import plural
     from auditor.runs.store import pruning
 
     runtime = common.open_runtime()
@@ -281,7 +279,6 @@ def answers(run: str, folder: Path, store: str | None) -> int:
     `auditor audit --replay DIR`.
     """
     from auditor.readers.http.response_store import ResponseStore
-    from auditor.reports.common.words import plural
 
     if not lookup.is_run_name(run):
         raise UsageError(f"{run}: not a run", f"Use {lookup.RUN_NAMES}.")
@@ -302,6 +299,6 @@ def answers(run: str, folder: Path, store: str | None) -> int:
     if chosen.left_out:
         common.print_note(
             f"{plural(chosen.left_out, 'other response')}, such as archives of repositories, "
-            f"{'is' if chosen.left_out == 1 else 'are'} not in the run store."
+            f"{inflect(chosen.left_out, 'is', 'are')} not in the run store."
         )
     return 0

@@ -13,6 +13,7 @@ from auditor.api.files import write_file
 from auditor.api.store import lookup
 from auditor.cli import common, options
 from auditor.errors import UsageError
+from auditor.words import more_lines, plural
 
 if TYPE_CHECKING:
     from auditor.runs.trace import Page
@@ -119,8 +120,6 @@ def _list_names(requested: str, candidates: list[str], kind: str, *, several: bo
     exit code."""
     from difflib import SequenceMatcher
 
-    from auditor.reports.common.words import plural
-
     if not candidates:
         raise UsageError(
             "The evidence contains no images.", "Add a `registry`, `kubernetes` or `helm` source to auditor.yaml."
@@ -133,11 +132,10 @@ def _list_names(requested: str, candidates: list[str], kind: str, *, several: bo
             for candidate, name in zip(names, short_names, strict=True)
         }
         names.sort(key=lambda candidate: -similarity[candidate])
-    remaining = [f"and {len(names) - MOST_SUGGESTIONS:,} more"] if len(names) > MOST_SUGGESTIONS else []
     title = (
         f"`{requested}` matches {plural(len(candidates), kind)}. Specify one of them:"
         if several
         else f"There is no {kind} `{requested}`. Specify one of these:"
     )
-    common.print_error(title, *names[:MOST_SUGGESTIONS], *remaining)
+    common.print_error(title, *names[:MOST_SUGGESTIONS], *more_lines(len(names) - MOST_SUGGESTIONS))
     return 2

@@ -10,6 +10,7 @@ from auditor.discovery.base import Discovery, File, Tree
 from auditor.model.evidence import KINDS, Assumed
 from auditor.readers.folders import BeyondLimit, walk
 from auditor.readers.text.flow_style import flow_style
+from auditor.words import and_more
 
 MOST_NAMED = 5
 
@@ -76,9 +77,7 @@ def notes(result: DiscoveryResult) -> list[Assumed]:
     out = [note for discovery in result.by_collector.values() for note in discovery.notes()]
     for name, left_out in result.left_out.items():
         paths = [result.tree.relative_path(path) for path in left_out]
-        value = json.dumps(paths[:MOST_NAMED])[:-1] + (
-            f", and {len(paths) - MOST_NAMED} more]" if len(paths) > MOST_NAMED else "]"
-        )
+        value = json.dumps(paths[:MOST_NAMED])[:-1] + and_more(len(paths) - MOST_NAMED, ", ", commas=False) + "]"
         line = f"sources: {{{name}: {flow_style(result.by_collector[name].options(paths[:1]))}}}"
         out.append(Assumed(what=f"examples, tests and archives that are not in sources.{name}", value=value, line=line))
     return out

@@ -21,6 +21,7 @@ from auditor.model.evidence import KINDS, Evidence
 from auditor.model.place import At, SourceLine
 from auditor.model.record import Fact, Origin, is_within, prefixes
 from auditor.model.report import AskedControl, Result
+from auditor.words import shorten
 
 MAX_FACTS = 6
 """Maximum number of changed fields to list with a result."""
@@ -355,4 +356,4 @@ def _drop_locations(value: Any) -> Any:
 
 def _format_value(value: Any) -> str:
     text = msgspec.json.encode(value, order="sorted").decode("utf-8", "replace")
-    return text if len(text) <= MAX_LENGTH else text[: MAX_LENGTH - 1] + "…"
+    return shorten(text, MAX_LENGTH, keep_space=True)

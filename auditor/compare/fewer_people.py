@@ -11,7 +11,7 @@ from auditor.model.facts.services import ProductionPath, Service
 from auditor.model.place import At
 from auditor.model.report import Report
 from auditor.reports.common import services
-from auditor.reports.common.words import plural
+from auditor.words import plural
 
 
 def find_fewer_people(

@@ -17,6 +17,7 @@ from auditor.model.evidence import KINDS, Evidence, fields
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import ORGANIZATION, Fact, is_within, prefixes
+from auditor.words import clip
 
 ASPECTS = get_args(Aspect)
 MAX_LINE = 2**31
@@ -109,7 +110,7 @@ def _gap_problems(evidence: Evidence) -> Iterator[str]:
     for number, gap in enumerate(evidence.gaps):
         kind, _, field = gap.kind.partition(".")
         if gap.kind not in _SCOPE and (kind not in KINDS or (field and field.partition(".")[0] not in fields(kind))):
-            yield f"gaps[{number}]: unknown fact type or field {gap.kind[:80]}"
+            yield f"gaps[{number}]: unknown fact type or field {clip(gap.kind)}"
         if not gap.path:
             yield f"gaps[{number}]: path is missing"
         if field and kind in KINDS and gap.path not in containers and not _is_in_fact(evidence, kind, gap.path):

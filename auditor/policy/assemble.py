@@ -45,6 +45,7 @@ from auditor.policy.overview import Overview, overview_of
 from auditor.policy.parameters import insert
 from auditor.policy.run_controls import ControlResults, Evaluation
 from auditor.version import full_version
+from auditor.words import inflect
 
 
 def _in_stored_order(report: Report) -> Report:
@@ -137,7 +138,7 @@ def _with_number(result: Result, services: Mapping[str, Service]) -> Result:
     if result.status == "fail":
         findings = [msgspec.structs.replace(finding, people=service.most) for finding in result.findings]
         return msgspec.structs.replace(result, findings=findings)
-    about = f"A change needs at least {service.least} {'person' if service.least == 1 else 'people'}."
+    about = f"A change needs at least {service.least} {inflect(service.least, 'person', 'people')}."
     limits = f" Not evaluated: {'; '.join(service.not_evaluated)}." if service.not_evaluated else ""
     return msgspec.structs.replace(result, about=about + limits)
 

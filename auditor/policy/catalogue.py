@@ -15,6 +15,7 @@ from auditor.model.listed_control import ListedControl
 from auditor.policy.frameworks import edition, frameworks, normalize
 from auditor.policy.parameters import with_defaults
 from auditor.readers.text.decode import did_you_mean
+from auditor.words import join_quoted
 
 _USES = {
     "population": "determines the resources",
@@ -245,7 +246,7 @@ def _section(control: Control) -> list[str]:
     if control.examples:
         passes, fails = _yaml_block(control.examples.passes), _yaml_block(control.examples.fails)
         lines += ["Passes:", "", *passes, "", "Fails:", "", *fails, ""]
-    facts = [f"{', '.join(f'`{name}`' for name in names)} ({use})" for names, use in _data(control)]
+    facts = [f"{join_quoted(names)} ({use})" for names, use in _data(control)]
     sources = f"source: {' or '.join(control.sources)}" if control.sources else "evaluated in every audit"
     rows = [f"Data: {'; '.join(facts)}; {sources}; one evaluation per {control.per}"]
     rows += [

@@ -19,6 +19,7 @@ from auditor.errors import EvidenceError
 from auditor.model.report import SARIF_LEVELS, ImportedFinding, ImportedRun, SarifLevel
 from auditor.readers.text.redact import remove_secrets
 from auditor.readers.text.regex import compile_lazily
+from auditor.words import shorten
 
 T = TypeVar("T")
 
@@ -249,4 +250,4 @@ def _path(uri: str, root: Path) -> str:
 
 
 def _cut(text: str) -> str:
-    return text if len(text) <= MAX_TEXT else text[: MAX_TEXT - 1] + "…"
+    return shorten(text, MAX_TEXT, keep_space=True)

@@ -33,7 +33,8 @@ from auditor.reports.common.shared import (
     waiver_of,
     worst_first,
 )
-from auditor.reports.common.words import KNOWN, encode_text, one_line, plural, sentences
+from auditor.reports.common.words import KNOWN, encode_text, one_line, sentences
+from auditor.words import plural
 
 suffix = ".oscal.json"
 

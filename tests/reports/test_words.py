@@ -46,10 +46,6 @@ def test_counts() -> None:
     assert words.tally({"pass": 4, "fail": 2, "unknown": 0, "assessed": 9}) == "2 failed, 4 passed"
     assert words.tally({}) == "no results"
     assert words.tally({"error": 1, "known": 2}) == "1 error, 2 existing findings"
-    assert (words.plural(1, "repository", "repositories"), words.plural(1000, "repository", "repositories")) == (
-        "1 repository",
-        "1,000 repositories",
-    )
 
 
 def test_times() -> None:

@@ -12,6 +12,7 @@ from auditor.analysis.migrations.finding import goes_back
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.evidence import Assumed
 from auditor.model.facts.migrations import SchemaChange
+from auditor.words import plural, shorten_list
 
 MOST_NAMED = 5
 _OTHERS = frozenset({"vendor", "third_party", "site-packages", "node_modules"})
@@ -49,7 +50,7 @@ def assume_objects_unused(
         count = files.get(release, 0)
         yield Assumed(
             what=f"objects that migrations of {place.name} remove, and that neither the code of {release} nor another repository uses",
-            value=f"{_join_names([removal.object for removal in removals])} ({count:,} file{'s' * (count != 1)} searched)",
+            value=f"{shorten_list([removal.object for removal in removals], MOST_NAMED)} ({plural(count, 'file')} searched)",
             line=_line(place, context, f"{{path: {_quote(home)}, shared: true}}"),
         )
 
@@ -70,7 +71,7 @@ def assume_not_migrations(
         folder = next((_quote(path) for path in remaining if not path.endswith(".sql")), "FOLDER")
         yield Assumed(
             what=f"SQL files of {place.name} that are not migrations, such as reports, test data and samples",
-            value=_join_names(remaining),
+            value=shorten_list(remaining, MOST_NAMED),
             line=_line(place, context, f"{{path: {folder}}}"),
         )
 
@@ -79,11 +80,6 @@ def _is_beside(path: str) -> bool:
     """Return whether a file reverts a migration or belongs to another project."""
     folders = path.lower().split("/")[:-1]
     return not _OTHERS.isdisjoint(folders) or (goes_back(path) and {"seed", "seeds"}.isdisjoint(folders))
-
-
-def _join_names(names: list[str]) -> str:
-    omitted = len(names) - MOST_NAMED
-    return ", ".join(names[:MOST_NAMED]) + (f" and {omitted:,} more" if omitted > 0 else "")
 
 
 def _line(place: RepositoryRoot, context: CollectContext, declaration: str) -> str:

@@ -30,6 +30,7 @@ from auditor.readers.git.repository import git_root
 from auditor.readers.git.tags import ShallowClone
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.sentence import sentence
+from auditor.words import and_more
 
 _HINT = "Audit a clone that contains the tags and their history (`git fetch --tags --unshallow`)."
 
@@ -220,7 +221,7 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
         )
     if step.troubles and not known:
         reason, line = step.troubles[0]
-        others = f" (and {len(step.troubles) - 1} more)" if len(step.troubles) > 1 else ""
+        others = f" ({and_more(len(step.troubles) - 1, '', commas=False)})" if len(step.troubles) > 1 else ""
         yield Gap(
             kind="schema_change",
             path=step.identity,

@@ -10,8 +10,9 @@ from auditor.analysis.people.permissions import DirectAccess, Job, Permissions
 from auditor.analysis.people.plans import Plan
 from auditor.analysis.people.routes import Change, Path, list_paths
 from auditor.analysis.people.steps import list_actors, list_steps, name_target
-from auditor.analysis.people.words import capitalize, count_noun, join_words, quote
+from auditor.analysis.people.words import quote
 from auditor.model.facts.services import UNREAD_FILES, ProductionPath
+from auditor.words import capitalize, join_words, plural
 
 
 def describe_paths(permissions: Permissions, counter: Counter) -> list[ProductionPath]:
@@ -79,7 +80,7 @@ def _summarize(path: Path, plan: Plan, other_jobs: int) -> str:
         return "a file that was not read may define another deployment."
     assert change
     if other_jobs:
-        name += f" (or {count_noun(other_jobs, 'other job')})"
+        name += f" (or {plural(other_jobs, 'other job', commas=False)})"
     if target.credential:
         gates = f"with {target.credential}, {gates}"
     if path.type == "job file":
@@ -92,9 +93,9 @@ def _summarize_change(change: Change, plan: Plan, what: str) -> str:
     review, branch = plan.review, change.branch
     approvals = []
     if review.fresh:
-        approvals.append(count_noun(review.fresh, "approval"))
+        approvals.append(plural(review.fresh, "approval", commas=False))
     if review.earlier:
-        approvals.append(f"{count_noun(review.earlier, 'approval')} of an earlier state")
+        approvals.append(f"{plural(review.earlier, 'approval', commas=False)} of an earlier state")
     if review.workflow == "approves":
         approvals.append("the approval of a workflow")
     how = f"with {join_words(approvals)}" if approvals else "without a review"
@@ -109,7 +110,7 @@ def _summarize_change(change: Change, plan: Plan, what: str) -> str:
 
 def _summarize_gates(path: Path, plan: Plan) -> str:
     parts = [
-        f"{'a bypass of' if bypass else count_noun(gate.required, 'approval') + ' in'} {quote(gate.name)}"
+        f"{'a bypass of' if bypass else plural(gate.required, 'approval', commas=False) + ' in'} {quote(gate.name)}"
         for gate, bypass, _ in plan.passages
     ]
     if parts:

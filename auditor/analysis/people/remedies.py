@@ -14,7 +14,8 @@ from auditor.analysis.people.permissions import Account, Branch, Bypass, DirectA
 from auditor.analysis.people.plans import EDIT, OWNER, REVIEW
 from auditor.analysis.people.routes import Path
 from auditor.analysis.people.steps import list_actors
-from auditor.analysis.people.words import count_noun, quote
+from auditor.analysis.people.words import quote
+from auditor.words import plural
 
 Remedy = tuple[Edit, ...]
 """Edits that belong together."""
@@ -150,7 +151,7 @@ def _complete_review_rules(branch: Branch) -> Iterator[Edit]:
 
 
 def _require_approvals(branch: Branch, number: int) -> Edit:
-    text = f"Require {count_noun(number, 'approval')} for pull requests into {branch.name}."
+    text = f"Require {plural(number, 'approval', commas=False)} for pull requests into {branch.name}."
     return set_rules(branch, controls.APPROVALS, text, approvals=number)
 
 

@@ -11,9 +11,10 @@ from auditor.analysis.people.permissions import Branch, DirectAccess, Group, Job
 from auditor.analysis.people.plans import EDIT, MERGE, OWNER, REVIEW, START
 from auditor.analysis.people.reviews import eligible_owners
 from auditor.analysis.people.routes import Change, Path
-from auditor.analysis.people.words import capitalize, join_words, quote
+from auditor.analysis.people.words import quote
 from auditor.model.facts.services import UNREAD_FILES, PathStep, StepType
 from auditor.model.place import At
+from auditor.words import capitalize, join_words
 
 
 def list_actors(solution: Solution) -> dict[str, list[Actor]]:

@@ -18,6 +18,7 @@ from collections.abc import Collection
 
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
+from auditor.words import clip
 
 _LISTS = WordLists(__file__, "names.yaml")
 
@@ -125,4 +126,4 @@ def resembles_production(name: str) -> bool:
 
 def undeclared_reason(name: str) -> str:
     """Return why it is unknown whether an environment or namespace with this name is production."""
-    return f"`{name[:80]}` seems to be a production environment, but is declared neither as production nor as staging."
+    return f"`{clip(name)}` seems to be a production environment, but is declared neither as production nor as staging."

@@ -13,6 +13,7 @@ from auditor.model.facts.rollouts import Metric
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.validation_rules import describe_value
 from auditor.readers.text.yaml import Node
+from auditor.words import plural
 
 PROVIDERS = (
     "prometheus",
@@ -168,9 +169,8 @@ def _why_limits_never_fail(
     if limit < 0:
         return [] if required_successes else [f"its `failureLimit` is {limit}, which tolerates any number of failures"]
     if measurements is not None and limit >= measurements:
-        return [
-            f"it tolerates {limit} failure{'s' * (limit != 1)} in {measurements} measurement{'s' * (measurements != 1)}"
-        ]
+        failures = plural(limit, "failure", commas=False)
+        return [f"it tolerates {failures} in {plural(measurements, 'measurement', commas=False)}"]
     return []
 
 

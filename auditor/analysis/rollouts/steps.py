@@ -9,6 +9,7 @@ from auditor.analysis.rollouts.values import Defects, find_node, mappings, parse
 from auditor.model.facts.rollouts import Step
 from auditor.readers.text.validation_rules import describe_value
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 EXCLUSIVE_KINDS = ("setWeight", "pause", "analysis", "experiment")
 """Types of which a step can have only one. Other types can be combined with them."""
@@ -47,7 +48,7 @@ def read_steps(canary: Node, defects: Defects) -> CanarySteps:
         kinds = [key for key, value in node.pairs() if not value.is_null or key == "pause"]
         # upstream: argoproj/argo-rollouts pkg/apis/rollouts/validation/validation.go, since 0.9
         if not kinds or not set(kinds) <= set(KINDS) or len(set(kinds) & set(EXCLUSIVE_KINDS)) > 1:
-            content = f"contains {', '.join(kinds)[:80]}" if kinds else "is empty"
+            content = f"contains {clip(', '.join(kinds))}" if kinds else "is empty"
             defects.add(f"Step {number} {content}. It must have exactly one type.", node)
         kind = next((key for key in KINDS if key in kinds), "")
         if kind == "setWeight":

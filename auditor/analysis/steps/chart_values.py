@@ -7,6 +7,7 @@ import re
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.file_text import candidate_paths
 from auditor.readers.text.regex import compile_lazily
+from auditor.words import clip
 
 MAX_TEMPLATES = 200
 MAX_TOTAL = 2 * 1024 * 1024
@@ -28,7 +29,7 @@ def unused_value(chart: str, key: str, context: JobContext) -> str:
         return ""
     for key_part in re.sub(r"\[\d+\]", "", key).split("."):
         if key_part and key_part not in words:
-            return f"the chart {chart[:120]} does not use the value `{key_part[:80]}`"
+            return f"the chart {chart[:120]} does not use the value `{clip(key_part)}`"
     return ""
 
 

@@ -12,6 +12,7 @@ from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.options import Options
 from auditor.analysis.steps.scan_exclusions import TRIVY_SETTINGS, Settings, settings_file
 from auditor.readers.text.regex import compile_lazily
+from auditor.words import clip
 
 Variable = Callable[[str], str]
 _SYFT = {
@@ -74,4 +75,4 @@ def _paths(patterns: list[str]) -> str:
 
 
 def _list(names: list[str]) -> str:
-    return ", ".join(f"`{remove_marks(name)[:80]}`" for name in names[:3]) + (" and others" if len(names) > 3 else "")
+    return ", ".join(f"`{clip(remove_marks(name))}`" for name in names[:3]) + (" and others" if len(names) > 3 else "")

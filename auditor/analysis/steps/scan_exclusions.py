@@ -20,6 +20,7 @@ from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import Node, TextError, parse
+from auditor.words import clip
 
 _LISTS = WordLists(__file__, "scan_exclusions.yaml")
 
@@ -121,7 +122,7 @@ def trivy(settings: Settings, context: JobContext, written: Mapping[str, str], *
     if any("$" in kind for kind in kinds):
         raise Unreadable("the package types to scan are set by a value that the file does not contain")
     if trivy_cause(settings) == "system_packages":
-        return f"it scans only packages of the operating system (`{','.join(kinds)[:80]}`), not the libraries of the application"
+        return f"it scans only packages of the operating system (`{clip(','.join(kinds))}`), not the libraries of the application"
     if "fixed" in settings.parts("ignore-status"):
         return "`ignore-status` excludes findings that have a fix"
     policy = settings.value("ignore-policy")
@@ -151,7 +152,7 @@ def trivy_skips(settings: Settings, context: JobContext, subject: str) -> str:
             for pattern in patterns:
                 folder = "/" + pattern.strip("/").removesuffix("/**")
                 if work_folder == folder or work_folder.startswith(folder + "/"):
-                    return f"it skips {pattern[:80]}, which contains the application according to the Dockerfile"
+                    return f"it skips {clip(pattern)}, which contains the application according to the Dockerfile"
         return ""
     manifests = context.workspace.manifests() or []
     scanned = [
@@ -183,14 +184,14 @@ def missed_dependencies(target: str, context: JobContext) -> str:
         return ""
     all_manifests = context.workspace.manifests()
     if all_manifests and context.workspace.manifests(folder) == []:
-        return f"it scans only {folder[:80]}, but the dependencies are listed in {all_manifests[0]}"
+        return f"it scans only {clip(folder)}, but the dependencies are listed in {all_manifests[0]}"
     return ""
 
 
 def limited_folder(target: str, context: JobContext) -> str:
     """Return a message if a scan for secrets covers only one folder of the repository."""
     folder = context.resolve_path(target)
-    return "" if folder == "." or "$" in folder or folder.startswith(("/", "~")) else f"it scans only {folder[:80]}"
+    return "" if folder == "." or "$" in folder or folder.startswith(("/", "~")) else f"it scans only {clip(folder)}"
 
 
 def gitleaks(config: str, written: Mapping[str, str], context: JobContext, source: str = ".") -> str:

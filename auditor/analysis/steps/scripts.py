@@ -20,6 +20,7 @@ from auditor.readers.shell.state import Script, State
 from auditor.readers.shell.tree import ShellError
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
+from auditor.words import clip
 
 _DIGEST = compile_lazily(r"digest|sha|image", re.IGNORECASE)
 _BLOCK = compile_lazily(r"([\w-]+)<<(.+)")
@@ -106,7 +107,7 @@ def _record_script(state: State, context: JobContext) -> None:
             if not context.actions.builds:
                 context.mark_unknown(
                     ("builds",),
-                    f"{context.actions.unknown_effects[0].message}, and the job outputs {variable[:80]}",
+                    f"{context.actions.unknown_effects[0].message}, and the job outputs {clip(variable)}",
                     context.actions.unknown_effects[0].at,
                     "Run the build tool directly in the pipeline.",
                 )

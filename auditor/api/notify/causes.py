@@ -18,7 +18,7 @@ from auditor.model.control import SCHEDULE_CONTROL, SEVERITIES, Key
 from auditor.model.notification import CauseLine, Effect, ResultLine
 from auditor.model.report import Report, Result, needs_unconfigured_source
 from auditor.reports.common import changes, shared
-from auditor.reports.common.words import plural
+from auditor.words import and_more, plural
 
 UNDETERMINED = frozenset({"unknown", "error"})
 _SETTING = re.compile(r"`((?:scope|sources|controls)\.[\w.]+|fail_on|allow_unknown|--control)`")
@@ -184,7 +184,7 @@ class Changes(Struct, frozen=True, dict=True):
     def _describe_results(self, differences: list[Difference]) -> str:
         first = differences[0]
         name = f"`{first.control}`" + (f" for `{first.subject}`" if first.subject != "*" else "")
-        return name + (f" and {len(differences) - 1:,} more" if len(differences) > 1 else "")
+        return name + and_more(len(differences) - 1)
 
     def _count(self, differences: Sequence[Difference]) -> Counter[Outcome]:
         counts = Counter(self._outcomes[difference.key] for difference in differences)

@@ -8,6 +8,7 @@ import re
 from auditor.readers.text import redact
 from auditor.reports.common import shared
 from auditor.reports.common.words import one_line
+from auditor.words import shorten
 
 MAX_NAME = 200
 """Characters of a title or a name."""
@@ -29,7 +30,7 @@ def clean_text(text: str, length: int = MAX_NAME) -> str:
         if len(secret) >= _MIN_SECRET:
             text = text.replace(secret, redact.MARK)
     text = _URL_USER.sub(f"://{redact.MARK}@", _URL_QUERY.sub(rf"\1{redact.MARK}", text))
-    return shared.shorten(one_line(redact.remove_secrets(text)), length)
+    return shorten(one_line(redact.remove_secrets(text)), length)
 
 
 def valid_link(page: str) -> str:

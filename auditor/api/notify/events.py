@@ -16,7 +16,8 @@ from auditor.model.control import Key
 from auditor.model.evidence import Evidence
 from auditor.model.notification import Notification
 from auditor.model.report import Report
-from auditor.reports.common.words import format_time, plural, shorten_list
+from auditor.reports.common.words import format_time
+from auditor.words import plural, shorten_list
 
 
 def find_events(runs: Runs, report: Report, evidence: Evidence, sent: Sequence[Notification]) -> Iterator[AuditEvent]:

@@ -17,7 +17,7 @@ from auditor.model.notification import EFFECTS, CauseLine, Effect, Notification
 from auditor.model.report import Report
 from auditor.readers import ci_environment
 from auditor.reports.common import services, shared
-from auditor.reports.common.words import plural
+from auditor.words import plural
 
 MAX_LINES = 10
 """Maximum number of causes, and of results, in a notification."""

@@ -9,6 +9,7 @@ from typing import Literal
 from msgspec import Struct
 
 from auditor.model.notification import CauseLine, Effect, Notification, ResultLine
+from auditor.words import more_lines
 
 LABELS: dict[Effect, str] = {
     "audit failed": "Audit failed",
@@ -39,8 +40,7 @@ def lines(notification: Notification) -> Iterator[list[Span]]:
     yield [Span(notification.organization, "bold"), Span(f": {notification.headline}{delay}")]
     for cause in notification.causes:
         yield [Span("• "), Span(_label(cause), "bold"), Span(":"), *_cause(cause)]
-    if notification.omitted:
-        yield [Span(f"and {notification.omitted:,} more")]
+    yield from ([Span(line)] for line in more_lines(notification.omitted))
 
 
 def may_weaken(cause: CauseLine) -> bool:

@@ -9,8 +9,9 @@ from auditor.model.report import Report
 from auditor.reports import markdown
 from auditor.reports.common import changes
 from auditor.reports.common.annotations import Annotation, annotate
-from auditor.reports.common.shared import coverage, shorten, verdict
-from auditor.reports.common.words import plural, tally
+from auditor.reports.common.shared import coverage, verdict
+from auditor.reports.common.words import tally
+from auditor.words import plural, shorten
 
 NAME = "auditor"
 MAX_PER_REQUEST = 50

@@ -17,13 +17,13 @@ from auditor.model.record import ORGANIZATION
 from auditor.model.run import StoredReading
 from auditor.readers.http.response_store import ResponseStore, UsedResponse
 from auditor.readers.text.files import git_root
-from auditor.reports.common.words import shorten_list
 from auditor.runs.register import has_register, load_readings
 from auditor.runs.register.storing import ReadingWriter, load_records
 from auditor.runs.store import Store
 from auditor.runs.store.answers import read_responses
 from auditor.runs.store.contents import REGISTER
 from auditor.runs.store.objects import BUCKETS
+from auditor.words import shorten_list
 
 
 def copy_from(place: str, target: Store, owner: str, runtime: Runtime) -> None:

@@ -14,7 +14,6 @@ from auditor.errors import AuditorError
 from auditor.model.readings import Interruption, Reading
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text import times
-from auditor.reports.common.words import plural
 from auditor.runs.register import has_register, intervals, load_readings, planning, register_settings
 from auditor.runs.register.facts import combine
 from auditor.runs.register.people import People
@@ -22,6 +21,7 @@ from auditor.runs.register.requests import Tickets
 from auditor.runs.register.storing import ReadingWriter
 from auditor.runs.register.words import explain
 from auditor.runs.store import Store
+from auditor.words import plural
 
 MIN_WAIT, MAX_WAIT = 5, 3660
 """Limits of one wait in seconds, in case the clocks differ. GitHub's rate limit ends within an hour."""

@@ -29,6 +29,7 @@ from auditor.collect.runner import EvidenceBuilder, Task
 from auditor.errors import WorkerError
 from auditor.evidence.context import CollectContext
 from auditor.evidence.reuse import RunCache
+from auditor.words import plural
 from auditor.workers import Workers
 
 log = logging.getLogger("auditor")
@@ -109,7 +110,7 @@ class Reuse:
     def summary(self) -> str:
         """Return how many repositories were reused, "" if none was."""
         reused, total = sum(self.repositories.values()), len(self.repositories)
-        return f"Reused {reused:,} of {total:,} {'repository' if total == 1 else 'repositories'}." if reused else ""
+        return f"Reused {reused:,} of {plural(total, 'repository', 'repositories')}." if reused else ""
 
     def _parts(self, task: Task, context: CollectContext) -> list[_Part]:
         return [self._part(name, _Work(task.name, part.options)) for name, part in task.divide(context)]

@@ -20,6 +20,7 @@ from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import StoredResponse
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.json_locations import ResponseDocument
+from auditor.words import clip
 
 MAX_REQUESTS = 50
 """Requests of one run for files and releases of repositories that the audit does not contain."""
@@ -71,7 +72,7 @@ class GithubFiles:
         value = response.value if response else None
         commit = str(value.get("sha")) if isinstance(value, dict) else ""
         if not _COMMIT.fullmatch(commit):
-            reason = f"GitHub has no `{ref[:80]}` in {repository}, or the token cannot read this repository"
+            reason = f"GitHub has no `{clip(ref)}` in {repository}, or the token cannot read this repository"
             raise Unreadable(reason, f"Give the token access to {repository}.")
         return commit
 

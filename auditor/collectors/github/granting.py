@@ -7,6 +7,7 @@ import re
 from typing import Any
 
 from auditor.readers.http.errors import RequestError
+from auditor.words import inflect
 
 APPS_ONLY = "Checks: read"
 """A permission that fine-grained tokens cannot have (GitHub Docs, "Permissions required for fine-grained personal
@@ -38,7 +39,7 @@ def permission_hint(needs: str, message: str = "", token: str = "") -> str:
         return f"Fine-grained tokens cannot read checks. {HINT_GITHUB_APP}"
     if _CLASSIC.match(token):
         return f"Use a classic token with the scope {_classic_scope(needs)} ({needs})."
-    permission = f"the permission{'s' * (' and ' in needs)} {needs}"
+    permission = f"the {inflect(needs.count(' and ') + 1, 'permission')} {needs}"
     if "integration" in message and not needs.startswith(_WORKFLOW_PERMISSIONS):
         return (
             f"Grant {permission} to a GitHub App and use its token. The built-in token of a workflow is not sufficient."

@@ -9,6 +9,7 @@ from urllib.parse import urlsplit
 from auditor.collectors import Notice
 from auditor.collectors.github.api import Api
 from auditor.readers.http.errors import RequestError
+from auditor.words import inflect
 
 DEFAULT_DAYS = 90
 """The default, which is also the maximum for public repositories."""
@@ -30,7 +31,7 @@ def describe(api: Api, repositories: list[str]) -> Iterator[Notice]:
     if days is None:
         fact = f"GitHub deletes checks after {DEFAULT_DAYS} days by default. The setting of {name} could not be read."
     else:
-        fact = f"GitHub deletes checks {place} after {days} day{'s' * (days != 1)}."
+        fact = f"GitHub deletes checks {place} after {days} {inflect(days, 'day')}."
     if (days or DEFAULT_DAYS) < maximum:
         kind = "public" if is_public else "private"
         advice = f"For {kind} repositories, you can keep new checks for up to {maximum} days: {link}"

@@ -13,6 +13,7 @@ from auditor.evidence.context import CollectContext, HostedFile, RepositoryRoot
 from auditor.readers.git.commits import FILE, Commits, Files
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
+from auditor.words import clip
 
 ReadFile = Callable[[str], Document | None]
 """Returns a file by its path in the repository, None if it does not exist. Raises Unreadable."""
@@ -38,7 +39,7 @@ def open_checkout(checkout: RepositoryRoot, ref: str, context: CollectContext) -
         if not commit:
             folder = context.uri(checkout.root)
             raise Unreadable(
-                f"the clone in `{folder}` does not contain `{ref[:80]}`",
+                f"the clone in `{folder}` does not contain `{clip(ref)}`",
                 f"Run `git fetch --tags origin` in `{folder}`.",
             )
         return partial(_read_file, checkout, commit, commits.files(commit), work_tree, context)

@@ -7,6 +7,7 @@ from auditor.collectors.gocdnext.pipeline import Job
 from auditor.model.place import At
 from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.regex import compile_lazily
+from auditor.words import clip, inflect, join_quoted
 
 _LABEL = {"0.93": compile_lazily(r"[a-z0-9][a-z0-9._/-]*"), "documented": compile_lazily(r"[a-z0-9][a-z0-9._/:-]*")}
 _MAX_LABELS = 16
@@ -25,9 +26,9 @@ def check_gate(job: Job, version: Version) -> list[Diagnostic]:
 
     executable_keys = _list_executable_keys(job)
     if executable_keys:
-        refuse("gate-runs", f"an approval gate cannot have {', '.join(f'`{name}`' for name in executable_keys)}")
+        refuse("gate-runs", f"an approval gate cannot have {join_quoted(executable_keys)}")
     entries = len(gate.approvers) + len(gate.groups)
-    but_entries = f"but `approvers` and `approver_groups` have only {entries} {'entry' if entries == 1 else 'entries'}"
+    but_entries = f"but `approvers` and `approver_groups` have only {entries} {inflect(entries, 'entry', 'entries')}"
     if gate.required is not None and gate.required < 0:
         refuse("invalid-value", "`approval.required` must be 1 or more", gate.required_at)
     if version == "0.93" and gate.required is not None and 0 < entries < gate.required:
@@ -38,18 +39,18 @@ def check_gate(job: Job, version: Version) -> list[Diagnostic]:
     seen: set[str] = set()
     for override in gate.overrides:
         if not _LABEL[version].fullmatch(override.label):
-            refuse("invalid-name", f'"{override.label[:80]}" is not a valid label in `quorum_by_label`', override.at)
+            refuse("invalid-name", f'"{clip(override.label)}" is not a valid label in `quorum_by_label`', override.at)
         if override.label in seen:
-            refuse("duplicate-label", f'duplicate label "{override.label[:80]}" in `quorum_by_label`', override.at)
+            refuse("duplicate-label", f'duplicate label "{clip(override.label)}" in `quorum_by_label`', override.at)
         seen.add(override.label)
         if override.required is None or override.required < 1:
             refuse(
                 "invalid-value",
-                f'label "{override.label[:80]}" in `quorum_by_label` must require 1 or more approvals',
+                f'label "{clip(override.label)}" in `quorum_by_label` must require 1 or more approvals',
                 override.at,
             )
         elif version == "0.93" and 0 < entries < override.required:
-            problem = f'label "{override.label[:80]}" in `quorum_by_label` requires {override.required} approvals, {but_entries}'
+            problem = f'label "{clip(override.label)}" in `quorum_by_label` requires {override.required} approvals, {but_entries}'
             refuse("quorum-over-entries", problem, override.at)
     if job.timeout is not None and not _is_valid_timeout(job.timeout.text.strip()):
         refuse(

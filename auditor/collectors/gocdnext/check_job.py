@@ -12,6 +12,7 @@ from auditor.model.place import At
 from auditor.readers.text.located import Diagnostic, Text, position_of
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 CLUSTER = compile_lazily(r"[a-z0-9][a-z0-9_-]{0,62}")
 ENVIRONMENT = compile_lazily(r"[a-zA-Z0-9][a-zA-Z0-9._-]{0,63}")
@@ -76,7 +77,7 @@ def _check_cluster(checker: _JobChecker) -> None:
     if job.cluster is None or not job.cluster.text:
         return
     if not CLUSTER.fullmatch(job.cluster.text):
-        checker.refuse("invalid-value", f'"{job.cluster.text[:80]}" is not a valid cluster name', job.cluster.at)
+        checker.refuse("invalid-value", f'"{clip(job.cluster.text)}" is not a valid cluster name', job.cluster.at)
     kubeconfig = job.inputs.get("kubeconfig")
     if kubeconfig is not None and kubeconfig.text:
         checker.refuse("conflict", "`cluster` and `with.kubeconfig` cannot be used together", kubeconfig.at)
@@ -153,9 +154,9 @@ def _check_outputs(checker: _JobChecker) -> None:
         checker.refuse("too-many", f"more than {_MAX_OUTPUTS} outputs", checker.key_position("outputs"))
     for output in outputs.values():
         if not ALIAS.fullmatch(output.alias):
-            checker.refuse("invalid-name", f'"{output.alias[:80]}" is not a valid output name', output.at)
+            checker.refuse("invalid-name", f'"{clip(output.alias)}" is not a valid output name', output.at)
         if not VARIABLE.fullmatch(output.env.text):
-            checker.refuse("invalid-name", f'output "{output.alias[:80]}" must refer to a variable', output.env.at)
+            checker.refuse("invalid-name", f'output "{clip(output.alias)}" must refer to a variable', output.env.at)
 
 
 def _check_id_tokens(checker: _JobChecker) -> None:
@@ -166,13 +167,13 @@ def _check_id_tokens(checker: _JobChecker) -> None:
     taken = {*job.variables, *checker.pipeline.variables, *(secret.text for secret in job.secrets)}
     for token in tokens:
         if not VARIABLE.fullmatch(token.name) or token.name.upper().startswith(_RESERVED_PREFIXES):
-            checker.refuse("invalid-name", f'"{token.name[:80]}" is not a valid ID token name', token.at)
+            checker.refuse("invalid-name", f'"{clip(token.name)}" is not a valid ID token name', token.at)
         if token.name in taken:
             checker.refuse(
-                "conflict", f'ID token "{token.name[:80]}" has the same name as a variable or secret', token.at
+                "conflict", f'ID token "{clip(token.name)}" has the same name as a variable or secret', token.at
             )
         if not token.audiences or not all(audience.text.strip() for audience in token.audiences):
-            checker.refuse("missing-key", f'ID token "{token.name[:80]}" requires `aud`', token.at)
+            checker.refuse("missing-key", f'ID token "{clip(token.name)}" requires `aud`', token.at)
 
 
 def _check_plugin(checker: _JobChecker) -> None:
@@ -186,7 +187,7 @@ def _check_plugin(checker: _JobChecker) -> None:
     reference = job.uses.text.strip()
     base, at, suffix = reference.partition("@")
     if not reference or any(space in reference for space in " \t\n") or (at and not (base and suffix)):
-        checker.refuse("invalid-value", f'"{reference[:80]}" is not a valid plugin reference', job.uses.at)
+        checker.refuse("invalid-value", f'"{clip(reference)}" is not a valid plugin reference', job.uses.at)
 
 
 def _check_deploy(checker: _JobChecker, node: Node | None) -> None:
@@ -199,7 +200,7 @@ def _check_deploy(checker: _JobChecker, node: Node | None) -> None:
     if not ENVIRONMENT.fullmatch(environment):
         checker.refuse(
             "invalid-value",
-            f'"{environment[:80]}" is not a valid environment name'
+            f'"{clip(environment)}" is not a valid environment name'
             if environment
             else "`deploy` requires `environment`",
             deploy.at,
@@ -244,7 +245,7 @@ def _check_environment(checker: _JobChecker, node: Node | None) -> None:
         checker.refuse("wrong-type", f"`environment` must be a string, not {kind}", position_of(node))
     elif not ENVIRONMENT.fullmatch(node.text.strip()):
         checker.refuse(
-            "invalid-value", f'"{node.text.strip()[:80]}" is not a valid environment name', position_of(node)
+            "invalid-value", f'"{clip(node.text.strip())}" is not a valid environment name', position_of(node)
         )
     elif (
         job.deploy is not None
@@ -271,14 +272,14 @@ def _check_matrix(checker: _JobChecker) -> None:
         if not VARIABLE.fullmatch(dimension) or dimension.startswith(_RESERVED_PREFIXES) or dimension in taken:
             checker.refuse(
                 "invalid-name",
-                f'matrix key "{dimension[:80]}" is not a valid variable name, or is already used',
+                f'matrix key "{clip(dimension)}" is not a valid variable name, or is already used',
                 job.parallel,
             )
         if not texts_of_values or len(set(texts_of_values)) != len(texts_of_values):
             checker.refuse(
-                "invalid-value", f'matrix key "{dimension[:80]}" requires a list of different values', job.parallel
+                "invalid-value", f'matrix key "{clip(dimension)}" requires a list of different values', job.parallel
             )
         if any("," in value or "=" in value for value in texts_of_values):
             checker.refuse(
-                "invalid-value", f'a value of matrix key "{dimension[:80]}" contains "," or "="', job.parallel
+                "invalid-value", f'a value of matrix key "{clip(dimension)}" contains "," or "="', job.parallel
             )

@@ -10,6 +10,7 @@ from auditor.model.place import At
 from auditor.readers.text.located import Diagnostic, Text, position_of
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 EVENTS = ("push", "pull_request", "tag", "manual", "cron", "upstream")
 GIT_EVENTS = ("push", "pull_request", "tag")
@@ -54,7 +55,7 @@ def _check_names(pipeline: Pipeline) -> list[Diagnostic]:
 
 def _invalid_value(text: Text, problem: str, code: str = "invalid-value") -> Diagnostic:
     """Build a diagnostic for a value."""
-    return Diagnostic(code, f'"{text.text[:80]}" {problem}', text.at)
+    return Diagnostic(code, f'"{clip(text.text)}" {problem}', text.at)
 
 
 def _check_when(when: Node | None) -> list[Diagnostic]:
@@ -146,7 +147,7 @@ def _check_services(services: Node | None) -> list[Diagnostic]:
         for key, value in pairs:
             if not _LABEL_KEY.fullmatch(key) or not _LABEL_VALUE.fullmatch(value.text):
                 diagnostics.append(
-                    Diagnostic("invalid-value", f'"{key[:80]}" is not a valid node selector', position_of(value))
+                    Diagnostic("invalid-value", f'"{clip(key)}" is not a valid node selector', position_of(value))
                 )
         entries = [item for item in tolerations.children() if not item.is_null] if tolerations is not None else []
         if len(entries) > _MAX_SELECTORS and tolerations is not None:
@@ -210,7 +211,7 @@ def _check_order(pipeline: Pipeline) -> list[Diagnostic]:
         if stage_name not in position:
             at: At = job.stage.at if job.stage is not None else job.at
             problem = (
-                f'the stage "{stage_name[:80]}" of job "{job.name}" is not in `stages`'
+                f'the stage "{clip(stage_name)}" of job "{job.name}" is not in `stages`'
                 if stage_name
                 else f'job "{job.name}" has no stage'
             )
@@ -223,7 +224,7 @@ def _check_order(pipeline: Pipeline) -> list[Diagnostic]:
                 diagnostics.append(
                     Diagnostic(
                         "needs-unknown",
-                        f'job "{job.name}" needs "{need.text[:80]}", which is not a job of this pipeline',
+                        f'job "{job.name}" needs "{clip(need.text)}", which is not a job of this pipeline',
                         need.at,
                     )
                 )

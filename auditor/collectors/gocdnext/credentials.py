@@ -14,6 +14,7 @@ from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin
 from auditor.model.facts.actions import Touch
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
+from auditor.words import clip
 
 # Inputs that become command-line arguments.
 _ARGUMENT_INPUTS = frozenset({"command", "args", "extra-args", "extra_args", "extra-vars", "build-args"})
@@ -50,12 +51,12 @@ def find_authentication(
         return "identity", ("", "")
     if token_names:
         return None, (
-            f"The job does not use its ID token {token_names[0][:80]}, so its credentials are unknown.",
+            f"The job does not use its ID token {clip(token_names[0])}, so its credentials are unknown.",
             "Use the ID token to authenticate.",
         )
     if job.cluster is not None:
         reason = (
-            f"The files do not show whether the job accesses cluster {job.cluster.text[:80]} with a kubeconfig, a "
+            f"The files do not show whether the job accesses cluster {clip(job.cluster.text)} with a kubeconfig, a "
             "token or the identity of the agent."
         )
         return None, (reason, "Register the cluster as `in_cluster`, or add an ID token (`id_tokens`) to the job.")

@@ -11,6 +11,7 @@ from auditor.collectors.gocdnext.unresolved_references import find_unresolved_re
 from auditor.readers.text.located import Diagnostic, key_position, position_of
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 _RESERVED_PREFIX = "_compliance_"
 _VERSION_ZERO = compile_lazily(r"v?0(\.0){1,3}")
@@ -52,7 +53,7 @@ def find_in_pipeline(pipeline: Pipeline, version: Version) -> list[Diagnostic]:
             diagnostics.append(
                 Diagnostic(
                     "stage-twice",
-                    f'stage "{stage.text[:80]}" is listed twice, so its position is undefined',
+                    f'stage "{clip(stage.text)}" is listed twice, so its position is undefined',
                     stage.at,
                 )
             )
@@ -138,7 +139,7 @@ def _find_in_plugin(job: Job, plugin: Plugin, version: Version) -> list[Diagnost
         for output in job.outputs.values():
             if output.env.text not in manifest.outputs:
                 problem = (
-                    f'job "{job.name}": plugin {manifest.name} has no output {output.env.text[:80] or "without a name"}, '
+                    f'job "{job.name}": plugin {manifest.name} has no output {clip(output.env.text) or "without a name"}, '
                     "so the job fails"
                 )
                 diagnostics.append(Diagnostic("output-not-written", problem, output.at))
@@ -162,7 +163,7 @@ def _find_unknown_inputs(plugin: Plugin) -> list[Diagnostic]:
     known_variables = set(map(variable_name, manifest.inputs))
     return [
         Diagnostic(
-            "unknown-input", f"plugin {manifest.name} has no input `{name[:80]}`, so this key is ignored", value.at
+            "unknown-input", f"plugin {manifest.name} has no input `{clip(name)}`, so this key is ignored", value.at
         )
         for name, value in plugin.written_inputs.items()
         if variable_name(name) not in known_variables
@@ -189,7 +190,7 @@ def _find_unset_variables(pipeline: Pipeline) -> list[Diagnostic]:
     return [
         Diagnostic(
             "trigger-variable",
-            f"variable `{name[:80]}` is {value.text.strip()[:80] or 'empty'}, and no other value can be given when the pipeline is started",
+            f"variable `{clip(name)}` is {clip(value.text.strip()) or 'empty'}, and no other value can be given when the pipeline is started",
             value.at,
         )
         for name, value in empty.items()
@@ -203,7 +204,7 @@ def find_apply_errors(pipeline: Pipeline, version: Version) -> list[Diagnostic]:
     if pipeline.name == "_compliance":
         diagnostics.append(Diagnostic("reserved-name", "the pipeline name `_compliance` is reserved", pipeline.at))
     diagnostics += [
-        Diagnostic("reserved-name", f'stage "{stage.text[:80]}" has a name reserved for compliance policies', stage.at)
+        Diagnostic("reserved-name", f'stage "{clip(stage.text)}" has a name reserved for compliance policies', stage.at)
         for stage in pipeline.stages
         if stage.text.startswith(_RESERVED_PREFIX)
     ]
@@ -215,14 +216,14 @@ def find_apply_errors(pipeline: Pipeline, version: Version) -> list[Diagnostic]:
     for name, at, plugin in plugins:
         if name.startswith(_RESERVED_PREFIX):
             diagnostics.append(
-                Diagnostic("reserved-name", f'job "{name[:80]}" has a name reserved for compliance policies', at)
+                Diagnostic("reserved-name", f'job "{clip(name)}" has a name reserved for compliance policies', at)
             )
         if plugin is None or plugin.manifest is None or plugin.identity.catalogue_name != plugin.manifest.name:
             continue
         for key, value in plugin.written_inputs.items():
             if key not in plugin.manifest.inputs:
                 diagnostics.append(
-                    Diagnostic("unknown-input", f"plugin {plugin.name} has no input `{key[:80]}`", value.at)
+                    Diagnostic("unknown-input", f"plugin {plugin.name} has no input `{clip(key)}`", value.at)
                 )
         for key, input_ in plugin.manifest.inputs.items():
             if input_.required and key not in plugin.written_inputs:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from auditor.collectors.gocdnext.pipeline import Pipeline, PipelineFile
 from auditor.readers.text.located import Diagnostic
+from auditor.words import clip
 
 
 def check_across_files(files: list[PipelineFile], *, complete: bool = True) -> None:
@@ -85,7 +86,7 @@ def _find_unknown_upstreams(pipeline: Pipeline, pipelines: dict[str, Pipeline]) 
             diagnostics.append(
                 Diagnostic(
                     "upstream-unknown",
-                    f'there is no pipeline "{name[:80]}", so it never starts this one',
+                    f'there is no pipeline "{clip(name)}", so it never starts this one',
                     start.at,
                 )
             )
@@ -93,7 +94,7 @@ def _find_unknown_upstreams(pipeline: Pipeline, pipelines: dict[str, Pipeline]) 
             diagnostics.append(
                 Diagnostic(
                     "upstream-unknown",
-                    f'pipeline "{name[:80]}" has no stage "{stage[:80]}", so it never starts this one',
+                    f'pipeline "{clip(name)}" has no stage "{clip(stage)}", so it never starts this one',
                     start.at,
                 )
             )

@@ -12,6 +12,7 @@ from auditor.model.place import At
 from auditor.readers.text.located import Diagnostic, key_position, position_of
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 CAUSES: dict[str, Cause] = {
     "push": "push",
@@ -72,7 +73,7 @@ def add_starts(pipeline: Pipeline, when: Node | None, repositories: Collection[s
     ignored += [
         Diagnostic(
             "branch-pattern",
-            f"`{branch.text[:80]}` matches no branch, because gocdnext does not support patterns here",
+            f"`{clip(branch.text)}` matches no branch, because gocdnext does not support patterns here",
             branch.at,
         )
         for branch in branches

@@ -11,6 +11,7 @@ from auditor.readers.text import yaml_mistakes
 from auditor.readers.text.located import Diagnostic, key_position, position, position_of
 from auditor.readers.text.scalars import resolve_tag
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 _WORDS = {
     "text": "a string",
@@ -119,7 +120,7 @@ class _Validator:
         for key, value in node.pairs():
             if key not in shape.keys:
                 correction = f"; use `{shape.corrections[key]}`" if key in shape.corrections else ""
-                message = f"unknown key `{key[:80]}`{yaml_mistakes.odd_character_hint(key)} in {_describe_value(path, job)}{correction}"
+                message = f"unknown key `{clip(key)}`{yaml_mistakes.odd_character_hint(key)} in {_describe_value(path, job)}{correction}"
                 self.refused.append(Diagnostic("unknown-key", _prefix_job(job, message), key_position(node, key)))
             else:
                 self.value(value, shape.keys[key], f"{path}.{key}" if path else key, job)
@@ -133,13 +134,13 @@ class _Validator:
         for key, line, column in node.duplicates:
             at = position(line, column, key_position(node, key).pointer)
             if lenient:
-                message = f"duplicate key `{key[:80]}` in {_describe_value(path, job)}: only the last one is used"
+                message = f"duplicate key `{clip(key)}` in {_describe_value(path, job)}: only the last one is used"
                 self.ignored.append(Diagnostic("duplicate-key", _prefix_job(job, message), at))
             else:
                 self.refused.append(
                     Diagnostic(
                         "duplicate-key",
-                        _prefix_job(job, f"duplicate key `{key[:80]}` in {_describe_value(path, job)}"),
+                        _prefix_job(job, f"duplicate key `{clip(key)}` in {_describe_value(path, job)}"),
                         at,
                     )
                 )

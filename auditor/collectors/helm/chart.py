@@ -18,6 +18,7 @@ from msgspec import Struct
 from auditor.readers.text import files
 from auditor.readers.text.files import PRUNED, Unreadable
 from auditor.readers.text.yaml import Node, TextError, parse
+from auditor.words import clip
 
 MAX_FILES = 5_000
 MAX_TOTAL_SIZE = 32 * 1024 * 1024
@@ -164,7 +165,7 @@ def find_external_schema(chart: ChartFiles) -> str:
         except (ValueError, RecursionError):
             return f"{path} is not valid JSON"
         if url is not None:
-            return f"{path} refers to {url[:80]}, which is not downloaded"
+            return f"{path} refers to {clip(url)}, which is not downloaded"
     return ""
 
 

@@ -17,6 +17,7 @@ from auditor.collectors.helm.render import Request
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import TextError, decode, decode_utf8, parse
+from auditor.words import inflect, join_quoted
 
 PLACEHOLDER_DIGEST = "a0d17042" * 8
 """The hexadecimal part of a digest that no image has. It is set if the configuration contains no digest."""
@@ -51,12 +52,11 @@ class PreparedChart(Struct, frozen=True):
 
     def missing_error(self, names: Sequence[str]) -> ChartError:
         """Return the error for missing dependencies."""
-        is_single = len(names) == 1
-        problem = f"Chart.yaml declares the {'dependency' if is_single else 'dependencies'} {', '.join(f'`{name}`' for name in names)}"
+        problem = f"Chart.yaml declares the {inflect(len(names), 'dependency', 'dependencies')} {join_quoted(names)}"
         reason = next((self.dependency_errors[name] for name in names if name in self.dependency_errors), "")
         return ChartError(
-            f"{problem}, but charts/ does not contain {'it' if is_single else 'them'}"
-            + (f", and {'it' if is_single else 'one of them'} cannot be read from {reason}" if reason else ""),
+            f"{problem}, but charts/ does not contain {inflect(len(names), 'it', 'them')}"
+            + (f", and {inflect(len(names), 'it', 'one of them')} cannot be read from {reason}" if reason else ""),
             "Correct its `repository` or `version` in Chart.yaml, or the chart in that folder."
             if reason
             else "Run `helm dependency build` in the folder of the chart before the audit, or commit the contents of charts/.",

@@ -24,6 +24,7 @@ from auditor.collectors.helm.sdk_process import HelmExited
 from auditor.readers import inputs
 from auditor.readers.text import memo, redact
 from auditor.readers.text.regex import compile_lazily
+from auditor.words import shorten
 
 KUBERNETES_VERSION = "v1.36.0"
 """The Kubernetes version that the SDK assumes. The executable uses the same one."""
@@ -267,4 +268,4 @@ def _shorten_message(message: str, folder: Path) -> str:
         message[:8000].replace(str(folder / "chart"), "the chart").replace(str(folder), "").removeprefix("Error: ")
     )
     line = " ".join(clean.split()).removesuffix(" Use --debug flag to render out invalid YAML")
-    return line if len(line) <= 300 else line[:299] + "…"
+    return shorten(line, 300, keep_space=True)

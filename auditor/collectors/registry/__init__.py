@@ -14,6 +14,7 @@ from auditor.readers.http import address
 from auditor.readers.text import images
 from auditor.readers.text.decode import Mismatch
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 KINDS = ("image", "image_signature", "image_attestation")
 NEEDS = ("workload", "chart")
@@ -55,19 +56,19 @@ def check(config: Config, node: Node) -> None:
             image = images.parse(text.replace(LATEST, "x"))
         except images.NotAnImage as error:
             raise Mismatch(
-                f"sources.registry.images: `{text[:80]}` is not a valid image: {error.reason}", place
+                f"sources.registry.images: `{clip(text)}` is not a valid image: {error.reason}", place
             ) from None
         if LATEST in images.split(text)[0] or (LATEST in text and not image.tag):
-            raise Mismatch(f"sources.registry.images: `{text[:80]}` can contain `*` only in its tag", place)
+            raise Mismatch(f"sources.registry.images: `{clip(text)}` can contain `*` only in its tag", place)
         if not image.tag and not image.digest:
             hint = f"For the latest version, use `{text}:*`."
-            raise Mismatch(f"sources.registry.images: `{text[:80]}` has neither a tag nor a digest", place, hint)
+            raise Mismatch(f"sources.registry.images: `{clip(text)}` has neither a tag nor a digest", place, hint)
     for name, repository in config.signatures.items():
         try:
             images.parse(repository)
         except images.NotAnImage as error:
             place = node.get("signatures", name) or node
-            reason = f"`{repository[:80]}` is not a valid repository: {error.reason}"
+            reason = f"`{clip(repository)}` is not a valid repository: {error.reason}"
             raise Mismatch(f"sources.registry.signatures: {reason}", place) from None
     for name, host in config.hosts.items():
         place = node.get("hosts", name, "url") or node

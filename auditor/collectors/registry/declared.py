@@ -21,6 +21,7 @@ from auditor.readers.oci.trust import TrustedSigners
 from auditor.readers.text import files, images
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.sentence import sentence
+from auditor.words import clip
 
 ROOT = f"{ORGANIZATION}/image"
 HINT = "Add the image with its tag or digest to `sources.registry.images`."
@@ -69,7 +70,7 @@ def select_images(references: Iterable[NamedImage], registries: Iterable[str]) -
         try:
             image = images.parse(reference.reference.replace(LATEST, "x"))
         except images.NotAnImage as error:
-            reason = reference.why or f"`{reference.reference[:80]}` is not a valid image: {error.reason}"
+            reason = reference.why or f"`{clip(reference.reference)}` is not a valid image: {error.reason}"
         else:
             reason = reference.why
             if "*" in reference.reference:

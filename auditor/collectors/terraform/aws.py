@@ -17,6 +17,7 @@ from auditor.collectors.terraform.trust import Trust
 from auditor.collectors.terraform.values import Unknown, Values, to_text
 from auditor.model.place import At
 from auditor.readers.text.word_lists import WordLists
+from auditor.words import clip
 
 _LISTS = WordLists(__file__, "aws.yaml")
 
@@ -198,7 +199,7 @@ def _find_issuer(principal: Any, values: Values) -> str | Unknown:
         return (
             "https://" + name
             if "$" not in name and (arn is not None or "/" not in name)
-            else Unknown(f"the provider {to_text(principal)[:80]} is unknown", name)
+            else Unknown(f"the provider {clip(to_text(principal))} is unknown", name)
         )
     provider = values.folder.resources.get(reference[1])
     if provider is None or provider.type != PROVIDER:
@@ -213,5 +214,5 @@ def _find_issuer(principal: Any, values: Values) -> str | Unknown:
     return (
         url
         if isinstance(url, Unknown)
-        else Unknown(f"{to_text(url)[:80] or 'its URL'} is known only when Terraform runs")
+        else Unknown(f"{clip(to_text(url)) or 'its URL'} is known only when Terraform runs")
     )

@@ -20,6 +20,7 @@ from auditor.collectors.terraform.values import (
     to_text,
 )
 from auditor.model.place import At
+from auditor.words import clip
 
 TYPES = frozenset(
     [
@@ -49,7 +50,7 @@ def find_trusts(folder: Folder) -> Iterator[Trust]:
                     if kubernetes
                     else issuer
                     if isinstance(issuer, Unknown)
-                    else Unknown(f"{to_text(issuer)[:80] or 'its value'} is known only when Terraform runs")
+                    else Unknown(f"{clip(to_text(issuer)) or 'its value'} is known only when Terraform runs")
                 )
             yield Trust("azure", resource, issuer, _read_condition(resource, values))
 

@@ -13,6 +13,7 @@ from auditor.model.facts.federation import Pin
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
+from auditor.words import clip
 
 _LISTS = WordLists(__file__, "claims.yaml")
 
@@ -138,7 +139,7 @@ def find_undetermined_term(terms: dict[str, Term], product: str | None) -> Unkno
 
 def unknown_value(claim: str, value: str, at: At | None = None) -> Unknown:
     """Return the reason for a claim that is compared with an unknown value."""
-    return Unknown(f"`{claim}` is compared with {value[:80]}, which is known only when Terraform runs", at=at)
+    return Unknown(f"`{claim}` is compared with {clip(value)}, which is known only when Terraform runs", at=at)
 
 
 def _identifies_one(claim: str, value: str, claims: Claims) -> bool:

@@ -26,6 +26,7 @@ from auditor.collectors.terraform.values import (
 from auditor.model.place import At
 from auditor.readers.text.cel import CelError, Term, parse
 from auditor.readers.text.hcl import Body, Expr
+from auditor.words import clip
 
 PROVIDER = "google_iam_workload_identity_pool_provider"
 POLICY = "data.google_iam_policy"
@@ -77,7 +78,7 @@ def _read_provider(
         else ""
     )
     if not isinstance(issuer, (str, Unknown)):
-        issuer = Unknown(f"{to_text(issuer)[:80]} is known only when Terraform runs")
+        issuer = Unknown(f"{clip(to_text(issuer))} is known only when Terraform runs")
     if not oidc and not isinstance(issuer, Unknown):
         kinds = [kind for kind in ("aws", "saml", "x509") if nested_bodies(resource.body, kind)]
         issuer = f"https://{kinds[0]}.invalid" if kinds else Unknown("the provider specifies none")

@@ -26,6 +26,7 @@ from auditor.collectors.terraform.formulas import (
 from auditor.collectors.terraform.values import Unknown, has_placeholder
 from auditor.model.place import At
 from auditor.readers.text.cel import CelError, Term, parse
+from auditor.words import clip
 
 Mapping = dict[str, Term]
 Locate = Callable[[int], At]
@@ -59,7 +60,7 @@ def convert_condition(node: Term, mapping: Mapping | Unknown, locate: Locate) ->
     try:
         return _Converter(mapping, locate).convert(node)
     except _UnknownTextError as error:
-        return Unknown(f"{str(error)[:80]} is known only when Terraform runs")
+        return Unknown(f"{clip(str(error))} is known only when Terraform runs")
 
 
 class _UnknownTextError(Exception):

@@ -18,6 +18,7 @@ from auditor.model.place import At
 from auditor.readers.text.hcl import Body, Expr, HclError
 from auditor.readers.text.hcl.parse import parse_expression
 from auditor.readers.text.hcl.strings import parse_template
+from auditor.words import clip
 
 MAX_DEPTH = 60
 MAX_STEPS = 20_000
@@ -124,7 +125,7 @@ class Values:
             unknown = (
                 collection
                 if isinstance(collection, Unknown)
-                else Unknown(f"the content of {to_text(collection)[:80]} is known only when Terraform runs")
+                else Unknown(f"the content of {clip(to_text(collection))} is known only when Terraform runs")
             )
             names = [replace(unknown, known=f"${{{name}}}", each=()) for name in expr.value]
             pairs = [(names[0], element) for element in unknown.each or names[-1:]]
@@ -299,14 +300,14 @@ class Values:
         """Return the text of a file, or evaluate a template file with its variables."""
         data = self.folder.text(str(arguments[0])) if isinstance(arguments[0], str) and self.names is None else None
         if data is None:
-            return Unknown(f"the file {to_text(arguments[0])[:80]} cannot be read")
+            return Unknown(f"the file {clip(to_text(arguments[0]))} cannot be read")
         self.steps[0] -= len(data) // 100
         if len(arguments) == 1 or self.steps[0] < 0:
             return data
         try:
             parsed = parse_template(data, parse_expression, 1, 1)
         except HclError as error:
-            return Unknown(f"the file {to_text(arguments[0])[:80]} is not a valid template: {error.message}")
+            return Unknown(f"the file {clip(to_text(arguments[0]))} is not a valid template: {error.message}")
         variables = arguments[1] if isinstance(arguments[1], dict) else {}
         return Values(self.folder, self.depth, self.steps, variables).evaluate(parsed)
 

@@ -19,7 +19,7 @@ from auditor.compare.causes.waivers import waiver_changes
 from auditor.model.cause import Cause
 from auditor.model.comparison import Difference, FactChange
 from auditor.readers.text.redact import remove_secrets
-from auditor.reports.common.words import plural
+from auditor.words import plural
 
 __all__ = ["Audits", "Case", "FindPath", "find_causes"]
 

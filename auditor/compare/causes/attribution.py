@@ -21,8 +21,8 @@ from auditor.model.record import prefixes
 from auditor.model.report import Result, WaiverLine
 from auditor.policy import waivers
 from auditor.reports.common.shared import page_url
-from auditor.reports.common.words import plural
 from auditor.sources import readers
+from auditor.words import plural
 
 MOST_CANDIDATES = 3
 """Maximum number of possible causes that an unknown cause names."""

@@ -17,7 +17,7 @@ from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.readers.text.redact import remove_secrets
 from auditor.readers.text.yaml import Node, TextError
-from auditor.reports.common.words import shorten_list
+from auditor.words import shorten, shorten_list
 
 Policies = tuple[Mapping[str, str], Mapping[str, str]]
 """The older and the newer policies: path -> text."""
@@ -164,7 +164,7 @@ def _line_of(node: Node | None, setting: Setting) -> int:
 def format_value(value: object) -> str:
     """Return a value as it is written in YAML."""
     text = value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False, default=str)
-    return text if len(text) <= MAX_VALUE else text[: MAX_VALUE - 1] + "…"
+    return shorten(text, MAX_VALUE, keep_space=True)
 
 
 def format_names(names: Sequence[object]) -> str:

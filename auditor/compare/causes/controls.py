@@ -21,7 +21,7 @@ from auditor.model.control import FAMILIES, SCHEDULE_CONTROL, SEVERITIES
 from auditor.model.report import AskedControl, Report
 from auditor.policy.selection import matches_any
 from auditor.readers.text.durations import parse_duration
-from auditor.reports.common.words import plural
+from auditor.words import plural
 
 _STRICTER_IF_MORE = frozenset({"minimum", "releases", "webhooks", "required", "older", "severities", "paths", "labels"})
 _STRICTER_IF_LESS = frozenset({"days", "maximum_days", "first_weight", "limit", "lines", "strategies"})

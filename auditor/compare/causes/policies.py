@@ -13,7 +13,7 @@ from auditor.compare.causes.context import Audits, Policies, RuleChange, format_
 from auditor.compare.edits import find_edits
 from auditor.compare.policy_logic import has_same_logic
 from auditor.model.cause import Cause
-from auditor.reports.common.words import plural
+from auditor.words import plural
 
 MOST_CONTROLS = 3
 """Maximum number of added, changed or removed controls of a build that are named."""

@@ -16,6 +16,7 @@ from auditor.model.comparison import SettingChange
 from auditor.model.record import prefixes
 from auditor.model.report import Report, Result
 from auditor.policy.selection import matches_any
+from auditor.words import and_more
 
 
 def describe_changes(
@@ -90,7 +91,7 @@ def _disabled_controls(old_report: Report, new_report: Report) -> Iterator[str]:
         for control in evaluated
         if _is_unknown_accepted(control, new_report) and not _is_unknown_accepted(control, old_report)
     ):
-        others = f" and {len(accepted_unknown) - 1} more" if accepted_unknown[1:] else ""
+        others = and_more(len(accepted_unknown) - 1, commas=False)
         yield f"`allow_unknown` accepts unknown results of {accepted_unknown[0]}{others}"
     new_results = {result.key: result for result in new_report.results}
     known_controls = {

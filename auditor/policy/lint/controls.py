@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from auditor.errors import LintError
 from auditor.policy.fold import FAILURE_KEYS, OPTIONAL_KEYS
 from auditor.policy.lint.tree import Module, Rule, split
+from auditor.words import join_quoted
 
 EXPORTED = frozenset({"subjects", "failures"})
 EvidencePaths = Callable[[tuple[str, ...]], str]
@@ -54,14 +55,12 @@ def _failure(module: Module, rule: Rule) -> Iterator[LintError]:
         inner, text = split(key)
         keys.add(text["value"] if inner in {"String", "RawString"} else "?")
     if missing := sorted(FAILURE_KEYS - keys - OPTIONAL_KEYS):
-        yield module.finding(
-            rule.start, "control", f"the failure has no {' and no '.join(f'`{key}`' for key in missing)}"
-        )
+        yield module.finding(rule.start, "control", f"the failure has no {join_quoted(missing, ' and no ')}")
     if unknown := sorted(keys - FAILURE_KEYS):
         yield module.finding(
             rule.start,
             "control",
-            f"unknown key {', '.join(f'`{key}`' for key in unknown)} in a failure. Known keys: {', '.join(sorted(FAILURE_KEYS))}",
+            f"unknown key {join_quoted(unknown)} in a failure. Known keys: {', '.join(sorted(FAILURE_KEYS))}",
         )
 
 

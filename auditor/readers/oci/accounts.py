@@ -28,6 +28,7 @@ import msgspec
 from auditor import programs
 from auditor.readers.oci.strict_json import get_text, get_value
 from auditor.readers.text import files
+from auditor.words import capitalize
 
 HUB = "docker.io"
 _HUB_HOSTS = frozenset({"index.docker.io", "registry-1.docker.io"})
@@ -127,18 +128,14 @@ def _read_source(name: str, path: Path) -> _Source:
     try:
         return _parse_source(name, files.read(path, limit=_MAX_BYTES))
     except files.Unreadable as error:
-        return _Source(name, problem=f"{_capitalize(name)} could not be read: {error.reason}.")
+        return _Source(name, problem=f"{capitalize(name)} could not be read: {error.reason}.")
 
 
 def _parse_source(name: str, data: bytes) -> _Source:
     try:
         return _Source(name, msgspec.json.decode(data or b"{}"))
     except (msgspec.DecodeError, RecursionError):
-        return _Source(name, problem=f"{_capitalize(name)} is not valid JSON.")
-
-
-def _capitalize(name: str) -> str:
-    return name[0].upper() + name[1:]
+        return _Source(name, problem=f"{capitalize(name)} is not valid JSON.")
 
 
 def _list_registry_names(registry: str) -> list[str]:

@@ -21,6 +21,7 @@ from auditor.readers.http.authentication import ANONYMOUS
 from auditor.readers.http.errors import TransportError
 from auditor.readers.oci.accounts import NO_ACCOUNT, Account
 from auditor.readers.oci.strict_json import get_text, get_value
+from auditor.words import clip
 
 TOKEN_HOSTS = {"registry-1.docker.io": "auth.docker.io", "registry.gitlab.com": "gitlab.com"}
 """Registry -> host of its token server, if it has another host."""
@@ -128,8 +129,8 @@ class Login:
         account, login = self._account, self._basic
         if not self._is_trusted(challenge):
             if address.is_internal(parts.hostname or "") and not self._is_internal:
-                raise TransportError(f"its token server {str(parts.hostname)[:80]} is in an internal network")
-            self.unknown_token_server = str(parts.hostname)[:80] if account.secret else ""
+                raise TransportError(f"its token server {clip(str(parts.hostname))} is in an internal network")
+            self.unknown_token_server = clip(str(parts.hostname)) if account.secret else ""
             account, login = NO_ACCOUNT, ANONYMOUS
         if trouble := address.find_url_problem(realm.partition("?")[0], insecure=self._allow_http):
             raise TransportError(f"the address of its token server is not allowed: {trouble}")

@@ -11,6 +11,7 @@ from typing import Any, NoReturn
 import msgspec
 
 from auditor.readers.text.regex import compile_lazily
+from auditor.words import clip
 
 _UNNECESSARY_ESCAPES = {b"\\u0026": b"&", b"\\u003c": b"<", b"\\u003e": b">"}
 _DIGEST = compile_lazily(r"sha256:[0-9a-f]{64}")
@@ -62,7 +63,7 @@ def _build_object(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     if len(result) != len(pairs):
         names = [name for name, _ in pairs]
         duplicate = next(name for name in names if names.count(name) > 1)
-        raise InvalidContent(f"it contains the duplicate key `{duplicate[:80]}`")
+        raise InvalidContent(f"it contains the duplicate key `{clip(duplicate)}`")
     return result
 
 

@@ -29,6 +29,7 @@ from auditor.readers.oci.timestamps import verify_timestamp
 from auditor.readers.oci.transparency_log import LogEntry, SignedData, verify_entry
 from auditor.readers.oci.trust import TrustedSigners
 from auditor.readers.oci.trusted_root import TrustedRoot
+from auditor.words import clip
 
 SIMPLE_SIGNING = "application/vnd.dev.cosign.simplesigning.v1+json"
 ENVELOPE = "application/vnd.dsse.envelope.v1+json"
@@ -111,9 +112,9 @@ def _find_payload_error(payload: dict[str, Any], digest: str) -> str:
     content = _lower_keys(payload)
     kind = get_value(content, "critical", "type")
     if kind != _PAYLOAD_TYPE:
-        return f"the signed data is not an image signature, but `{str(kind)[:80]}`"
+        return f"the signed data is not an image signature, but `{clip(str(kind))}`"
     image_digest = get_value(content, "critical", "image", "docker-manifest-digest")
-    return "" if image_digest == digest else f"it belongs to another image: {str(image_digest)[:80]}"
+    return "" if image_digest == digest else f"it belongs to another image: {clip(str(image_digest))}"
 
 
 def _lower_keys(value: Any) -> Any:
@@ -145,7 +146,7 @@ def verify_envelope(
     except InvalidContent as error:
         return SignatureResult(False, str(error)), no_statement
     if kind != IN_TOTO:
-        return _with_fault(result, f"the signed data is not a statement, but `{str(kind)[:80]}`"), no_statement
+        return _with_fault(result, f"the signed data is not a statement, but `{clip(str(kind))}`"), no_statement
     try:
         statement = _parse_statement(parse_object(payload), digests)
     except InvalidContent as error:
@@ -155,7 +156,7 @@ def verify_envelope(
 
 def _parse_statement(content: dict[str, Any], digests: Collection[str]) -> Statement:
     if content.get("_type") not in STATEMENTS:
-        raise InvalidContent(f"the signed statement has the unknown version `{str(content.get('_type'))[:80]}`")
+        raise InvalidContent(f"the signed statement has the unknown version `{clip(str(content.get('_type')))}`")
     subjects = {f"sha256:{get_value(subject, 'digest', 'sha256')}" for subject in get_list(content, "subject")}
     kind = content.get("predicateType")
     return Statement(

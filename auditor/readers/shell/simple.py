@@ -19,6 +19,7 @@ from auditor.readers.shell.positional import restore_variables, set_arguments, s
 from auditor.readers.shell.printed import find_output
 from auditor.readers.shell.state import MAX_VALUES, Command, Context, Script, State
 from auditor.readers.shell.tree import ShellError, SimpleCommand
+from auditor.words import clip
 
 SHELLS = frozenset({"sh", "bash", "dash", "ash", "zsh", "ksh"})
 MAX_FILES = 5
@@ -230,7 +231,7 @@ def _run_eval(text: str, at: At, context: Context, state: State) -> str:
         except ShellError:
             pass
     set_from_text(text, context, state)
-    state.add_unread(f"the commands that `eval {text[:80]}` runs are unknown", at, f"eval {text[:80]}")
+    state.add_unread(f"the commands that `eval {clip(text)}` runs are unknown", at, f"eval {clip(text)}")
     return ""
 
 
@@ -288,7 +289,7 @@ def _run_shell(words: list[str], stdin: str, at: At, context: Context, state: St
     elif not arguments and stdin and "$(" not in stdin:
         text = stdin
     if not text or text.startswith("$"):
-        state.add_unread(f"the commands that `{' '.join(words)[:80]}` runs are unknown", at, " ".join(words)[:80])
+        state.add_unread(f"the commands that `{clip(' '.join(words))}` runs are unknown", at, clip(" ".join(words)))
         return ""
     with branches.local_certainty(state, inherits=False):
         return _run_in_new_shell(Script(text, lambda _: at), "e" in flags, context, state)

@@ -11,6 +11,7 @@ from msgspec import Struct
 
 from auditor.model.place import At
 from auditor.readers.text.yaml import Node
+from auditor.words import and_more
 
 MAX_DIAGNOSTICS = 500
 
@@ -57,5 +58,8 @@ def sort_and_limit(diagnostics: Iterable[Diagnostic]) -> list[Diagnostic]:
     )
     if len(unique) > MAX_DIAGNOSTICS:
         more = len(unique) - MAX_DIAGNOSTICS
-        return [*unique[:MAX_DIAGNOSTICS], Diagnostic("more", f"and {more} more", unique[MAX_DIAGNOSTICS].at)]
+        return [
+            *unique[:MAX_DIAGNOSTICS],
+            Diagnostic("more", and_more(more, "", commas=False), unique[MAX_DIAGNOSTICS].at),
+        ]
     return unique

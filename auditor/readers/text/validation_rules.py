@@ -8,6 +8,7 @@ from typing import Generic, TypeVar
 from msgspec import Struct
 
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 Version = tuple[int, int]
 Violations = Iterator[tuple[str, Node]]
@@ -65,7 +66,7 @@ def _find_nodes(node: Node, path: list[str]) -> Iterator[tuple[int, Node]]:
 def describe_value(node: Node) -> str:
     """Describe a value on one line of at most 80 characters."""
     return (
-        " ".join(node.text.split())[:80]
+        clip(" ".join(node.text.split()))
         if node.kind == "scalar"
         else "a mapping"
         if node.entries is not None

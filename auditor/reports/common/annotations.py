@@ -11,8 +11,9 @@ from auditor.model.record import Record
 from auditor.model.report import Report, Result
 from auditor.reports.common import changes, services
 from auditor.reports.common.fallback_locations import FileLocation, FileLocator
-from auditor.reports.common.shared import LEVELS, fixes, headline, short_reasons, shorten
-from auditor.reports.common.words import escape_workflow_commands, one_line, plural, sentences, shorten_list, split_code
+from auditor.reports.common.shared import LEVELS, fixes, headline, short_reasons
+from auditor.reports.common.words import escape_workflow_commands, one_line, sentences, split_code
+from auditor.words import and_more, inflect, more_lines, plural, shorten, shorten_list
 
 Level = Literal["error", "warning", "notice"]
 ORDER: tuple[Level, ...] = ("error", "warning", "notice")
@@ -82,7 +83,7 @@ def _join(group: list[Annotation]) -> Annotation:
     worst = group[0]
     if len(group) == 1:
         return worst
-    title = f"{worst.title} and {len(group) - 1} more"
+    title = worst.title + and_more(len(group) - 1, commas=False)
     texts, messages = [worst.text], {worst.text.split("\n")[1]}
     for annotation in group[1:]:
         risk, message, *rest = annotation.text.split("\n")
@@ -137,7 +138,7 @@ def _describe(
         new = changes.with_new_findings(result, difference).findings
         message = new[0].message if new else " ".join(short_reasons(report, result))
         message = sentences([message, f"And {plural(len(new) - 1, 'more finding')}."]) if len(new) > 1 else message
-    label = "Resource" if len(subjects) == 1 else "Resources"
+    label = inflect(len(subjects), "Resource")
     lines = [sentences([risk]), own_message or message, f"{label}: {shorten_list(subjects, _MOST_NAMES)}"]
     lines += [f"Location: {real_location}"] if real_location else []
     lines += [f"Cause: {changes.describe_fact(fact, ': ')}" for fact in difference.facts[:1]]
@@ -174,8 +175,7 @@ def _annotate_setting(setting: SettingChange) -> Annotation:
     """Return an annotation with the checks that a change to the audit configuration disables."""
     lines = [changes.describe_setting(setting)]
     lines += [f"Disables: {one_line(switched)}" for switched in setting.switches_off[:_MOST_NAMES]]
-    remaining = len(setting.switches_off) - _MOST_NAMES
-    lines += [f"and {remaining} more"] if remaining > 0 else []
+    lines += more_lines(len(setting.switches_off) - _MOST_NAMES, commas=False)
     return Annotation(
         level="error" if changes.weakens(setting) else "warning",
         path=setting.file,

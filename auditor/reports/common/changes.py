@@ -30,7 +30,8 @@ from auditor.reports.common.shared import (
     unknown_reasons,
 )
 from auditor.reports.common.shared import headline as headline_of
-from auditor.reports.common.words import format_time, one_line, plural, sentences, shorten_list
+from auditor.reports.common.words import format_time, one_line, sentences
+from auditor.words import capitalize, plural, shorten_list
 
 Group = list[tuple[Difference, Result | None]]
 """Differences that have everything in common but the resource, with their current results."""
@@ -75,7 +76,7 @@ def headlines(comparison: Comparison) -> tuple[str, str]:
     unchanged_texts += [plural(unknown, "unknown result")] if unknown else []
     if comparison.unread:
         differences.append(f"cannot evaluate {_unread_files(comparison)}")
-        differences[0] = differences[0][:1].upper() + differences[0][1:]
+        differences[0] = capitalize(differences[0])
     changed_text = ", ".join(differences) or ("No results changed" if comparison.settings else "No differences")
     return changed_text, f"Unchanged: {' and '.join(unchanged_texts)}" if unchanged_texts else ""
 
@@ -96,7 +97,7 @@ def _unread_files(comparison: Comparison) -> str:
 def _count_text(number: int, name: str) -> str:
     """Return `1 new finding`, `2 resources no longer evaluated`."""
     noun = next(word for word in ("finding", "result", "resource", "control") if word in name)
-    return f"{number:,} {name if number == 1 else name.replace(noun, f'{noun}s', 1)}"
+    return plural(number, name, name.replace(noun, f"{noun}s", 1))
 
 
 def outcome(comparison: Comparison) -> str:
@@ -151,7 +152,7 @@ def describe_setting(setting_change: SettingChange) -> str:
         else "CODEOWNERS has no owner for it."
     )
     change = sentences([one_line(setting_change.change)])
-    return f"{change[:1].upper()}{change[1:]} This audit used the version before the change. {owners}"
+    return f"{capitalize(change)} This audit used the version before the change. {owners}"
 
 
 def weakens(setting_change: SettingChange) -> bool:

@@ -10,7 +10,8 @@ from msgspec.structs import replace
 
 from auditor.model.report import AskedControl, Report
 from auditor.reports.common import view
-from auditor.reports.common.words import plural, sentences
+from auditor.reports.common.words import sentences
+from auditor.words import plural
 
 LAST_STEP = 3
 _COLLECTORS = frozenset({"github", "github_actions", "helm", "repository"})

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections import Counter
 
 from auditor.model.report import SARIF_LEVELS, ImportedRun
-from auditor.reports.common.words import one_line, plural
+from auditor.reports.common.words import one_line
+from auditor.words import plural
 
 
 def describe(run: ImportedRun) -> str:

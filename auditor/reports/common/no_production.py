@@ -5,6 +5,7 @@ from __future__ import annotations
 from auditor.model.report import MissingProduction, Report
 from auditor.readers.text.flow_style import flow_style
 from auditor.reports.common import shared
+from auditor.words import and_more
 
 MOST_NAMES = 12
 """Names that the example contains. The JSON report contains all of them."""
@@ -54,5 +55,4 @@ def _namespaces(missing: MissingProduction) -> list[str]:
 
 def _flow(names: list[str]) -> str:
     """Return a YAML list on one line, with at most `MOST_NAMES` names."""
-    more = f"  # and {len(names) - MOST_NAMES} more" if len(names) > MOST_NAMES else ""
-    return flow_style(names[:MOST_NAMES]) + more
+    return flow_style(names[:MOST_NAMES]) + and_more(len(names) - MOST_NAMES, "  # ", commas=False)

@@ -11,7 +11,8 @@ from collections.abc import Callable, Hashable, Iterable, Sequence
 
 from auditor.model.report import Reason, Report, Result
 from auditor.readers.text.regex import compile_lazily
-from auditor.reports.common.words import one_line, plural, shorten_list
+from auditor.reports.common.words import one_line
+from auditor.words import inflect, plural, shorten_list
 
 MANY = 10
 """Number of repositories, or of resources outside of repositories, from which results are grouped."""
@@ -131,7 +132,7 @@ def describe(report: Report, same: Sequence[Result], quote: Callable[[str], str]
     what = "finding" if first.findings else "reason"
     locations = {finding.at for finding in first.findings}
     if Patterns(report).of_location(first) and all({f.at for f in other.findings} == locations for other in same):
-        what = "finding at this location" if len(locations) == 1 else "finding at these locations"
+        what = inflect(len(locations), "finding at this location", "finding at these locations")
     count = len({result.container for result in same if report.containers.get(result.container) == "repository"})
     total = f" ({count:,} repositories in total)" if count > 1 else ""
     return f"The same {what} affects {plural(len(others), 'other resource')}{total}: {examples(others, quote)}."

@@ -11,7 +11,8 @@ from auditor.model.control import PEOPLE_CONTROL, Status
 from auditor.model.facts.services import MOST_PEOPLE, UNREAD_FILES, ProductionPath, ProvenFix, Service
 from auditor.model.report import Report, Result
 from auditor.reports.common.shared import FAILED, Cause, evidence_location
-from auditor.reports.common.words import one_line, plural, shorten_list
+from auditor.reports.common.words import one_line
+from auditor.words import inflect, plural, shorten_list
 
 TITLE = "People needed to change production"
 NOT_MODELED = (
@@ -106,7 +107,7 @@ def unread(report: Report) -> dict[str, list[Cause]]:
 def describe_number(service: Service, required: int) -> str:
     """Return `1 person is enough`, `at least 2 people` or `1 or 2 people`."""
     if 0 < service.most < required:
-        return f"{describe_people(service.most)} {'is' if service.most == 1 else 'are'} enough"
+        return f"{describe_people(service.most)} {inflect(service.most, 'is', 'are')} enough"
     if service.least >= required:
         return f"at least {describe_people(service.least)}"
     return describe_interval(service.least, service.most)

@@ -63,11 +63,6 @@ class Cause(Record, frozen=True, kw_only=True):
         return f"{self.missing} is unknown: {self.reason}" if self.missing else self.reason
 
 
-def shorten(text: str, limit: int) -> str:
-    """Return at most `limit` characters, with an ellipsis if the text is longer."""
-    return text if len(text) <= limit else text[: limit - 1].rstrip() + "…"
-
-
 def name_severities(fail_on: str) -> str:
     """Return the severities that affect the exit code: `high or critical`."""
     return _AT_OR_ABOVE.get(fail_on, one_line(fail_on))

@@ -9,7 +9,8 @@ from msgspec.structs import replace
 
 from auditor.model.report import Report, Result
 from auditor.reports.common.shared import worst_first
-from auditor.reports.common.words import KNOWN, one_line, plural, shorten_list
+from auditor.reports.common.words import KNOWN, one_line
+from auditor.words import plural, shorten_list
 
 _KINDS = frozenset({"admission_coverage", "attestation_coverage", "workload_refusal", "risk_path", "rule_file"})
 """Fact types that describe the effect of settings elsewhere: admission policies or CODEOWNERS. For other types, two

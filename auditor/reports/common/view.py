@@ -17,7 +17,8 @@ from auditor.model.record import ORGANIZATION, Record
 from auditor.model.report import INCONCLUSIVE, AskedControl, Finding, Report, Result, needs_unconfigured_source
 from auditor.readers.text.times import days_before
 from auditor.reports.common import shared
-from auditor.reports.common.words import ALL_STATUSES, KNOWN, one_line, plural, shorten_list, worst_status
+from auditor.reports.common.words import ALL_STATUSES, KNOWN, one_line, worst_status
+from auditor.words import inflect, plural, shorten_list
 
 _Outcomes = dict[str, dict[tuple[Status, bool], int]]
 """Control -> status and whether it is enforced -> number of results."""
@@ -300,7 +301,7 @@ def production(report: Report) -> str:
         if (names := [name for name in all_names if "$(" not in name])  # the output of a command is no name
     ]
     if by_secret := report.namespaces_by_secret:
-        noun = "namespace" if len(by_secret) == 1 else "namespaces"
+        noun = inflect(len(by_secret), "namespace")
         parts.append(f"also {noun} {_format_names(by_secret)}, because a job deploys there with a production secret")
     return "; ".join(parts) or "not defined"
 
@@ -349,30 +350,26 @@ def verdict(report: Report) -> tuple[str, str]:
     if failed := counts["fail"]:
         severe = sum(status == "fail" and control.severity == "critical" for control, status in with_results)
         of_them = f", {severe} of them critical" if severe and failed > 1 else ""
-        rest = _other_controls(counts["unknown"], counts["error"])
-        return "Failed", f"{failed} of {plural(evaluated, 'evaluated control')} {_verb(failed, 'fail')}{of_them}.{rest}"
+        verb, rest = inflect(failed, "fails", "fail"), _other_controls(counts["unknown"], counts["error"])
+        return "Failed", f"{failed} of {plural(evaluated, 'evaluated control')} {verb}{of_them}.{rest}"
     if counts["error"]:
         return "Error", f"{plural(counts['error'], 'control')} could not be evaluated."
     if unknown := counts["unknown"]:
-        have = "has" if unknown == 1 else "have"
+        have = inflect(unknown, "has", "have")
         rest = "No control has new findings." if counts[KNOWN] else "No control fails."
         sentence = f"{unknown} of {plural(evaluated, 'evaluated control')} {have} an unknown result. {rest}"
         return "Unknown", sentence
     notes = [
-        f" {plural(counts[status], 'control')} {'has' if counts[status] == 1 else 'have'} {label}."
+        f" {plural(counts[status], 'control')} {inflect(counts[status], 'has', 'have')} {label}."
         for status, label in ((KNOWN, "only existing findings"), ("waived", "only waived findings"))
         if counts[status]
     ]
     return "Passed", f"No new finding in {plural(evaluated, 'evaluated control')}.{''.join(notes)}"
 
 
-def _verb(number: int, verb: str) -> str:
-    return f"{verb}s" if number == 1 else verb
-
-
 def _other_controls(unknown: int, errors: int) -> str:
     """Return how many other controls have an unknown result or an error: ` 4 others have an unknown result.`"""
-    sentence = f" {plural(unknown, 'other')} {'has' if unknown == 1 else 'have'} an unknown result." if unknown else ""
+    sentence = f" {plural(unknown, 'other')} {inflect(unknown, 'has', 'have')} an unknown result." if unknown else ""
     return sentence + (f" {plural(errors, 'other')} could not be evaluated." if errors else "")
 
 

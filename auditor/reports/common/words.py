@@ -9,6 +9,7 @@ from typing import cast
 
 from auditor.model.control import STATUSES, Aspect, Status
 from auditor.readers.text.regex import compile_lazily
+from auditor.words import join_words, plural
 
 KNOWN = cast("Status", "known")
 """Status of existing findings in reports (see `baseline`)."""
@@ -122,21 +123,9 @@ def format_time(time: str) -> str:
     return f"{match[1]} {match[2]} UTC" if match else one_line(time)
 
 
-def plural(count: int, singular: str, many: str = "") -> str:
-    """Return the number with its noun: `1 repository`, `1,000 repositories`. Without `many`, the plural ends with an
-    s."""
-    return f"{count:,} {singular if count == 1 else many or singular + 's'}"
-
-
 def sentences(texts: Iterable[str]) -> str:
     """Join sentences. If the full stop is missing, as in older reports, it is added."""
     return " ".join(text if text.endswith((".", "!", "?", "…")) else f"{text}." for text in texts if text)
-
-
-def shorten_list(texts: Sequence[str], most: int = 8, between: str = ", ") -> str:
-    """Return the first `most` texts and the number of the others: `a, b and 3 more`."""
-    remaining = len(texts) - most
-    return between.join(texts[:most]) + (f" and {remaining:,} more" if remaining > 0 else "")
 
 
 def join_similar(messages: Sequence[str]) -> list[str]:
@@ -153,10 +142,9 @@ def join_similar(messages: Sequence[str]) -> list[str]:
         if len(similar) > 1:
             index = next(index for index in range(1, len(first), 2) if similar[1][index] != first[index])
             names = [parts[index] for parts in similar]
-            shown = (
-                names if len(names) <= MOST_NAMES else [*names[: MOST_NAMES - 1], f"{len(names) - MOST_NAMES + 1} more"]
-            )
-            joined.append("".join([*first[:index], f"{', '.join(shown[:-1])} and {shown[-1]}", *first[index + 1 :]]))
+            if len(names) > MOST_NAMES:
+                names[MOST_NAMES - 1 :] = [f"{len(names) - MOST_NAMES + 1} more"]
+            joined.append("".join([*first[:index], join_words(names), *first[index + 1 :]]))
         else:
             joined.append(remaining[0])
         texts = {"".join(parts) for parts in similar} | {remaining[0]}

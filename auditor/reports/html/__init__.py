@@ -30,13 +30,13 @@ from auditor.reports.common.words import (
     format_count,
     format_time,
     one_line,
-    plural,
     split_code,
     split_entries,
     tally,
 )
 from auditor.reports.html import comparison, history_chart, matrix, pages, repeated_rows, tables, templates
 from auditor.reports.html.lazy_rows import LazyLists
+from auditor.words import plural
 
 suffix = ".html"
 presentation = Presentation("shortened", previous_run=True)

@@ -10,8 +10,9 @@ from auditor.model.comparison import REGRESSIONS, Comparison, Difference
 from auditor.model.record import Record
 from auditor.model.report import Report, Result
 from auditor.reports.common import causes, changes, shared
-from auditor.reports.common.words import plural, sentences
+from auditor.reports.common.words import sentences
 from auditor.reports.html.pages import anchor
+from auditor.words import plural
 
 MARKS = {
     "newly failing": "new", "worse": "worse", "newly unknown": "new unknown", "fails otherwise": "another reason",

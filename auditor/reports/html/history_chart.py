@@ -6,7 +6,7 @@ from collections import Counter
 
 from auditor.model.history import IN_FORCE, Line, Past, State
 from auditor.model.record import Record
-from auditor.reports.common.words import plural
+from auditor.words import plural
 
 HEIGHTS: dict[State, int] = {"fail": 10, "error": 10, "unknown": 7, "waived": 5, "pass": 2, "not_applicable": 2}
 """Status -> height of the bar, at most 10. Other states are gaps: a missing run, or a control that was not

@@ -9,7 +9,7 @@ from typing import Generic, NamedTuple, TypeVar
 from auditor.model.gap import Gap
 from auditor.model.report import Report, Result
 from auditor.reports.common import repeated, services, shared
-from auditor.reports.common.words import plural
+from auditor.words import plural
 
 T = TypeVar("T")
 

@@ -22,20 +22,10 @@ from auditor.reports.common.shared import (
     reasons,
     severity,
     short_reasons,
-    shorten,
     verdict,
     worst_first,
 )
-from auditor.reports.common.words import (
-    ASPECT_NAMES,
-    KNOWN,
-    STATUS_NAMES,
-    format_count,
-    format_time,
-    sentences,
-    shorten_list,
-    tally,
-)
+from auditor.reports.common.words import ASPECT_NAMES, KNOWN, STATUS_NAMES, format_count, format_time, sentences, tally
 from auditor.reports.markdown import differences, services
 from auditor.reports.markdown.escaping import code, link, table, text
 from auditor.reports.markdown.page import (
@@ -46,6 +36,7 @@ from auditor.reports.markdown.page import (
     how_to_fix,
     linked_location,
 )
+from auditor.words import more_lines, shorten, shorten_list
 
 suffix = ".md"
 presentation = Presentation("shortened", previous_run=True)
@@ -242,7 +233,7 @@ def _failure(report: Report, result: Result, risk: str) -> str:
     details = [text(result.about)] * bool(result.about) + messages[1:]
     lines = [f"- {resource}" + (f": {messages[0]}" if messages else ""), *(f"  - {detail}" for detail in details)]
     lines += services.steps(report, result)
-    return "\n".join([*lines, *([f"  - and {remaining} more"] if remaining else [])])
+    return "\n".join([*lines, *more_lines(remaining, "  - ", commas=False)])
 
 
 def _format_unknown_results(report: Report) -> list[str]:

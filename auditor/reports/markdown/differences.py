@@ -12,8 +12,8 @@ from auditor.model.comparison import REGRESSIONS, Comparison, Difference, FactCh
 from auditor.model.control import Key
 from auditor.model.report import Report, Result
 from auditor.reports.common import causes, changes
-from auditor.reports.common.shared import fixes, short_reasons, shorten, web_url
-from auditor.reports.common.words import plural, sentences, shorten_list
+from auditor.reports.common.shared import fixes, short_reasons, web_url
+from auditor.reports.common.words import sentences
 from auditor.reports.markdown import services
 from auditor.reports.markdown.escaping import code, link, text
 from auditor.reports.markdown.page import (
@@ -24,6 +24,7 @@ from auditor.reports.markdown.page import (
     how_to_fix,
     linked_location,
 )
+from auditor.words import and_more, capitalize, inflect, more_lines, plural, shorten, shorten_list
 
 SIGNS = {0: "✅", 1: "❌", 3: "❓"}
 """Exit code of the comparison -> sign."""
@@ -84,7 +85,7 @@ def since_previous_run(report: Report, comparison: Comparison) -> list[Section]:
     lines = services.fewer_people(report, comparison)
     for entry in entries:
         listed = [] if entry.is_summarized else entry.differences
-        more = [f"  - and {len(listed) - _MOST_RESULTS} more"] if len(listed) > _MOST_RESULTS else []
+        more = more_lines(len(listed) - _MOST_RESULTS, "  - ", commas=False)
         lines.append("\n".join([f"- {_cause(entry)}", *(f"  {line(one)}" for one in listed[:_MOST_RESULTS]), *more]))
     lines += map(line, others.differences)
     return [Section(f"New since {text(changes.previous_run(comparison))}", lines)] if lines else []
@@ -122,8 +123,7 @@ def _head(report: Report, comparison: Comparison, fixed: list[Difference]) -> st
             f"{code(difference.control)} {code(shorten(difference.subject, LONGEST))}"
             for difference in fixed[:_MOST_FIXED]
         )
-        others = f" and {len(fixed) - _MOST_FIXED} more" if len(fixed) > _MOST_FIXED else ""
-        lines.append(f"✅ Fixed: {resources}{others}.")
+        lines.append(f"✅ Fixed: {resources}{and_more(len(fixed) - _MOST_FIXED, commas=False)}.")
     return "\n\n".join(lines)
 
 
@@ -142,7 +142,7 @@ def _regression(report: Report, group: list[tuple[Difference, Result | None]]) -
         f"{title}{code(difference.control)} ({changes.NAMES[difference.change]}{advice})\n",
         *_finding_lines(report, difference, result),
         *(services.steps(report, result) if result is not None else []),
-        f"  - {'Resource' if len(group) == 1 else 'Resources'}: {subjects}",
+        f"  - {inflect(len(group), 'Resource')}: {subjects}",
         *(f"  - Cause: {_fact(fact)}" for fact in difference.facts),
     ]
     if result is not None and result.status == "fail":
@@ -188,8 +188,7 @@ def _finding_lines(report: Report, difference: Difference, result: Result | None
         changed = difference.at if finding is findings[0] else None
         where = linked_location(report, changed or finding.at, "" if changed else finding.object_id)
         yield f"- {where}: {text(shorten(finding.message, LONGEST))}"
-    if len(findings) > _MOST_FINDINGS:
-        yield f"- and {len(findings) - _MOST_FINDINGS} more"
+    yield from more_lines(len(findings) - _MOST_FINDINGS, "- ", commas=False)
 
 
 def _setting(setting_change: SettingChange) -> str:
@@ -199,11 +198,10 @@ def _setting(setting_change: SettingChange) -> str:
     lines += [
         f"  - Disables: {text(shorten(switched, LONGEST))}" for switched in setting_change.switches_off[:_MOST_DISABLED]
     ]
-    remaining = len(setting_change.switches_off) - _MOST_DISABLED
-    return "\n".join([*lines, *([f"  - and {remaining} more"] if remaining > 0 else [])])
+    return "\n".join([*lines, *more_lines(len(setting_change.switches_off) - _MOST_DISABLED, "  - ", commas=False)])
 
 
 def _line(difference: Difference) -> str:
     reason = f": {text(difference.why)}" if difference.why else ""
     name = changes.NAMES[difference.change]
-    return f"- {name[:1].upper()}{name[1:]}: {code(difference.control)} {code(shorten(difference.subject, LONGEST))}{reason}"
+    return f"- {capitalize(name)}: {code(difference.control)} {code(shorten(difference.subject, LONGEST))}{reason}"

@@ -6,9 +6,10 @@ from dataclasses import dataclass, field
 
 from auditor.model.place import At
 from auditor.model.report import Report
-from auditor.reports.common.shared import evidence_location, page_url, shorten
-from auditor.reports.common.words import plural, split_code
+from auditor.reports.common.shared import evidence_location, page_url
+from auditor.reports.common.words import split_code
 from auditor.reports.markdown.escaping import code, code_block, link, text
+from auditor.words import plural, shorten
 
 MOST_BYTES = 65_000
 """Maximum size of a page in UTF-8. GitHub limits comments to 65,536 characters and summaries of check runs to 65,535

@@ -8,10 +8,9 @@ from auditor.model.comparison import Comparison
 from auditor.model.control import Status
 from auditor.model.report import Report, Result
 from auditor.reports.common import services
-from auditor.reports.common.shared import shorten
-from auditor.reports.common.words import plural, shorten_list
 from auditor.reports.markdown.escaping import code, text
 from auditor.reports.markdown.page import LONGEST, linked_location
+from auditor.words import plural, shorten, shorten_list
 
 MOST_NAMES = 5
 """Maximum number of services in a row of the overview."""

@@ -11,8 +11,9 @@ from auditor.model.report import Finding, Report, Result
 from auditor.readers.text.images import shorten_digests
 from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import shared, view
-from auditor.reports.common.words import SIGNS, one_line, plural, split_code
+from auditor.reports.common.words import SIGNS, one_line, split_code
 from auditor.reports.text.lines import COLORS, EMPTY, Line, cut
+from auditor.words import plural
 
 _SHORTEST = 45
 """Minimum width of a message that has its location on the same line."""

@@ -11,9 +11,10 @@ from rich.text import Text
 from auditor.model.comparison import REGRESSIONS, SHOWN_WITH_FINDINGS, Comparison, Difference
 from auditor.model.report import Report, Result
 from auditor.reports.common import causes, changes, repeated, shared
-from auditor.reports.common.words import one_line, plural
+from auditor.reports.common.words import one_line
 from auditor.reports.text import finding, services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
+from auditor.words import and_more, more_lines, plural
 
 MOST_RESULTS = 20
 """Maximum number of results of each type that are shown with all details. Of the others, only the resource is shown."""
@@ -33,8 +34,8 @@ def lines(report: Report, comparison: Comparison, width: int, *, verbose: bool =
         yield Line(Text.assemble((f"{one_line(setting.file)}  ", "bold"), changes.describe_setting(setting)), 0, 2)
         for switched in setting.switches_off[:MOST_RESULTS]:
             yield Line(Text(f"disables  {one_line(switched)}"), 2, 20)
-        if len(setting.switches_off) > MOST_RESULTS:
-            yield Line(Text(f"and {len(setting.switches_off) - MOST_RESULTS} more"), 2, 2)
+        for line in more_lines(len(setting.switches_off) - MOST_RESULTS, commas=False):
+            yield Line(Text(line), 2, 2)
     shown_excerpts: finding.ShownExcerpts = set()
     counts: Counter[str] = Counter()
     current = changes.results_by_key(report, comparison.differences)
@@ -144,7 +145,7 @@ def _short_lines(report: Report, groups: list[changes.Group], most: int, indent:
     """Yield one line for each of the first groups."""
     for group in groups[:most]:
         difference, result = group[0]
-        others = f" and {len(group) - 1:,} more" if len(group) > 1 else ""
+        others = and_more(len(group) - 1)
         reason = one_line(changes.describe_change(report, difference, result))
         yield _line(msgspec.structs.replace(difference, subject=difference.subject + others, why=reason), indent)
     if len(groups) > most:

@@ -19,11 +19,11 @@ from auditor.reports.common.words import (
     escape_controls,
     join_similar,
     one_line,
-    plural,
     split_code,
 )
 from auditor.reports.text import services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, cut, unbroken
+from auditor.words import plural
 
 ROWS = 3
 """Maximum number of rows for the line that a finding points to. Lines around it have one row."""

@@ -11,9 +11,10 @@ from rich.text import Text
 from auditor.model.control import SEVERITIES, Aspect, Status
 from auditor.model.report import Report, Result
 from auditor.reports.common import repeated, shared, view
-from auditor.reports.common.words import ASPECT_NAMES, KNOWN, one_line, plural, tally
+from auditor.reports.common.words import ASPECT_NAMES, KNOWN, one_line, tally
 from auditor.reports.text import finding, heading, imported, services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
+from auditor.words import inflect, plural
 
 
 def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
@@ -166,9 +167,7 @@ def _existing_lines(report: Report) -> Iterator[Line]:
     if mended := sum(entry.state == "mended" for entry in report.known):
         yield EMPTY
         subject = plural(mended, "finding of the baseline is fixed", "findings of the baseline are fixed")
-        yield Line(
-            Text(f"{subject}. To remove {'it' if mended == 1 else 'them'}, run auditor baseline --update."), 0, 2
-        )
+        yield Line(Text(f"{subject}. To remove {inflect(mended, 'it', 'them')}, run auditor baseline --update."), 0, 2)
 
 
 def _waived_lines(report: Report) -> Iterator[Line]:

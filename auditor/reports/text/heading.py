@@ -13,6 +13,7 @@ from auditor.reports.common import no_production, view
 from auditor.reports.common.words import AFTER_NUMBER, SIGNS, format_time, tally
 from auditor.reports.text.finding import status_label
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
+from auditor.words import inflect
 
 TABLE_TITLE = "Control family (1 to 5: prerequisites)"
 
@@ -48,8 +49,8 @@ def _scope(report: Report) -> Iterator[tuple[str, str]]:
     """Yield what counts as production, what does not, and what is not supported."""
     yield "Production", view.production(report)
     if other_namespaces := report.other_namespaces:
-        noun = "namespace" if len(other_namespaces) == 1 else "namespaces"
-        verb = "receives" if len(other_namespaces) == 1 else "receive"
+        noun = inflect(len(other_namespaces), "namespace")
+        verb = inflect(len(other_namespaces), "receives", "receive")
         yield "Not production", f"{noun} {view.other_namespaces(report)}, which also {verb} deployments"
     if report.unsupported:
         yield "Not supported", view.describe_unsupported(report)

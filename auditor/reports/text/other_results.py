@@ -8,9 +8,10 @@ from rich.text import Text
 
 from auditor.model.report import MissingProduction, Report, Result, needs_unconfigured_source
 from auditor.reports.common import first_steps, repeated, shared, view
-from auditor.reports.common.words import one_line, plural
+from auditor.reports.common.words import one_line
 from auditor.reports.text import heading
 from auditor.reports.text.lines import EMPTY, Line
+from auditor.words import inflect, plural
 
 REASONS = 5
 """Maximum number of reasons for unknown results."""
@@ -115,9 +116,9 @@ def _step(report: Report, results: list[Result]) -> str:
 def _assumption_lines(report: Report) -> Iterator[Line]:
     """Yield what was skipped because it is older than the audit period, and the number of other assumptions."""
     if older := sum(assumption.older for assumption in report.assumed):
-        verb = "was" if older == 1 else "were"
+        verb = inflect(older, "was", "were")
         migrations = f"{plural(older, 'migration')} that {verb} released before the audit period"
-        yield _row("SKIPPED", f"{migrations}. To include {'it' if older == 1 else 'them'}, see -v.")
+        yield _row("SKIPPED", f"{migrations}. To include {inflect(older, 'it', 'them')}, see -v.")
     others = [assumption for assumption in report.assumed if not assumption.older]
     if len(others) == 1:
         yield _row("ASSUMED", f"{one_line(others[0].what)}: {one_line(others[0].value)}")

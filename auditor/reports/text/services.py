@@ -13,8 +13,9 @@ from auditor.model.facts.services import ProductionPath, Service
 from auditor.model.place import At
 from auditor.model.report import Report
 from auditor.reports.common import services, shared
-from auditor.reports.common.words import SIGNS, one_line, plural, shorten_list
+from auditor.reports.common.words import SIGNS, one_line
 from auditor.reports.text.lines import COLORS, EMPTY, Line, cut, unbroken
+from auditor.words import plural, shorten_list
 
 MOST_NAMES = 3
 """Maximum number of services that a row of the overview names."""

@@ -19,7 +19,8 @@ from auditor.model.history import Seen
 from auditor.readers.text.times import seconds_between
 from auditor.reports.common.causes import SHORT_HASH, changes_rules, describe
 from auditor.reports.common.shared import web_url
-from auditor.reports.common.words import format_time, one_line, plural, sentences, shorten_list
+from auditor.reports.common.words import format_time, one_line, sentences
+from auditor.words import capitalize, inflect, plural, shorten_list
 
 CORRECTION_NAMES: dict[CorrectionKind, str] = {
     "corrected": "corrected",
@@ -106,7 +107,7 @@ def format_duration(deviation: Deviation) -> str:
 def describe_duration(assessment: Assessment, deviation: Deviation) -> str:
     """Return how long the deviation of a resource lasted, with the runs that show it."""
     duration, first, last = format_duration(deviation), _format_run(deviation.first), _format_run(deviation.last)
-    texts = [duration[:1].upper() + duration[1:]]
+    texts = [capitalize(duration)]
     if deviation.earlier is not None:
         texts.append(f"It began between {_format_run(deviation.earlier)} and {first}")
     else:
@@ -116,7 +117,7 @@ def describe_duration(assessment: Assessment, deviation: Deviation) -> str:
     elif deviation.first != deviation.last:
         texts.append(f"It was last found on {last}")
     if unconfirmed := max(where.unconfirmed for where in deviation.subjects):
-        resources = "it" if len(deviation.subjects) == 1 else "all resources"
+        resources = inflect(len(deviation.subjects), "it", "all resources")
         texts.append(f"{plural(unconfirmed, 'run')} in between could not evaluate {resources}")
     bounds = filter(None, (deviation.earlier, deviation.first, deviation.last, deviation.correction.run))
     if doubtful := [f"run {run.run}" for run in dict.fromkeys(bounds) if assessment.origins[run.run].warning]:

@@ -13,8 +13,9 @@ from msgspec import Struct
 from auditor.model.assessment import Assessment, ControlEvidence
 from auditor.model.history import Days, State
 from auditor.model.run import RunOrigin
-from auditor.reports.common.words import format_time, one_line, plural, shorten_list
+from auditor.reports.common.words import format_time, one_line
 from auditor.runs.register import intervals
+from auditor.words import inflect, plural, shorten_list
 
 Reason = Literal[
     "no run", "run not written at its date", "evidence deleted", "not evaluated", "unknown", "activity not read"
@@ -132,7 +133,7 @@ def describe_late_runs(assessment: Assessment) -> str:
     listed = [f"run {origin.number} of {origin.as_of[:10]} ({origin.warning})" for origin in late]
     return (
         f"{len(late):,} of {plural(len(assessment.runs), 'run')} may not show the state at "
-        f"{'its' if len(late) == 1 else 'their'} date: {shorten_list(listed, most=5)}."
+        f"{inflect(len(late), 'its', 'their')} date: {shorten_list(listed, most=5)}."
     )
 
 

@@ -16,10 +16,11 @@ from auditor.model.control import Aspect
 from auditor.model.history import IN_FORCE, State
 from auditor.reports.common.register.wording import ORIGIN_MEANINGS
 from auditor.reports.common.shared import web_url
-from auditor.reports.common.words import ORIGIN_SIGNS, format_time, one_line, plural
+from auditor.reports.common.words import ORIGIN_SIGNS, format_time, one_line
 from auditor.reports.html import templates
 from auditor.reports.html.pages import mark_code
 from auditor.runs.assessment import deviation_text, observation, tables, wording
+from auditor.words import plural
 
 MAX_EVENTS = 25
 """Maximum number of events of a control on the page, if there is no sample. The table of the control contains all."""

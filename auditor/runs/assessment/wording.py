@@ -27,9 +27,10 @@ from auditor.model.assessment import (
 from auditor.model.control import Aspect
 from auditor.model.history import IN_FORCE, Days, Irregular, Redefined, Seen, State
 from auditor.reports.common import causes
-from auditor.reports.common.words import format_time, one_line, plural, shorten_list
+from auditor.reports.common.words import format_time, one_line
 from auditor.runs.assessment import observation
 from auditor.runs.history.wording import describe_change, describe_problem, format_run
+from auditor.words import capitalize, inflect, plural, shorten_list
 
 Result = Literal[Outcome, "nothing in scope", "not tested"]
 RESULTS: tuple[Result, ...] = (*OUTCOMES, "nothing in scope", "not tested")
@@ -124,7 +125,7 @@ def describe_result(control: ControlEvidence) -> str:
         if counts[outcome]
     ]
     if parts:
-        parts[-1] += f" ({'finding' if len(numbers) == 1 else 'findings'} {shorten_list(numbers)})"
+        parts[-1] += f" ({inflect(len(numbers), 'finding')} {shorten_list(numbers)})"
     elif counts["conformed"] or counts["partly determined"]:
         parts = ["no findings"]
     unknown_days = [format_days(period) for period in control.days if DAY_NAMES.get(period.state) == "unknown"]
@@ -214,8 +215,7 @@ def describe_days(assessment: Assessment, control: ControlEvidence) -> str:
     if assessment.late:
         late = shorten_list([format_days(period) for period in assessment.late])
         parts.append(f"known from runs that were not written at their date: {late}")
-    text = "; ".join(parts)
-    return text[:1].upper() + text[1:]
+    return capitalize("; ".join(parts))
 
 
 def describe_event_history(finding: Deviation) -> str:

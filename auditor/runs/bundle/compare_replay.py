@@ -24,11 +24,11 @@ from auditor import package_data, programs
 from auditor.model.bundle import Check
 from auditor.model.run import ResponseReference, Run, Tree
 from auditor.readers.http.response_store import ResponseStore
-from auditor.reports.common.words import plural
 from auditor.runs.bundle import parallel, reevaluate
 from auditor.runs.bundle.archive import MAX_FILE, MAX_FILES, NOT_CHECKED_HERE, InvalidBundle
 from auditor.runs.bundle.replay import ANSWERS, EVIDENCE, FILES, ReplayResult, servers
 from auditor.runs.store import Store
+from auditor.words import plural, shorten_lines
 from auditor.workers import Workers
 
 WHAT = "answers"
@@ -98,7 +98,7 @@ def check(
                 results[run.number] = msgspec.structs.replace(result, not_compared=[*result.not_compared, CHANGED])
             elif result.unexplained and run.build == package_data.build_hash():
                 message = f"Run {run.number}: its evidence does not match the recorded responses."
-                raise InvalidBundle(message, reevaluate.shorten_list(result.examples, result.differing), _HINT)
+                raise InvalidBundle(message, shorten_lines(result.examples, total=result.differing), _HINT)
             failure_time += seconds if result.error else 0
             if failure_time > reevaluate.MAX_FAILURE_TIME:
                 break
@@ -140,22 +140,20 @@ def _summarize(results: Mapping[int, ReplayResult], same: int, left: int, withou
     message += f". {plural(same, 'other run')} had the same responses, or none." if same else "."
     if reasons := dict.fromkeys(result.not_checked for result in results.values() if result.not_checked):
         said = f"{message} {' '.join(reasons)} {NOT_CHECKED_HERE}."
-        return Check(
-            what=WHAT, state="not checked", said=said, details=reevaluate.shorten_list(details), needs_command=True
-        )
+        return Check(what=WHAT, state="not checked", said=said, details=shorten_lines(details), needs_command=True)
     if not details:
         return Check(what=WHAT, state="proven", said=message)
     hint = _HINT if differing else ""
-    return Check(what=WHAT, state="not proven", said=message, details=reevaluate.shorten_list(details), hint=hint)
+    return Check(what=WHAT, state="not proven", said=message, details=shorten_lines(details), hint=hint)
 
 
 def _explain_unproven(result: ReplayResult) -> Iterator[str]:
     """Yield the reasons why the evidence of a run is not proven."""
     if result.error:
         yield result.error
-    yield from reevaluate.shorten_list(result.examples, result.differing)
+    yield from shorten_lines(result.examples, total=result.differing)
     if result.not_compared:
-        yield f"a part was not compared: {'; '.join(reevaluate.shorten_list(result.not_compared))}"
+        yield f"a part was not compared: {'; '.join(shorten_lines(result.not_compared))}"
 
 
 def _uses_servers(store: Store, run: Run) -> bool:

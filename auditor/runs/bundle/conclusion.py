@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from auditor.model.bundle import Check, Verification
+from auditor.words import inflect
 
 _CLAIMS = {
     "contents": "the files match their hashes",
@@ -45,7 +46,7 @@ def conclude(checks: Sequence[Check]) -> str:
 def state_verdict(verification: Verification) -> str:
     """Return whether the bundle is valid, as it follows the name of the file."""
     open_points = sum(check.state == "not proven" for check in verification.checks)
-    verb = "is" if open_points == 1 else "are"
+    verb = inflect(open_points, "is", "are")
     return {
         0: f"valid, but {open_points} of {len(verification.checks)} checks {verb} not proven"
         if open_points

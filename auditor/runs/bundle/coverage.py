@@ -14,11 +14,10 @@ from auditor.model.bundle import Check
 from auditor.model.run import Run
 from auditor.readers.text.durations import count_overdue
 from auditor.readers.text.times import parse_time, seconds_between
-from auditor.reports.common.words import plural
 from auditor.runs.assessment.period import Period
 from auditor.runs.bundle.inputs import describe_record
-from auditor.runs.bundle.reevaluate import shorten_list
 from auditor.runs.history.days import count_missing_runs
+from auditor.words import plural, shorten_lines
 
 WHAT = "period"
 MAX_INTERVAL_DAYS = 31
@@ -51,7 +50,7 @@ def check(period: Period, all_runs: Sequence[Run], complete: Sequence[Run]) -> C
             what=WHAT,
             state="not proven",
             said=said,
-            details=[*shorten_list(gaps), *shorten_list(bare)],
+            details=[*shorten_lines(gaps), *shorten_lines(bare)],
             hint="Ask the organization why this evidence is missing. Compare the runs with the log of its scheduler.",
         )
     if interval:

@@ -14,7 +14,8 @@ from auditor.runs.assessment.period import Period
 from auditor.runs.bundle import INPUTS, MANIFEST
 from auditor.runs.bundle.archive import BundleArchive, InvalidBundle
 from auditor.runs.bundle.deriving import describe_request
-from auditor.runs.bundle.reevaluate import MALFORMED, shorten_list
+from auditor.runs.bundle.reevaluate import MALFORMED
+from auditor.words import shorten_lines
 
 
 def read_inputs(archive: BundleArchive, manifest: Manifest) -> ExportInputs:
@@ -50,7 +51,7 @@ def check_selection(inputs: ExportInputs, all_runs: Sequence[Run], complete: Seq
     if wrong := selected.keys() - included - pruned:
         raise InvalidBundle(
             "Runs of the period are left out: the bundle contains only their records.",
-            shorten_list([describe_record(selected[number]) for number in sorted(wrong)]),
+            shorten_lines([describe_record(selected[number]) for number in sorted(wrong)]),
         )
     if wrong := (included | pruned) - selected.keys() | (included & pruned):
         raise InvalidBundle(f"Run {min(wrong)} does not match the period or the pruned runs in {INPUTS}.")
@@ -59,7 +60,7 @@ def check_selection(inputs: ExportInputs, all_runs: Sequence[Run], complete: Seq
     if wrong := {number for number in pruned if selected[number].month >= min(kept, default="9999")}:
         raise InvalidBundle(
             "Runs are declared as pruned, but pruning removes only whole months before those that it keeps.",
-            shorten_list([describe_record(selected[number]) for number in sorted(wrong)]),
+            shorten_lines([describe_record(selected[number]) for number in sorted(wrong)]),
         )
 
 

@@ -9,13 +9,13 @@ from auditor import __version__, package_data
 from auditor.model.bundle import Check, ExportInputs
 from auditor.model.register import Register
 from auditor.model.run import Run
-from auditor.reports.common.words import plural
 from auditor.runs.assessment.pseudonyms import ORIGINALS
 from auditor.runs.bundle import CLOSING, INPUTS, STORE, deriving, outcomes, register, workbook
 from auditor.runs.bundle.archive import NAME, BundleArchive, InvalidBundle
-from auditor.runs.bundle.reevaluate import MALFORMED, parse_version, shorten_list
+from auditor.runs.bundle.reevaluate import MALFORMED, parse_version
 from auditor.runs.store import FILE, Store, record_path
 from auditor.runs.store.timestamps import timestamp_path
+from auditor.words import inflect, plural, shorten_lines
 
 WHAT = "pages"
 READ_DERIVED = "To read the files that follow from the runs instead, add --write-pages FOLDER."
@@ -44,7 +44,7 @@ def derive(store: Store, inputs: ExportInputs, runs: Sequence[Run], changes: Reg
     except (*MALFORMED, AttributeError, ArithmeticError) as error:
         raise Underivable(f"{type(error).__name__}: {error}") from None
     if unsafe := [path for path in files if not NAME.fullmatch(path)]:
-        raise InvalidBundle("The ID of a control is not a valid file name.", shorten_list(unsafe))
+        raise InvalidBundle("The ID of a control is not a valid file name.", shorten_lines(unsafe))
     return files
 
 
@@ -68,7 +68,7 @@ def check_names(archive: BundleArchive, inputs: ExportInputs, all_runs: Sequence
         if path not in known and not path.startswith(_CHECKED_FOLDERS) and not _PAGES.fullmatch(path)
     ]
     if added:
-        raise InvalidBundle("The bundle contains files that `auditor export` does not write.", shorten_list(added))
+        raise InvalidBundle("The bundle contains files that `auditor export` does not write.", shorten_lines(added))
     if inputs.pseudonyms and all_runs:
         lines = archive.content(ORIGINALS).decode(errors="replace").splitlines() if ORIGINALS in archive.files else []
         numbers = [int(match[1]) if (match := _ORIGINAL.fullmatch(line)) else -1 for line in lines]
@@ -94,7 +94,7 @@ def check(archive: BundleArchive, inputs: ExportInputs, derived: Mapping[str, by
     if is_this_build(inputs):
         raise InvalidBundle(
             f"{plural(len(differences), 'file does', 'files do')} not follow from the runs and the register.",
-            shorten_list([f"{path}: {difference}" for path, difference in differences.items()]),
+            shorten_lines([f"{path}: {difference}" for path, difference in differences.items()]),
             READ_DERIVED,
         )
     compared = _compare_outcomes(
@@ -103,12 +103,12 @@ def check(archive: BundleArchive, inputs: ExportInputs, derived: Mapping[str, by
     return unverified(
         inputs,
         f"{plural(len(differences), 'file differs', 'files differ')} from what this build derives, and may have been "
-        f"edited: {', '.join(shorten_list(list(differences)))}.",
-        f"{plural(compared, 'outcome')} in these files {'matches' if compared == 1 else 'match'} the runs. Everything "
+        f"edited: {', '.join(shorten_lines(list(differences)))}.",
+        f"{plural(compared, 'outcome')} in these files {inflect(compared, 'matches', 'match')} the runs. Everything "
         "else that they show is not verified."
         if compared
         else "No outcome in these files could be compared.",
-        *shorten_list([f"{path} is missing." for path in differences if path not in packed]),
+        *shorten_lines([f"{path} is missing." for path in differences if path not in packed]),
         *_declarations(inputs),
     )
 
@@ -138,7 +138,7 @@ def _compare_outcomes(archive: BundleArchive, inputs: ExportInputs, derived: Map
     if differences := [difference for _, found in results for difference in found]:
         raise InvalidBundle(
             f"{plural(len(differences), 'outcome contradicts', 'outcomes contradict')} the runs.",
-            shorten_list(differences),
+            shorten_lines(differences),
             f"The bundle states that another build of `auditor` wrote it. Verify it with that build. {READ_DERIVED}",
         )
     return sum(count for count, _ in results)
@@ -167,7 +167,7 @@ def _declarations(inputs: ExportInputs) -> Iterator[str]:
     """Yield what the pages show, but no check proves."""
     yield "Causes, their commits and whether they weaken the rules are those that the runs state. They are not verified."
     if renamed := inputs.renamed | inputs.renamed_controls:
-        renames = shorten_list([f"{old} is now {new}" for old, new in renamed.items()])
+        renames = shorten_lines([f"{old} is now {new}" for old, new in renamed.items()])
         yield f"The signer declares these renames: {'; '.join(renames)}."
     if inputs.sample is not None:
         yield f"The signer chose the seed of the sample, {inputs.sample.seed}. Check that it is the agreed one."

@@ -18,6 +18,7 @@ from auditor.runs.bundle.archive import InvalidBundle
 from auditor.runs.provenance import MAX_DELAY, NOT_RECORDED, compare_times, describe_all, describe_delay
 from auditor.runs.store import Store, record_path
 from auditor.runs.store.timestamps import TIMESTAMPS, list_timestamps, read_time
+from auditor.words import and_more, inflect
 
 WHAT = "origin"
 SHOWN = 5
@@ -221,11 +222,11 @@ def _choose_hint(origins: Sequence[RunOrigin], existed: Mapping[int, str], *, ps
     return "To add a timestamp to future runs, set `store.timestamp_url` in auditor.yaml."
 
 
-def _count(found: Sequence[RunOrigin], origins: Sequence[RunOrigin], singular: str, plural: str) -> str:
+def _count(found: Sequence[RunOrigin], origins: Sequence[RunOrigin], singular: str, many: str) -> str:
     """Return the beginning of a sentence: `2 of 30 runs were`."""
     if len(origins) == 1:
         return f"The run {singular}"
-    return f"{len(found):,} of {len(origins):,} runs {singular if len(found) == 1 else plural}"
+    return f"{len(found):,} of {len(origins):,} runs {inflect(len(found), singular, many)}"
 
 
 def _format_numbers(origins: Iterable[RunOrigin]) -> str:
@@ -234,4 +235,4 @@ def _format_numbers(origins: Iterable[RunOrigin]) -> str:
     ranges = [[number for _, number in group] for _, group in groupby(enumerate(numbers), lambda at: at[1] - at[0])]
     texts = [f"{part[0]} to {part[-1]}" if len(part) > 1 else str(part[0]) for part in ranges[:SHOWN]]
     others = sum(map(len, ranges[SHOWN:]))
-    return f"{'runs' if len(numbers) > 1 else 'run'} {', '.join(texts)}{f' and {others:,} more' if others else ''}"
+    return f"{inflect(len(numbers), 'run')} {', '.join(texts)}{and_more(others)}"

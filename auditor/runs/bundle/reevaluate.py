@@ -27,10 +27,10 @@ from auditor.policy import evaluation
 from auditor.policy import library as policies
 from auditor.policy.library import MAX_MODULE_BYTES, MAX_MODULES, Library
 from auditor.reports import json
-from auditor.reports.common.words import plural
 from auditor.runs.bundle import parallel
 from auditor.runs.bundle.archive import MAX_FILE, InvalidBundle
 from auditor.runs.store import Store
+from auditor.words import plural, shorten_lines
 from auditor.workers import Workers
 
 TIMEOUT = 60.0
@@ -201,7 +201,7 @@ def _load_library(store: Store, run: Run) -> Library:
     if changed and run.build == package_data.build_hash():
         raise InvalidBundle(
             f"Run {run.number}: its policies differ from those of the build of `auditor` in its record.",
-            shorten_list(changed),
+            shorten_lines(changed),
         )
     # answers are reused on another day only for built-in controls that are known not to read the time
     return library if changed else replace(library, ours=frozenset(_builtin_library().modules))
@@ -252,7 +252,7 @@ def _evaluate_again(run: Run, evidence: Evidence, old: Report, evaluate: Callabl
     if differences := list(_different_results(old, new)):
         raise InvalidBundle(
             f"Run {run.number}: a new evaluation gives {plural(len(differences), 'different result')}.",
-            shorten_list(differences),
+            shorten_lines(differences),
             ""
             if same_build
             else f"The run was evaluated with another build of `auditor`, {run.tool.get('version', '?')}. Verify it with that build.",
@@ -280,10 +280,3 @@ def _different_results(old: Report, new: Report) -> Iterator[str]:
 
 def _statuses(report: Report) -> Mapping[Key, Any]:
     return {result.key: result.status for result in report.results}
-
-
-def shorten_list(entries: Sequence[str], count: int = 0) -> list[str]:
-    """Return the first entries, and the number of the others. `count` is the number of all entries if `entries` does
-    not contain them."""
-    others = max(count, len(entries)) - SHOWN
-    return [*entries[:SHOWN], *([f"and {others:,} more"] if others > 0 else [])]

@@ -16,7 +16,6 @@ from auditor.model.readings import Reading
 from auditor.model.register import Register, RegisterSettings, Row
 from auditor.model.run import StoredReading
 from auditor.reports.common import register as formats
-from auditor.reports.common.words import plural
 from auditor.reports.json import encode_value
 from auditor.runs.assessment.period import Period
 from auditor.runs.bundle import STORE
@@ -26,6 +25,7 @@ from auditor.runs.register import build_register, load_readings
 from auditor.runs.register.storing import list_names, load_records, reading_path
 from auditor.runs.store import Store, references
 from auditor.runs.store.contents import REGISTER, content_path
+from auditor.words import plural
 
 WHAT = "register"
 PATHS = {name: f"register/register.{name}" for name in ("html", "xlsx", "json")}

@@ -21,7 +21,6 @@ from auditor.errors import BundleError, StoreError
 from auditor.model.bundle import BUNDLE_VERSION, Check, ExportInputs, Manifest, Verification
 from auditor.model.register import Register
 from auditor.model.run import Run
-from auditor.reports.common.words import plural
 from auditor.runs.assessment.period import Period
 from auditor.runs.bundle import (
     CLOSING,
@@ -56,6 +55,7 @@ from auditor.runs.store import Store
 from auditor.runs.store.contents import CONTENTS, REGISTER, content_folder
 from auditor.runs.store.references import referenced_paths
 from auditor.runs.store.timestamps import TIMESTAMPS
+from auditor.words import inflect, plural, shorten_lines
 from auditor.workers import Workers
 
 MAX_MANIFEST = 1 << 28
@@ -466,7 +466,7 @@ class _BundleChecks:
             )
         evaluated, reworded = len(reevaluation.evaluated), len(reevaluation.evaluated) - reevaluation.exact
         said = (
-            f"{evaluated:,} of {plural(len(self._runs), 'run')} {'was' if evaluated == 1 else 'were'} evaluated again "
+            f"{evaluated:,} of {plural(len(self._runs), 'run')} {inflect(evaluated, 'was', 'were')} evaluated again "
             "with the policies in the bundle. "
         )
         if reworded:
@@ -475,7 +475,7 @@ class _BundleChecks:
                 "messages. The records state that another build of `auditor` wrote them."
             )
         else:
-            said += "The report is identical." if evaluated == 1 else "All reports are identical."
+            said += inflect(evaluated, "The report is identical.", "All reports are identical.")
         if reevaluation.not_selected:
             selected = f"selected at random: {', '.join(map(str, reevaluation.evaluated))}"
             hint = "To evaluate all runs, remove --most."
@@ -535,7 +535,7 @@ class _BundleChecks:
 def _describe_changed_policies(paths: list[str]) -> list[str]:
     """Return a note if built-in policies differ from this build."""
     policies = plural(len(paths), "built-in policy differs", "built-in policies differ")
-    names = ", ".join(reevaluate.shorten_list([path.removeprefix("policies/") for path in paths]))
+    names = ", ".join(shorten_lines([path.removeprefix("policies/") for path in paths]))
     return (
         [f"{policies} from this build of `auditor`, and may have been updated or weakened: {names}."] if paths else []
     )

@@ -15,6 +15,7 @@ from xml.etree.ElementTree import Element, ParseError, fromstring
 
 from auditor.errors import BundleError
 from auditor.runs.bundle.archive import BundleArchive, InvalidBundle
+from auditor.words import clip
 
 MAX_SIZE = 1 << 30
 """Maximum size of all parts in bytes, uncompressed."""
@@ -122,7 +123,7 @@ def _row_differences(actual: Workbook, expected: Workbook, part: str) -> Iterato
             if cell.find(f"{_MAIN}f") is not None:
                 yield f"cell {cell.get('r')} contains a formula"
             elif (text := cell_text(cell)) != cell_text(original):
-                yield f"cell {cell.get('r')} is `{text[:80]}`, not `{cell_text(original)[:80]}`"
+                yield f"cell {cell.get('r')} is `{clip(text)}`, not `{clip(cell_text(original))}`"
             elif _normalize(cell) != _normalize(original):
                 yield f"cell {cell.get('r')} has another format"
 

@@ -8,11 +8,12 @@ from rich.text import Text
 
 from auditor.model.cause import Cause
 from auditor.model.history import IN_FORCE, History, Stretch, SubjectHistory
-from auditor.reports.common.words import ASPECT_NAMES, one_line, plural
+from auditor.reports.common.words import ASPECT_NAMES, one_line
 from auditor.reports.text.lines import EMPTY, Line
 from auditor.runs.history import sparkline
 from auditor.runs.history.text import MAX_ENTRIES, dated_lines, omitted_line
 from auditor.runs.history.wording import describe_cause, describe_change, format_run, is_explained
+from auditor.words import plural
 
 _STATUS_TEXTS: dict[str | None, str] = {
     "pass": "passed", "fail": "failed", "waived": "was waived", "not_applicable": "was not applicable", None: "had no result",

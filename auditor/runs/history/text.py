@@ -13,7 +13,7 @@ from auditor.reports.common import changes
 from auditor.reports.common.causes import changes_rules
 from auditor.reports.common.register import months
 from auditor.reports.common.register.wording import ORIGIN_MEANINGS
-from auditor.reports.common.words import ORIGIN_SIGNS, one_line, plural
+from auditor.reports.common.words import ORIGIN_SIGNS, one_line
 from auditor.reports.text.lines import EMPTY, Line
 from auditor.runs.history import sparkline
 from auditor.runs.history.days import SEVERITY_ORDER
@@ -25,6 +25,7 @@ from auditor.runs.history.wording import (
     format_run,
     problem_date,
 )
+from auditor.words import and_more, inflect, more_lines, plural
 
 MAX_ENTRIES = 12
 """Maximum number of entries in a list."""
@@ -89,7 +90,7 @@ def _latest_changes(history: History, run: Seen, rules: list[str], limit: int) -
         controls = list(dict.fromkeys(change.control for change in group))
         name = controls[0] if len(controls) == 1 else f"{len(controls)} controls"
         subject = one_line(group[0].subject) if len(controls) == 1 else plural(len(group), "result")
-        others = f" and {len(group) - 1:,} more" if len(controls) == 1 and len(group) > 1 else ""
+        others = and_more(len(group) - 1) if len(controls) == 1 else ""
         style = "green" if change_type in IMPROVEMENTS else "red"
         text = Text.assemble((f"{CHANGE_NAMES[change_type]:<18} ", style), (name, "bold"), f"  {subject}{others}")
         yield Line(text.append(f": {one_line(message)}" if message else ""), 2, 16)
@@ -106,8 +107,7 @@ def _labeled_lines(label: str, texts: list[str], limit: int) -> Iterator[Line]:
 
 def omitted_line(count: int) -> Iterator[Line]:
     """Yield a line with the number of omitted entries."""
-    if count > 0:
-        yield Line(Text(f"and {count:,} more. To list them, add -v.", "dim"), 2, 2)
+    return (Line(Text(f"{line}. To list them, add -v.", "dim"), 2, 2) for line in more_lines(count))
 
 
 def dated_lines(title: str, entries: list[tuple[str, str]], limit: int) -> Iterator[Line]:
@@ -151,7 +151,7 @@ def _control_lines(history: History, width: int, *, verbose: bool) -> Iterator[L
     parts = [f"{plural(passed_count, 'control')} passed in every run"]
     parts += [f"{counts['not_applicable']} had no resource to evaluate"] if counts["not_applicable"] else []
     parts += (
-        [f"{counts['not asked']} {'was' if counts['not asked'] == 1 else 'were'} not evaluated"]
+        [f"{counts['not asked']} {inflect(counts['not asked'], 'was', 'were')} not evaluated"]
         if counts["not asked"]
         else []
     )

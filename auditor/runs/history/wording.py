@@ -10,7 +10,8 @@ from msgspec.structs import replace
 from auditor.model.cause import Cause
 from auditor.model.history import History, Irregular, Redefined, RunCause, Seen
 from auditor.reports.common import causes
-from auditor.reports.common.words import one_line, plural
+from auditor.reports.common.words import one_line
+from auditor.words import inflect, plural
 
 _CAUSE_KINDS = {
     "parameter": {"parameter", "policy"},
@@ -48,7 +49,7 @@ def describe_problem(problem: Irregular) -> str:
         return f"{name} has a date in the future, and is not included"
     if problem.what == "could not judge":
         return f"{name} could not evaluate all controls (exit code 2)"
-    return f"{name} is incomplete: {plural(problem.count, 'result')} of the previous run {'is' if problem.count == 1 else 'are'} missing"
+    return f"{name} is incomplete: {plural(problem.count, 'result')} of the previous run {inflect(problem.count, 'is', 'are')} missing"
 
 
 def describe_untimely(history: History) -> Iterator[tuple[Seen, str]]:

@@ -7,12 +7,13 @@ from typing import NamedTuple
 
 from auditor.model.readings import ChangeRecord, DeploymentApprover, DeploymentRecord
 from auditor.model.register import RowDeployment, TestResult, TestStatus
-from auditor.reports.common.words import format_time, plural
+from auditor.reports.common.words import format_time
 from auditor.runs.register.facts import Deployment
 from auditor.runs.register.people import People
 from auditor.runs.register.shipping import MAX_UNCERTAIN, Listing, Route
 from auditor.runs.register.waivers import Waivers
 from auditor.runs.register.words import explain, join_names, unknown
+from auditor.words import plural
 
 _WORST_FIRST: tuple[TestStatus, ...] = ("fail", "unknown", "waived", "pass")
 _APPROVED = "duties.deployments_approved"

@@ -9,9 +9,10 @@ from typing import NamedTuple
 from auditor.model.readings import BypassRecord, RequiredCheck, Rule, RuleVersion, Unread
 from auditor.model.register import Origin, TestResult
 from auditor.readers.text.times import seconds_between
-from auditor.reports.common.words import format_time, plural
+from auditor.reports.common.words import format_time
 from auditor.runs.register.facts import OBSERVED_WITHIN, Branch, Seen
 from auditor.runs.register.words import explain, join_code, unknown
+from auditor.words import capitalize, inflect, plural
 
 HISTORY = "GitHub's ruleset history"
 _PUSHES = {"push": "a direct push", "force push": "a force push"}
@@ -62,10 +63,6 @@ def _enforces(rule: Rule) -> bool:
 
 def _name(rule: Rule) -> str:
     return "the classic branch protection" if rule.id == "classic" else f"ruleset `{rule.name}`"
-
-
-def _capitalize(text: str) -> str:
-    return text[:1].upper() + text[1:]
 
 
 def _find_bypasses(branch: Branch) -> dict[str, str]:
@@ -183,7 +180,7 @@ class RuleHistory:
         action = "changed to require no pull request" if version.rule.active else "switched off"
         by = f" by {version.by}" if version.by else ""
         until = f", until {format_time(end)}" if end else ""
-        return f"{_capitalize(_name(version.rule))} was {action}{by} on {format_time(version.since)}{until}."
+        return f"{capitalize(_name(version.rule))} was {action}{by} on {format_time(version.since)}{until}."
 
     def _describe_suspension(self, identity: str, rules: RulesAt, time: str) -> str:
         """Return who removed all approvals or all checks from a rule that later required them again. "" if no one did,
@@ -201,7 +198,7 @@ class RuleHistory:
                 first, end = versions[requiring[place - 1] + 1], versions[requiring[place]].since
                 by = f" by {first.by}" if first.by else ""
                 return (
-                    f"{_capitalize(_name(first.rule))} was changed to require no {field}{by} on "
+                    f"{capitalize(_name(first.rule))} was changed to require no {field}{by} on "
                     f"{format_time(first.since)}, until {format_time(end)}."
                 )
         return ""
@@ -238,7 +235,7 @@ class RuleHistory:
             if _enforces(known.rule):
                 if rules.bypass in _PUSHES.values():
                     note = f" The rule was active, but {rules.bypass} bypassed it: see test B.{note}"
-                detail = f"{_capitalize(_name(known.rule))} required a pull request, {known.proof}.{note}"
+                detail = f"{capitalize(_name(known.rule))} required a pull request, {known.proof}.{note}"
                 return TestResult(status="pass", detail=detail, origin=known.origin)
         off = [known for known in rules.known if known.switched_off]
         switches = [known.switched_off for known in off]
@@ -270,5 +267,5 @@ def describe_rules(rules: RulesAt) -> str | None:
 def _describe_rule(rule: Rule) -> str:
     parts = [plural(rule.approvals, "approval") if rule.approvals else "pull request"] if rule.pull_request else []
     if rule.checks:
-        parts.append(f"check{'s' if len(rule.checks) > 1 else ''} {join_code(check.name for check in rule.checks)}")
+        parts.append(f"{inflect(len(rule.checks), 'check')} {join_code(check.name for check in rule.checks)}")
     return f"`{rule.name}`: {', '.join(parts) or 'no pull request or check'}"

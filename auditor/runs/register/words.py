@@ -6,12 +6,12 @@ from collections.abc import Iterable
 
 from auditor.model.readings import Unread
 from auditor.model.register import TestResult
+from auditor.words import join_words
 
 
 def join_names(names: Iterable[str]) -> str:
     """Return `a, b and c`, without duplicates."""
-    unique = list(dict.fromkeys(names))
-    return " and ".join(filter(None, [", ".join(unique[:-1]), *unique[-1:]]))
+    return join_words(list(dict.fromkeys(names)))
 
 
 def join_code(names: Iterable[str]) -> str:

@@ -21,6 +21,7 @@ from auditor.model.run import Run
 from auditor.runs.store import CONTENTS, PRUNED, RUNS, Store, decode_record, pruned_path, record_path, references
 from auditor.runs.store.contents import content_path, unpack
 from auditor.runs.store.timestamps import TIMESTAMPS, read_time, timestamp_path
+from auditor.words import inflect
 
 
 class Problem(Struct, frozen=True):
@@ -217,7 +218,7 @@ def _compare_hashes(store: Store, run: Run, render: Callable[[Report], Iterable[
         if recorded.sha256 not in {"", actual}
     ]
     return (
-        f"the {' and '.join(different)} of this run {'have' if len(different) > 1 else 'has'} another hash than its record states"
+        f"the {' and '.join(different)} of this run {inflect(len(different), 'has', 'have')} another hash than its record states"
         if different
         else ""
     )

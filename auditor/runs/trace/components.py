@@ -12,10 +12,10 @@ from auditor.model.evidence import Evidence
 from auditor.model.facts.images import Image
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.oci.strict_json import InvalidContent, decode_base64, get_list, get_text, get_value, parse_object
-from auditor.reports.common.words import plural
 from auditor.runs.trace.image_page import REGISTRY_HINT
 from auditor.runs.trace.images import short_name
 from auditor.runs.trace.page import Page, Section, Statement
+from auditor.words import plural
 
 UNAVAILABLE_HINT = (
     "Run the command without --evidence, or with --replay and the responses that were recorded with the evidence."

@@ -19,11 +19,11 @@ from auditor.model.place import At
 from auditor.model.record import is_within
 from auditor.policy import change_text
 from auditor.readers.text.images import split
-from auditor.reports.common.words import plural
 from auditor.runs.trace.deployments import describe_deployments
 from auditor.runs.trace.gocdnext import describe_gocdnext_deployments
 from auditor.runs.trace.images import PROVENANCE_HINT, short_name
 from auditor.runs.trace.page import Page, Section, Statement
+from auditor.words import plural
 
 REGISTRY_HINT = "Add a `registry` source to auditor.yaml."
 IMAGE_HINT = "Add the image to `sources.registry.images` in auditor.yaml."

@@ -6,7 +6,7 @@ from typing import Literal
 
 from msgspec import Struct
 
-from auditor.reports.common.words import plural
+from auditor.words import plural
 
 
 class Statement(Struct, frozen=True, kw_only=True):

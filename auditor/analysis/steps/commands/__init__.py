@@ -32,6 +32,7 @@ from auditor.analysis.steps.run_checks import record_run_check
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
+from auditor.words import clip
 
 _LISTS = WordLists(__file__, "programs.yaml")
 
@@ -191,7 +192,7 @@ def _run_dependency_audit(command: Command, context: JobContext) -> bool:
 
 def _run_other_program(command: Command, context: JobContext) -> None:
     """Record a request, a smoke test, or a program whose effect is unknown."""
-    name, text = command.name, " ".join(command.words)[:80]
+    name, text = command.name, clip(" ".join(command.words))
     if command.is_expanded:
         return
     if name in HTTP_CLIENTS:

@@ -11,6 +11,7 @@ from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
+from auditor.words import clip
 
 _LISTS = WordLists(__file__, "checks.yaml")
 _HARMLESS_BUILDS = _LISTS.words("harmless_build_tools")
@@ -80,7 +81,7 @@ def record_check(command: Command, context: JobContext) -> bool:
         word.rsplit(":", 1)[-1] in {"jib", "build-image", "bootBuildImage"} or word.startswith("jib:build")
         for word in words
     ):
-        text = " ".join(command.words)[:80]
+        text = clip(" ".join(command.words))
         message = f"the image that `{text}` pushes is not specified in the pipeline"
         context.add_unknown_effect(message, command.at, text, "push")
     for kind in kinds:

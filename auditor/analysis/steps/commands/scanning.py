@@ -15,6 +15,7 @@ from auditor.model.facts.actions import ScanCause, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.word_lists import WordLists
+from auditor.words import clip
 
 _LISTS = WordLists(__file__, "scanning.yaml")
 _OTHERS = _LISTS.words("other_scanner_options")
@@ -235,7 +236,7 @@ def secrets(command: Command, context: JobContext) -> None:
         )
         why = why or scan_exclusions.limited_folder(source, context)
         if arguments.has("--enable-rule"):
-            why = why or f"it applies only the rule {arguments.last('--enable-rule')[:80]}"
+            why = why or f"it applies only the rule {clip(arguments.last('--enable-rule'))}"
         try:
             config = arguments.last("--config", "-c") or command.variable("GITLEAKS_CONFIG")
             why = why or scan_exclusions.gitleaks(config, command.files, context, source)

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator, Mapping
 
 from auditor.collectors.github_actions.workflow import Job, Permissions, Trigger, Workflow, WorkflowFile, local_path
 from auditor.readers.text.located import Diagnostic
+from auditor.words import clip
 
 _LEVELS = {"none": 0, "read": 1, "write": 2}
 
@@ -68,10 +69,10 @@ def _check_values(job: Job, path: str, trigger: Trigger) -> Iterator[Diagnostic]
         known_names, given_names = {name.lower() for name in declared}, {name.lower() for name in passed}
         for name, value in passed.items():
             if name.lower() not in known_names:
-                yield Diagnostic("invalid", f"job `{job.id}`: `{path}` has no {kind} `{name[:80]}`", value.at)
+                yield Diagnostic("invalid", f"job `{job.id}`: `{path}` has no {kind} `{clip(name)}`", value.at)
         for name, is_required in declared.items():
             if is_required and name.lower() not in given_names:
-                yield _diagnose(job, f"does not set the {kind} `{name[:80]}`, which `{path}` requires")
+                yield _diagnose(job, f"does not set the {kind} `{clip(name)}`, which `{path}` requires")
 
 
 def _find_excess(requested: Permissions | None, allowed: Permissions | None) -> str:

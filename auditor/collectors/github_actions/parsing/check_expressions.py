@@ -11,6 +11,7 @@ from auditor.readers.github_expressions.parse import STATUS_FUNCTIONS, Access, C
 from auditor.readers.github_expressions.templates import OPEN
 from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 CONTEXTS = frozenset(
     {"github", "inputs", "vars", "needs", "strategy", "matrix", "secrets", "steps", "job", "runner", "env", "jobs"}
@@ -52,9 +53,9 @@ def _refuse_name(name: str, node: Node, line: int, diagnostics: Diagnostics) -> 
     elif name in CONTEXTS:
         diagnostics.refuse(f"{path} cannot use the context `{name}`", at)
     elif intended := find_misspelled(name, CONTEXTS):
-        diagnostics.refuse(f"unknown context `{name[:80]}` in {path}. Did you mean `{intended}`?", at)
+        diagnostics.refuse(f"unknown context `{clip(name)}` in {path}. Did you mean `{intended}`?", at)
     else:
-        diagnostics.unclear.append(Diagnostic("unknown-name", f"unknown context `{name[:80]}` in {path}", at))
+        diagnostics.unclear.append(Diagnostic("unknown-name", f"unknown context `{clip(name)}` in {path}", at))
 
 
 @lru_cache(maxsize=4096)  # most expressions are repeated in many files

@@ -9,6 +9,7 @@ from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics
 from auditor.collectors.github_actions.parsing.validate import is_expression
 from auditor.collectors.github_actions.workflow import Job, Step
 from auditor.model.place import At
+from auditor.words import clip
 
 MAX_EXPRESSION = 21_000
 """Maximum length of a text that contains an expression."""
@@ -22,7 +23,7 @@ def check_jobs(jobs: Mapping[str, Job], diagnostics: Diagnostics) -> None:
     """Add the errors for which GitHub rejects the file."""
     for job in jobs.values():
         if not _ID.fullmatch(job.id):
-            diagnostics.refuse(f"invalid job ID `{job.id[:80]}`: use letters, digits, `_` and `-`", job.at)
+            diagnostics.refuse(f"invalid job ID `{clip(job.id)}`: use letters, digits, `_` and `-`", job.at)
         if job.uses is not None:
             _check_call(job, diagnostics)
         check_steps(job.steps, diagnostics)
@@ -36,7 +37,7 @@ def _check_call(job: Job, diagnostics: Diagnostics) -> None:
     if reference is None:
         expected = "`./.github/workflows/FILE.yml` or `OWNER/REPOSITORY/.github/workflows/FILE.yml@REF`"
         diagnostics.refuse(
-            f"job `{job.id}` calls `{job.uses.text[:80]}`, which is not a workflow file. Use {expected}.", job.uses.at
+            f"job `{job.id}` calls `{clip(job.uses.text)}`, which is not a workflow file. Use {expected}.", job.uses.at
         )
     elif is_local == (reference[1] is not None):
         problem = (
@@ -44,7 +45,7 @@ def _check_call(job: Job, diagnostics: Diagnostics) -> None:
             if is_local
             else "the reference (`@REF`) is missing"
         )
-        diagnostics.refuse(f"job `{job.id}` calls `{job.uses.text[:80]}`: {problem}", job.uses.at)
+        diagnostics.refuse(f"job `{job.id}` calls `{clip(job.uses.text)}`: {problem}", job.uses.at)
 
 
 def check_steps(steps: tuple[Step, ...], diagnostics: Diagnostics) -> None:
@@ -53,12 +54,12 @@ def check_steps(steps: tuple[Step, ...], diagnostics: Diagnostics) -> None:
     for step in steps:
         if step.id:
             if not _ID.fullmatch(step.id):
-                diagnostics.refuse(f"invalid step ID `{step.id[:80]}`: use letters, digits, `_` and `-`", step.at)
+                diagnostics.refuse(f"invalid step ID `{clip(step.id)}`: use letters, digits, `_` and `-`", step.at)
             elif step.id.lower() in seen:
                 diagnostics.refuse(f"two steps have the ID `{step.id}`", step.at)
             seen.add(step.id.lower())
         if step.uses is not None and not step.uses.text.startswith(_LOCAL) and not _ACTION.fullmatch(step.uses.text):
-            message = f"`{step.uses.text[:80]}` is not an action. Use `OWNER/REPOSITORY@REF` or `./FOLDER`."
+            message = f"`{clip(step.uses.text)}` is not an action. Use `OWNER/REPOSITORY@REF` or `./FOLDER`."
             diagnostics.refuse(message, step.uses.at)
         if step.run is not None and len(step.run.text) > MAX_EXPRESSION and is_expression(step.run.text):
             message = f"a script with an expression is longer than {MAX_EXPRESSION} characters"
@@ -77,7 +78,7 @@ def _check_dependencies(jobs: Mapping[str, Job], diagnostics: Diagnostics) -> No
                 needs[need.text.lower()] = need.at
                 dependents[need.text.lower()].append(name.lower())
             else:
-                message = f"job `{name}` needs `{need.text[:80]}`, which is not a job of this workflow"
+                message = f"job `{name}` needs `{clip(need.text)}`, which is not a job of this workflow"
                 diagnostics.refuse(message, need.at)
     ready = [name for name, needs in open_needs.items() if not needs]
     while ready:

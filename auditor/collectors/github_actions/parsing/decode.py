@@ -15,6 +15,7 @@ from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import sort_and_limit
 from auditor.readers.text.yaml import EncodingError, Node, TextError, parse
+from auditor.words import clip
 
 MAX_NODES = 50_000
 """Maximum number of keys and values, with those that aliases repeat."""
@@ -56,7 +57,7 @@ def parse_document(document: Document, diagnostics: Diagnostics) -> Node | None:
     if _count_nodes(documents[0], {}, tagged) > MAX_NODES:
         diagnostics.refuse(f"the file contains more than {MAX_NODES} keys and values", start)
     for node in tagged:
-        diagnostics.refuse(f"`{node.tag[:80]}` is a YAML tag here. Quote the value if it begins with `!`.", node)
+        diagnostics.refuse(f"`{clip(node.tag)}` is a YAML tag here. Quote the value if it begins with `!`.", node)
     return documents[0]
 
 

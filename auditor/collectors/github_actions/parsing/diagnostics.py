@@ -11,6 +11,7 @@ from auditor.readers.text.block_lines import Position, line_finder
 from auditor.readers.text.document import Document
 from auditor.readers.text.located import Diagnostic, key_position
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 
 class Diagnostics(Struct):
@@ -45,6 +46,6 @@ def describe_path(pointer: str, key: str = "") -> str:
     """Return a JSON pointer as a path for messages, such as `jobs.deploy.steps[0].run`."""
     path = ""
     for part in [*pointer.split("/")[1:], *([key] if key else [])]:
-        name = part.replace("~1", "/").replace("~0", "~")[:80]
+        name = clip(part.replace("~1", "/").replace("~0", "~"))
         path += f"[{name}]" if name.isdecimal() and path else f".{name}" if path else name
     return f"`{path}`" if path else "the file"

@@ -12,6 +12,7 @@ from auditor.collectors.github_actions.parsing.validate import is_expression
 from auditor.collectors.github_actions.workflow import Matrix
 from auditor.readers.text.located import Text
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 MAX_LEGS = 256
 """How many jobs GitHub creates at most."""
@@ -88,7 +89,7 @@ def _check(matrix: Node, vectors: dict[str, Node], excludes: list[Node], diagnos
     for exclude in excludes:
         for key in exclude.entries or ():
             if key.lower() not in vectors:
-                message = f"{describe_path(exclude.pointer)}: the matrix has no key `{key[:80]}`"
+                message = f"{describe_path(exclude.pointer)}: the matrix has no key `{clip(key)}`"
                 diagnostics.refuse(message, diagnostics.key_location(exclude, key))
     if not vectors and not _members(matrix, "include"):
         diagnostics.refuse(f"{describe_path(matrix.pointer)} is empty", matrix)

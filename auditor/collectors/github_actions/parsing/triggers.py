@@ -11,6 +11,7 @@ from auditor.collectors.github_actions.workflow import Trigger
 from auditor.model.place import At
 from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 FILTERS = ("branches", "tags", "paths")
 OTHER_PRODUCTS = {"merge_request": "pull_request", "merge_requests": "pull_request", "tag": "push", "commit": "push"}
@@ -40,9 +41,9 @@ def read_triggers(node: Node, builder: Builder, diagnostics: Diagnostics) -> tup
 def _check_unknown_event(name: str, at: At, diagnostics: Diagnostics) -> None:
     intended = OTHER_PRODUCTS.get(name) or find_misspelled(name, load_schema().events)
     if intended:
-        diagnostics.refuse(f"unknown event `{name[:80]}`. Did you mean `{intended}`?", at)
+        diagnostics.refuse(f"unknown event `{clip(name)}`. Did you mean `{intended}`?", at)
     elif name:
-        diagnostics.unclear.append(Diagnostic("unknown-name", f"unknown event `{name[:80]}`", at))
+        diagnostics.unclear.append(Diagnostic("unknown-name", f"unknown event `{clip(name)}`", at))
 
 
 def _check_settings(name: str, settings: Node, known_keys: frozenset[str], diagnostics: Diagnostics) -> None:
@@ -68,9 +69,9 @@ def _check_settings(name: str, settings: Node, known_keys: frozenset[str], diagn
         misspelled = find_misspelled(key, known_keys)
         if misspelled or key in all_keys:
             hint = f". Did you mean `{misspelled}`?" if misspelled else ""
-            diagnostics.ignore(f"`{key[:80]}` has no effect in `on.{name}`{hint}", at)
+            diagnostics.ignore(f"`{clip(key)}` has no effect in `on.{name}`{hint}", at)
         else:
-            diagnostics.unclear.append(Diagnostic("unknown-name", f"unknown key `{key[:80]}` in `on.{name}`", at))
+            diagnostics.unclear.append(Diagnostic("unknown-name", f"unknown key `{clip(key)}` in `on.{name}`", at))
     for key in FILTERS:
         patterns = settings.get(key)
         if patterns is None:

@@ -11,6 +11,7 @@ from auditor.collectors.github_actions.workflow import Job
 from auditor.readers.github_expressions import ExpressionError, find_expressions, parse, references
 from auditor.readers.text.located import Text
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 CONTEXTS = ("needs.", "steps.")
 _CONTEXTS = frozenset({"needs", "steps", "jobs"})
@@ -31,7 +32,7 @@ def check_references(jobs: Mapping[str, Job], node: Node, diagnostics: Diagnosti
             if reason and reference not in seen:
                 seen.add(reference)
                 diagnostics.ignore(
-                    f"job `{name}`: `{reference[:80]}` is always empty, because {reason}",
+                    f"job `{name}`: `{clip(reference)}` is always empty, because {reason}",
                     diagnostics.line_location(text, line),
                 )
 
@@ -47,8 +48,8 @@ def check_call_outputs(outputs: Mapping[str, Text], jobs: Mapping[str, Job], dia
             job = by_name.get(path[1].lower())
             reason = _explain_output(path, job) if job is not None else "the workflow has no such job"
             if reason:
-                reference = ".".join(path[:4])[:80]
-                diagnostics.ignore(f"output `{name[:80]}`: `{reference}` is always empty, because {reason}", text.at)
+                reference = clip(".".join(path[:4]))
+                diagnostics.ignore(f"output `{clip(name)}`: `{reference}` is always empty, because {reason}", text.at)
 
 
 def _explain(path: tuple[str, ...], needs: set[str], steps: set[str], jobs: Mapping[str, Job]) -> str:
@@ -57,9 +58,9 @@ def _explain(path: tuple[str, ...], needs: set[str], steps: set[str], jobs: Mapp
     if name == "*" or context == "jobs":
         return ""
     if context == "steps":
-        return "" if name in steps else f"the job has no step with the ID `{path[1][:80]}`"
+        return "" if name in steps else f"the job has no step with the ID `{clip(path[1])}`"
     if name not in needs:
-        return f"`{path[1][:80]}` is not in `needs` of this job"
+        return f"`{clip(path[1])}` is not in `needs` of this job"
     return _explain_output(path, jobs[name])
 
 

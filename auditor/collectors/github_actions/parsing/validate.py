@@ -16,6 +16,7 @@ from auditor.collectors.github_actions.parsing.schema import Keys, Shape
 from auditor.readers.text import yaml_mistakes
 from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.yaml import Node
+from auditor.words import clip, join_quoted
 
 NOT_PERMISSIONS = frozenset({"administration", "members", "metadata", "secrets", "workflows"})
 """Permissions of GitHub Apps that `permissions` does not have. GitHub rejects them."""
@@ -111,7 +112,7 @@ class _Validator:
         if missing and not has_unclear_key:
             if len(alternatives) > 1:
                 missing = sorted({key for alternative in alternatives[:2] for key in alternative.required})
-            needed = " or ".join(f"`{key}`" for key in missing)
+            needed = join_quoted(missing, " or ")
             self.diagnostics.refuse(f"{describe_path(node.pointer)} has no {needed}", node)
 
     def duplicates(self, node: Node) -> None:
@@ -123,7 +124,7 @@ class _Validator:
                 repeated.append((key, *node.keys[key]))
             seen.add(key.lower())
         for key, line, column in repeated:
-            message = f"duplicate key `{key[:80]}` in {describe_path(node.pointer)}"
+            message = f"duplicate key `{clip(key)}` in {describe_path(node.pointer)}"
             self.diagnostics.refuse(message, self.diagnostics.document.at(line=line, column=column))
 
     def unknown_key(self, node: Node, key: str, keys: Keys, alternatives: tuple[Keys, ...]) -> bool:
@@ -138,12 +139,12 @@ class _Validator:
         misspelled = find_misspelled(key, keys.keys)
         if misspelled:
             odd = yaml_mistakes.odd_character_hint(key)
-            self.diagnostics.refuse(f"unknown key `{key[:80]}`{odd} in {path}. Did you mean `{misspelled}`?", at)
+            self.diagnostics.refuse(f"unknown key `{clip(key)}`{odd} in {path}. Did you mean `{misspelled}`?", at)
             return True
         if keys.name == "scopes" and key in NOT_PERMISSIONS:
             self.diagnostics.refuse(f"`permissions` has no `{key}`: only a GitHub App can have this permission", at)
             return True
-        self.diagnostics.unclear.append(Diagnostic("unknown-name", f"unknown key `{key[:80]}` in {path}", at))
+        self.diagnostics.unclear.append(Diagnostic("unknown-name", f"unknown key `{clip(key)}` in {path}", at))
         return False
 
 

@@ -6,6 +6,7 @@ from auditor.analysis.steps.commands import git
 from auditor.collectors.gocdnext.plugin_steps.step import Step
 from auditor.model.facts.actions import DigestCheck, RunCheck, TagCreation, Trace
 from auditor.model.record import Remark
+from auditor.words import clip
 
 _REQUIRE = "require-digest-match"
 
@@ -96,7 +97,7 @@ def _find_run_check_doubts(step: Step) -> list[Remark]:
     if trusted and project.lower() not in trusted and "$" not in project:
         doubts.append(
             Remark(
-                message=f"The check uses the project {project[:80]}, but other checks in this repository use {', '.join(sorted(trusted))}.",
+                message=f"The check uses the project {clip(project)}, but other checks in this repository use {', '.join(sorted(trusted))}.",
                 at=step.input_location("project"),
             )
         )

@@ -15,6 +15,7 @@ from auditor.collectors.gocdnext.plugin_steps.step import Step
 from auditor.model.facts.actions import ScanCause, Sign
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
+from auditor.words import clip
 
 _KMS = ("awskms://", "gcpkms://", "azurekms://", "hashivault://", "k8s://", "pkcs11:")
 _PASSES = "the exit code for findings is 0"
@@ -93,7 +94,7 @@ def trivy(step: Step) -> None:
     category = "misconfigurations" if subject == "configuration" else "vulnerabilities"
     at = step.input_location("exit-code" if reason else "target")
     if sboms.parse_format(step.value("format")) != "other":
-        omits = f"the files in `{remove_marks(step.value('skip-dirs'))[:80]}`" if step.value("skip-dirs") else ""
+        omits = f"the files in `{clip(remove_marks(step.value('skip-dirs')))}`" if step.value("skip-dirs") else ""
         step.context.actions.sboms[step.value("output")] = Sbom(
             trace, sboms.parse_format(step.value("format")), omits=omits
         )
@@ -111,7 +112,7 @@ def trivy(step: Step) -> None:
         )
         scanners = settings.parts("scanners")
         if not reason and category == "vulnerabilities" and scanners and "vuln" not in scanners:
-            reason = f"it does not scan for vulnerabilities (`{','.join(scanners)[:80]}`)"
+            reason = f"it does not scan for vulnerabilities (`{clip(','.join(scanners))}`)"
         if not reason and category == "vulnerabilities":
             reason = scan_exclusions.trivy(settings, step.context, {}, subject=subject, target=step.value("target"))
             cause = scan_exclusions.trivy_cause(settings)

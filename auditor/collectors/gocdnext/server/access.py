@@ -14,6 +14,7 @@ from auditor.collectors.gocdnext.server.repository import Repository
 from auditor.evidence.context import CollectContext
 from auditor.model.gap import Gap
 from auditor.readers.text import globs
+from auditor.words import plural
 
 _RECOMMENDED = "Use a service account with the role `viewer`, and give its token an expiry date."
 _VIEWER_FIELDS = ("server_secret.written", "server_pipeline.differences")
@@ -99,7 +100,7 @@ def _check_admin_data(server: Server, user: records.User) -> Notice:
     origin = "the proxy in `admin_url`" if config.admin_url else f"{TOKEN} (role `admin`)"
     if source.file:
         hours = max(int((server.end - source.end).total_seconds() // 3600), 0)
-        age = f"{hours // 24} days" if hours >= 48 else "1 hour" if hours == 1 else f"{hours} hours"
+        age = f"{hours // 24} days" if hours >= 48 else plural(hours, "hour", commas=False)
         origin = f"`admin_file` ({source.file}, {age} old)"
     return Notice("ok", f"{_ADMIN_DATA} come from {origin}. They add:", _ADMIN_FIELDS)
 

@@ -12,6 +12,7 @@ from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.collectors.kubernetes.patterns.regexps import globs, is_unanchored
 from auditor.model.facts.kubernetes import Identity
 from auditor.readers.text.yaml import Node
+from auditor.words import join_words
 
 _REPOSITORY = re.compile(r"^https://(?P<host>[a-z0-9.-]{1,100})/(?P<path>[^@]*)(?:@(?P<ref>.*))?$", re.DOTALL)
 _CODE_HOST = re.compile(r"(?:^|\.)(?:git|ghe)[a-z0-9-]{0,60}\.")
@@ -108,7 +109,7 @@ def _accepted_refs(ref: str) -> str:
         kinds.remove("pull request")
     if kinds in ([], ["tag"]):
         return "runs for pull requests" if ref.startswith("refs/pull/") else ""
-    return f"runs for any {' or '.join(filter(None, (', '.join(kinds[:-1]), kinds[-1])))}"
+    return f"runs for any {join_words(kinds, 'or')}"
 
 
 def _wide_regexp(field: str, regexp: str) -> str | None:

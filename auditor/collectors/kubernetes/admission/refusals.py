@@ -10,6 +10,7 @@ from auditor.analysis.kubernetes.values import filters
 from auditor.collectors.kubernetes.policy_kind import LATER, Release
 from auditor.collectors.kubernetes.policy_kinds import find_kind
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 _LABEL = r"[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?"
 _NAME = re.compile(rf"^{_LABEL}(?:\.{_LABEL}){{0,30}}$")
@@ -29,7 +30,7 @@ def object_defects(obj: Object, release: Release | None = None) -> Said:
     for key, right in (("kind", obj.kind), ("apiVersion", f"{obj.group}/{obj.version}" if obj.group else obj.version)):
         value = obj.node.get(key)
         if value is not None and value.text != right and value.text.lower() == right.lower():
-            yield f"`{key}` must be {right}, not {value.text[:80]}", value
+            yield f"`{key}` must be {right}, not {clip(value.text)}", value
     if not obj.version:
         yield "it has no `apiVersion`", obj.node
     elif without_effect:
@@ -43,7 +44,7 @@ def object_defects(obj: Object, release: Release | None = None) -> Said:
     if not obj.name:
         yield "it has no name", obj.node.get("metadata") or obj.node
     elif not _NAME.match(obj.name) or len(obj.name) > 253:
-        yield f"`{obj.name[:80]}` is not a valid object name", name or obj.node
+        yield f"`{clip(obj.name)}` is not a valid object name", name or obj.node
 
 
 def rule_name_defects(rules: list[tuple[str, Node]]) -> Said:
@@ -51,7 +52,7 @@ def rule_name_defects(rules: list[tuple[str, Node]]) -> Said:
     seen: set[str] = set()
     for name, node in rules:
         if name in seen and name:
-            yield f"two rules have the name `{name[:80]}`", node
+            yield f"two rules have the name `{clip(name)}`", node
         seen.add(name)
 
 

@@ -13,6 +13,7 @@ from auditor.collectors.kubernetes.patterns.globs import expand
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 TYPES = ("static", "cosign", "notaryv1", "notation")
 _PARTS = {"validators", "policy", "alerting"}
@@ -118,7 +119,7 @@ def _configuration_defects(root: Node, *, complete: bool) -> Iterator[tuple[str,
         try:
             expand(pattern)
         except (ValueError, TooComplex):
-            yield f"`{pattern[:80]}` is not a valid pattern", rule
+            yield f"`{clip(pattern)}` is not a valid pattern", rule
         for key, allowed in (
             ("mode", {"mutate", "insecureValidateOnly"}),
             ("verificationLevel", {"strict", "permissive", "audit"}),

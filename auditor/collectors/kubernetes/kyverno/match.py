@@ -22,6 +22,7 @@ from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.model.place import At
 from auditor.readers.text.yaml import Node
+from auditor.words import inflect, join_quoted
 
 _VERSION = re.compile(r"^(v[0-9]{1,4}((alpha|beta)[0-9]{1,4})?|\*)$")
 
@@ -151,16 +152,16 @@ def _filter(
     return all_of(extents)
 
 
-def _plural(namespaces: list[str]) -> str:
-    return f"namespace{'s' if len(namespaces) > 1 else ''} {', '.join(f'`{namespace}`' for namespace in namespaces)}"
+def _name_namespaces(namespaces: list[str]) -> str:
+    return f"{inflect(len(namespaces), 'namespace')} {join_quoted(namespaces)}"
 
 
 def _match_namespace_names(namespaces: list[str], view: NamespaceView, at: At) -> Applicability:
     matched = match_names(namespaces, view)
     if matched == NEVER:
-        return never(f"it matches {_plural(namespaces)}, not `{view.name}`", at)
+        return never(f"it matches {_name_namespaces(namespaces)}, not `{view.name}`", at)
     if matched == SOMETIMES:
-        return sometimes(f"it matches {_plural(namespaces)}, not all of `{view.name}`", at)
+        return sometimes(f"it matches {_name_namespaces(namespaces)}, not all of `{view.name}`", at)
     return YES
 
 

@@ -26,6 +26,7 @@ from auditor.collectors.kubernetes.live.roles import (
 from auditor.collectors.kubernetes.policy_kinds import POLICY_KINDS
 from auditor.collectors.kubernetes.workloads import TEMPLATES
 from auditor.model.record import Remark
+from auditor.words import join_words
 
 ADMISSION: dict[str, tuple[str, ...]] = {
     **dict.fromkeys((kind.group for kind in POLICY_KINDS), ("*",)),
@@ -93,7 +94,7 @@ class PermissionCheck:
                 excess += self._excess_by_binding(grant, grants, everywhere=everywhere)
                 excess += ["approve client certificates for other users"] if approves_users(grant, grants) else []
             if excess:
-                message = f"{code(grant.binding)} ({code(grant.role)}) allows the account to {_join_clauses(excess)}"
+                message = f"{code(grant.binding)} ({code(grant.role)}) allows the account to {join_words(excess)}"
                 remarks.append(Remark(message=message, at=grant.at))
         return remarks or ([] if self.whole and self.placed else None)
 
@@ -167,7 +168,7 @@ class PermissionCheck:
             else:
                 excess = list(self._excess_in_every_namespace(bindable, everywhere=everywhere))
             if excess:
-                yield f"bind itself to {code(bindable.role)}, and then to {_join_clauses(excess)}"
+                yield f"bind itself to {code(bindable.role)}, and then to {join_words(excess)}"
 
     def _can_run_commands(self, grant: Grant, *, all_of: bool = False) -> bool:
         """Return whether a grant allows running commands in existing Pods."""
@@ -205,7 +206,3 @@ def _can_change_settings(grant: Grant) -> bool:
         rule.allows(CHANGE, "", {"configmaps"}) and (not rule.names or not rule.names.isdisjoint(SETTINGS))
         for rule in grant.rules
     )
-
-
-def _join_clauses(clauses: list[str]) -> str:
-    return " and ".join(filter(None, (", ".join(clauses[:-1]), clauses[-1])))

@@ -54,6 +54,7 @@ from auditor.readers.git.missing import missing_parts
 from auditor.readers.text import files
 from auditor.readers.text.hcl.files import TERRAFORM
 from auditor.readers.text.yaml import Node, TextError
+from auditor.words import clip
 
 SUFFIXES = {".yaml", ".yml", ".json"}
 _BUILD = "Add the built manifests to `sources.kubernetes.manifests`."
@@ -250,7 +251,7 @@ def _add_undecided(obj: Object, variable: Node, manifests: Manifests) -> None:
     """Add an object that depends on an unknown variable. The images of a Rollout are evaluated nevertheless."""
     is_rollout = obj.kind in OBJECTS or is_scaler(obj)
     trouble = Trouble(
-        f"a variable sets `{variable.text[:80]}` in {obj.kind} `{obj.name}` in {obj.document.uri}",
+        f"a variable sets `{clip(variable.text)}` in {obj.kind} `{obj.name}` in {obj.document.uri}",
         variable.source or obj.document.source,
         variable.line,
         _BUILD,

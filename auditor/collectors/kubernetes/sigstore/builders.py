@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from msgspec import Struct
 
 from auditor.collectors.kubernetes.admission.builders import PATHS, only_match
+from auditor.words import clip
 
 _CUE = re.compile(
     r"""//[^\n]{0,5000}|(?P<label>(?:[A-Za-z_$][A-Za-z0-9_$]{0,200}|"[^"\\\n]{0,500}")[?!]?)[ \t]{0,50}:"""
@@ -131,7 +132,7 @@ def _rego(text: str, builder_path: tuple[str, ...]) -> AcceptedBuilders:
         match = _CHECK.match(statement)
         if match is None:
             if "builder" in statement:
-                return AcceptedBuilders(None, f"`auditor` does not support the expression `{statement[:80]}`")
+                return AcceptedBuilders(None, f"`auditor` does not support the expression `{clip(statement)}`")
             continue
         path, value = (match[1], match[2]) if match[1] else (match[4], match[3])
         if tuple(path.split(".")) == builder_path:

@@ -14,9 +14,10 @@ from auditor.model.register import Origin, Register, Row
 from auditor.reports.common.register import summary, wording
 from auditor.reports.common.register.values import Values, minute, values_by_origin, values_of
 from auditor.reports.common.shared import web_url
-from auditor.reports.common.words import ORIGIN_SIGNS, encode_text, one_line, plural
+from auditor.reports.common.words import ORIGIN_SIGNS, encode_text, one_line
 from auditor.reports.html import templates
 from auditor.reports.html.pages import mark_code
+from auditor.words import plural
 
 MAX_NAMES = 12
 """Maximum number of changes that are named for one reason. The register states the reason for each change."""

@@ -16,7 +16,8 @@ from auditor.reports.common.register.wording import (
     explain_result,
     result_of,
 )
-from auditor.reports.common.words import ORIGIN_SIGNS, plural, shorten_list
+from auditor.reports.common.words import ORIGIN_SIGNS
+from auditor.words import join_quoted, plural, shorten_list
 
 SAMPLE_NAME = "changes"
 """The name in the sort key of the sample, in place of a control."""
@@ -223,7 +224,7 @@ def sample_method(register: Register) -> tuple[str, str]:
 
 def describe_settings(register: Register) -> str:
     """Return what counts as a ticket and as a standard change."""
-    pattern, authors = register.ticket_pattern, ", ".join(f"`{name}`" for name in register.standard_authors)
+    pattern, authors = register.ticket_pattern, join_quoted(register.standard_authors)
     tickets = f"Tickets match `{pattern}`." if pattern else "No ticket pattern is configured (`changes.ticket`)."
     return f"{tickets} Changes by {authors} are standard changes." if authors else tickets
 

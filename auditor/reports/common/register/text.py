@@ -8,8 +8,9 @@ from rich.text import Text
 
 from auditor.model.register import Register
 from auditor.reports.common.register import summary, wording
-from auditor.reports.common.words import ORIGIN_SIGNS, encode_text, one_line, plural, shorten_list
+from auditor.reports.common.words import ORIGIN_SIGNS, encode_text, one_line
 from auditor.reports.text.lines import EMPTY, Line, lay_out
+from auditor.words import more_lines, plural, shorten_list
 
 WIDTH = 100
 MAX_ENTRIES = 12
@@ -76,5 +77,4 @@ def _section(title: str, entries: Sequence[str]) -> Iterator[Line]:
     yield Line(Text(title))
     for entry in entries[:MAX_ENTRIES]:
         yield Line(Text(one_line(entry)), indent=2, hang=2)
-    if len(entries) > MAX_ENTRIES:
-        yield Line(Text(f"and {len(entries) - MAX_ENTRIES:,} more"), indent=2)
+    yield from (Line(Text(line), indent=2) for line in more_lines(len(entries) - MAX_ENTRIES))

@@ -14,10 +14,10 @@ from auditor.reports.common.shared import (
     location,
     page_url,
     short_reasons,
-    shorten,
     specific_fixes,
 )
 from auditor.reports.common.words import KNOWN, STATUS_NAMES, escape_controls, one_line
+from auditor.words import shorten
 
 LONGEST = 4_000
 """Maximum number of characters of a message for code scanning."""

@@ -8,8 +8,9 @@ import re
 import sarif_om
 
 from auditor.model.report import AskedControl, Report
-from auditor.reports.common.shared import LEVELS, control_headline, shorten
+from auditor.reports.common.shared import LEVELS, control_headline
 from auditor.reports.common.words import one_line
+from auditor.words import shorten
 
 PROBLEM = {"error": "error", "warning": "warning", "note": "recommendation"}
 """Level -> `problem.severity`."""

@@ -16,7 +16,8 @@ from auditor.reports.common.sarif_model import locations, taxonomies
 from auditor.reports.common.sarif_model.messages import plain_text
 from auditor.reports.common.sarif_model.rules import rule_indices, rules
 from auditor.reports.common.shared import explain_gap, reasons, sentence, summary_line
-from auditor.reports.common.words import one_line, plural
+from auditor.reports.common.words import one_line
+from auditor.words import plural
 
 SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"
 NOTIFICATIONS = {

@@ -22,7 +22,8 @@ from auditor.model.gap import Gap, contains_kind
 from auditor.model.record import prefixes
 from auditor.model.report import Report, Result
 from auditor.reports.common.shared import NO_REASON, WHOLE_CONTROL, worst_first
-from auditor.reports.common.words import one_line, plural, sentences
+from auditor.reports.common.words import one_line, sentences
+from auditor.words import plural
 
 MOST_NAMES = 20
 """Maximum number of controls that a hint lists."""
