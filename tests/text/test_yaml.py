@@ -212,3 +212,15 @@ def test_an_alias_repeats_the_latest_value_with_its_anchor():
     [document] = parse("outer: &a {inner: &a [1]}\n&key name: *a\n*key : 2\n")
     assert document.duplicates == [("name", 2, 1)]
     assert parse("outer: &a {inner: &a [1]}\ncopy: *a\n")[0].get("copy").plain() == [1]
+
+
+def test_values_at_a_path() -> None:
+    """Missing values and values of another type are empty. Only `text_at` hides how null is written."""
+    [node] = parse("a: {text: x, none: ~, list: [b, null, {c: d}], flag: Off, quoted: 'true'}")
+    keys = ("text", "none", "list", "missing")
+    assert [node.text_at("a", key) for key in keys] == ["x", "", "", ""]
+    assert [node.raw_text_at("a", key) for key in keys] == ["x", "~", "", ""]
+    assert [node.texts_at("a", key) for key in keys] == [[], [], ["b", "null"], []]
+    assert [len(list(node.children("a", key))) for key in keys] == [0, 0, 3, 0]
+    assert [len(dict(node.pairs(*path))) for path in ((), ("a",), ("a", "list"), ("missing",))] == [1, 5, 0, 0]
+    assert [node.boolean_at("a", key) for key in ("flag", "quoted", "missing")] == [False, None, None]

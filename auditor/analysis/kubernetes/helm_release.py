@@ -29,8 +29,7 @@ def objects(document: Document) -> Iterator[Object]:
     for block in body.blocks:
         if block.type == "resource" and block.labels[:1] == [HELM_RELEASE]:
             node = _mapping(block.body)
-            count = node.get("count")
-            if count is None or count.text != "0":
+            if node.raw_text_at("count") != "0":
                 yield Object("", "", HELM_RELEASE, "", block.labels[-1], node, document)
 
 

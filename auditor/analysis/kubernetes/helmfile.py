@@ -10,7 +10,7 @@ from pathlib import Path
 import msgspec
 
 from auditor.analysis.kubernetes.installation import HELMFILE
-from auditor.analysis.kubernetes.objects import Object, text_of
+from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import OPEN, items
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import Node, TextError, decode, parse
@@ -34,11 +34,11 @@ def objects(document: Document) -> Iterator[Object]:
     text, certain = _without_expressions(decode(document.data))
     for helmfile in parse(text):
         for release in items(helmfile, "releases"):
-            if release.get("chart") is None or text_of(release.get("installed")).lower() == "false":
+            if release.get("chart") is None or release.text_at("installed").lower() == "false":
                 continue
             shared = {key: value for key in ("namespace", "defaultInherit") if (value := helmfile.get(key)) is not None}
             node = msgspec.structs.replace(release, entries={**(release.entries or {}), **shared})
-            yield Object("", "", HELMFILE, "", text_of(release.get("name")), node, document, altered=not certain)
+            yield Object("", "", HELMFILE, "", release.text_at("name"), node, document, altered=not certain)
 
 
 def parse_without_expressions(data: bytes) -> list[Node]:

@@ -27,11 +27,10 @@ _TELLING = _OBJECTS | {"HelmChartConfig", "OCIRepository", "ConfigMap", "Secret"
 def controller_dependencies(chart: Node) -> Iterator[tuple[Node, str, str]]:
     """Return the dependencies of a Chart.yaml that install an admission controller: (dependency, name of the
     controller, key of its values)."""
-    declared = chart.get("dependencies")
-    for dependency in declared.children() if declared is not None else ():
-        name, alias = dependency.get("name"), dependency.get("alias")
+    for dependency in chart.children("dependencies"):
+        name, alias = dependency.get("name"), dependency.raw_text_at("alias")
         if name is not None and (engine := controller_of_chart(name.text)):
-            yield dependency, engine, alias.text if alias is not None and alias.text else name.text
+            yield dependency, engine, alias or name.text
 
 
 def is_disabled(dependency: Node, values: Node) -> bool:

@@ -63,8 +63,7 @@ def files_compared_by_test(data: bytes, name: str) -> set[str] | None:
 
 def is_test_object(document: Node) -> bool:
     """Return whether only Kyverno's or Chainsaw's tests read an object."""
-    version = document.get("apiVersion")
-    return version is not None and version.text.partition("/")[0] in TEST_GROUPS
+    return document.raw_text_at("apiVersion").partition("/")[0] in TEST_GROUPS
 
 
 def listed_files(kustomizations: Mapping[Path, bytes], roots: Iterable[Path]) -> set[Path]:

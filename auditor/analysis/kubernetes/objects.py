@@ -177,7 +177,7 @@ def objects(
     applies to items of a list such as PodList that do not state their own `apiVersion` and `kind`.
     """
     api_version, kind = correct_spelling(
-        text_of(node.get("apiVersion")) or item_kind[0], text_of(node.get("kind")) or item_kind[1], node
+        node.text_at("apiVersion") or item_kind[0], node.text_at("kind") or item_kind[1], node
     )
     if not api_version or not kind:
         if _engine_values(node):
@@ -190,10 +190,8 @@ def objects(
             yield from objects(item, document, correct_spelling, depth=depth + 1, item_kind=item_kind)
         return
     group, slash, version = api_version.rpartition("/")
-    name = text_of(node.get("metadata", "name"))
-    yield Object(
-        group if slash else "", version, kind, text_of(node.get("metadata", "namespace")), name, node, document
-    )
+    name = node.text_at("metadata", "name")
+    yield Object(group if slash else "", version, kind, node.text_at("metadata", "namespace"), name, node, document)
 
 
 def _engine_values(node: Node) -> bool:
@@ -208,8 +206,3 @@ def _engine_values(node: Node) -> bool:
         ):
             return True
     return False
-
-
-def text_of(node: Node | None) -> str:
-    """Return the text of a scalar, "" for anything else."""
-    return node.text if node is not None and node.kind == "scalar" and not node.is_null else ""

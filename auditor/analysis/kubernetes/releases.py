@@ -70,41 +70,41 @@ def mesh_provider(objects: list[Object]) -> str:
         if release.chart.rstrip("/").rpartition("/")[2] == FLAGGER:
             for how, node in release.layers:
                 if how == "values":
-                    provider = text(node, "meshProvider") or provider
-                elif how == "set" and text(node, "name") == "meshProvider":
-                    provider = text(node, "value")
+                    provider = node.text_at("meshProvider") or provider
+                elif how == "set" and node.text_at("name") == "meshProvider":
+                    provider = node.text_at("value")
     return provider
 
 
 def _flux(obj: Object, objects: list[Object]) -> Release:
     spec = obj.node.get("spec") or obj.node
-    chart, version = text(spec, "chart", "spec", "chart"), text(spec, "chart", "spec", "version")
-    reference = text(spec, "chartRef", "name")
+    chart, version = spec.text_at("chart", "spec", "chart"), spec.text_at("chart", "spec", "version")
+    reference = spec.text_at("chartRef", "name")
     source = next(
         (
             o
             for o in objects
             if reference
             and o.group == "source.toolkit.fluxcd.io"
-            and o.kind == text(spec, "chartRef", "kind")
+            and o.kind == spec.text_at("chartRef", "kind")
             and o.name == reference
         ),
         None,
     )
     if source is not None:
-        chart = text(source.node, "spec", "url") or text(source.node, "spec", "chart")
+        chart = source.node.text_at("spec", "url") or source.node.text_at("spec", "chart")
         version = (
-            text(source.node, "spec", "ref", "tag")
-            or text(source.node, "spec", "ref", "semver")
-            or text(source.node, "spec", "version")
+            source.node.text_at("spec", "ref", "tag")
+            or source.node.text_at("spec", "ref", "semver")
+            or source.node.text_at("spec", "version")
         )
-    home = text(spec, "targetNamespace")
-    layers: list[Layer] = [("inside", file) for file in _children(spec, "chart", "spec", "valuesFiles")]
+    home = spec.text_at("targetNamespace")
+    layers: list[Layer] = [("inside", file) for file in spec.children("chart", "spec", "valuesFiles")]
     layers += [("held", reference) for reference in items(spec, "valuesFrom")]
     layers += _layer_at(spec, ("values", "values"))
     layers += _layer_at(spec, ("lost", "postRenderers"))
-    name = text(spec, "releaseName") or (f"{home}-{obj.name}" if home else obj.name)
-    inside = text(spec, "chart", "spec", "sourceRef", "kind") == "GitRepository" or chart.startswith((".", "/"))
+    name = spec.text_at("releaseName") or (f"{home}-{obj.name}" if home else obj.name)
+    inside = spec.text_at("chart", "spec", "sourceRef", "kind") == "GitRepository" or chart.startswith((".", "/"))
     return Release(obj, chart or reference, chart if inside else "", name, home or obj.namespace, version, layers)
 
 
@@ -124,14 +124,14 @@ def deployed_sources(obj: Object) -> Iterator[tuple[Node, Node, Node]]:
 def _argo(obj: Object) -> Iterator[Release]:
     for application, spec, source in deployed_sources(obj):
         helm = source.get("helm") or Node(source.line, source.column, "", "map", entries={})
-        layers: list[Layer] = [("inside", file) for file in _children(helm, "valueFiles")]
+        layers: list[Layer] = [("inside", file) for file in helm.children("valueFiles")]
         # upstream: argoproj/argo-cd pkg/apis/application/v1alpha1/types.go, since 2.6
         layers += _layer_at(helm, ("values", "valuesObject")) or _layer_at(helm, ("text", "values"))
         layers += [("set", parameter) for parameter in items(helm, "parameters")]
         layers += _layer_at(helm, ("lost", "fileParameters"))
         layers += _layer_at(obj.node.get("spec") or obj.node, ("lost", "templatePatch"))
-        address, path = text(source, "repoURL"), text(source, "path")
-        chart = text(source, "chart") or (address if address.startswith("oci://") else path)
+        address, path = source.text_at("repoURL"), source.text_at("path")
+        chart = source.text_at("chart") or (address if address.startswith("oci://") else path)
         if "{{" in chart:  # a generator sets the name
             chart = next(
                 (
@@ -142,14 +142,14 @@ def _argo(obj: Object) -> Iterator[Release]:
                 chart,
             )
             layers.append(("lost", source))
-        name = text(helm, "releaseName") or text(application, "metadata", "name")
+        name = helm.text_at("releaseName") or application.text_at("metadata", "name")
         yield Release(
             obj,
             chart,
             path if chart == path else "",
             name,
-            text(spec, "destination", "namespace"),
-            text(source, "targetRevision"),
+            spec.text_at("destination", "namespace"),
+            source.text_at("targetRevision"),
             layers,
         )
 
@@ -169,11 +169,11 @@ def _k3s(obj: Object, objects: list[Object]) -> Release:
     ]
     return Release(
         obj,
-        text(spec, "chart"),
+        spec.text_at("chart"),
         "",
         obj.name,
-        text(spec, "targetNamespace") or obj.namespace,
-        text(spec, "version"),
+        spec.text_at("targetNamespace") or obj.namespace,
+        spec.text_at("version"),
         layers,
     )
 
@@ -183,17 +183,23 @@ def _kustomize(obj: Object) -> Release:
     node, is_generator = obj.node, obj.node.get("chartName") is not None
     files = _layer_at(node, ("beside", "values" if is_generator else "valuesFile"))
     inline = [] if is_generator else _layer_at(node, ("values", "valuesInline"))
-    how = text(node, "valuesMerge")
+    how = node.text_at("valuesMerge")
     # upstream: kubernetes-sigs/kustomize api/internal/builtins/HelmChartInflationGenerator.go, since 4.1
     layers = inline if how == "replace" else [*inline, *files] if how == "merge" else [*files, *inline]
-    layers = [*layers, *(("beside", file) for file in _children(node, "additionalValuesFiles"))]
+    layers = [*layers, *(("beside", file) for file in node.children("additionalValuesFiles"))]
     chart, version = (
-        (text(node, "chartName"), text(node, "chartVersion"))
+        (node.text_at("chartName"), node.text_at("chartVersion"))
         if is_generator
-        else (text(node, "name"), text(node, "version"))
+        else (node.text_at("name"), node.text_at("version"))
     )
     return Release(
-        obj, chart, "", text(node, "releaseName") or chart, text(node, "namespace") or obj.namespace, version, layers
+        obj,
+        chart,
+        "",
+        node.text_at("releaseName") or chart,
+        node.text_at("namespace") or obj.namespace,
+        version,
+        layers,
     )
 
 
@@ -204,8 +210,8 @@ def _helmfile(obj: Object) -> Release:
     layers = [
         layer for key in ("inherit", "defaultInherit", "valuesPathPrefix") for layer in _layer_at(node, ("lost", key))
     ]
-    layers += [("lost", node)] if text(node, "reuseValues") == "true" else []
-    values = [*_children(node, "valuesTemplate"), *_children(node, "values")]
+    layers += [("lost", node)] if node.text_at("reuseValues") == "true" else []
+    values = [*node.children("valuesTemplate"), *node.children("values")]
     layers += [("beside" if value.kind == "scalar" else "values", value) for value in values]
     layers += _layer_at(node, ("lost", "secrets"))
     for entry in (entry for key in ("setTemplate", "set", "setString") for entry in items(node, key)):
@@ -219,7 +225,7 @@ def _terraform(obj: Object) -> Release:
     """Return a `helm_release` of Terraform."""
     # upstream: hashicorp/terraform-provider-helm helm/resource_helm_release.go, since 3.0
     node = obj.node
-    layers: list[Layer] = [("lost", node)] if text(node, "reuse_values") not in {"", "false"} else []
+    layers: list[Layer] = [("lost", node)] if node.text_at("reuse_values") not in {"", "false"} else []
     for key in ("values", "set", "set_list", "set_sensitive", "set_wo"):
         setting = node.get(key)
         if setting is not None and setting.items is None:
@@ -235,14 +241,14 @@ def _terraform(obj: Object) -> Release:
 
 
 def _set_layer(setting: Node, value: Node | None) -> Layer:
-    name = text(setting, "name")
+    name = setting.text_at("name")
     return ("lost", setting) if value is None or not name or is_open(name) else ("set", argo_parameter(name, value))
 
 
 def _declared_release(obj: Object, layers: list[Layer]) -> Release:
     """Return a release of helmfile or Terraform. If an expression sets the chart, the name of the release identifies
     it."""
-    chart, name, namespace = (text(obj.node, key) for key in ("chart", "name", "namespace"))
+    chart, name, namespace = (obj.node.text_at(key) for key in ("chart", "name", "namespace"))
     if is_open(chart) and controller_of_chart(name):
         chart, layers = name, [*layers, ("lost", obj.node)]
     path = (
@@ -256,7 +262,7 @@ def _declared_release(obj: Object, layers: list[Layer]) -> Release:
         path,
         "" if is_open(name) else name,
         "" if is_open(namespace) else namespace,
-        text(obj.node, "version"),
+        obj.node.text_at("version"),
         layers,
     )
 
@@ -275,7 +281,7 @@ def argo_parameter(name: str, value: Node) -> Node:
 
 def nested_mapping(parameter: Node) -> Node | None:
     """Return the mapping that `--set a.b=value` produces, None if the path contains a list index."""
-    name, value = text(parameter, "name"), parameter.get("value")
+    name, value = parameter.text_at("name"), parameter.get("value")
     if not name or _INDEXED.search(name) or value is None:
         return None
     mapping = value
@@ -293,17 +299,6 @@ def nested_mapping(parameter: Node) -> Node | None:
             source=value.source,
         )
     return mapping
-
-
-def text(node: Node | None, *path: str) -> str:
-    """Return the scalar at a path, "" if there is none."""
-    value = node.get(*path) if node is not None else None
-    return value.text if value is not None and value.kind == "scalar" and not value.is_null else ""
-
-
-def _children(node: Node, *path: str) -> list[Node]:
-    listed_node = node.get(*path)
-    return list(listed_node.children()) if listed_node is not None else []
 
 
 def _layer_at(node: Node, layer: tuple[str, str]) -> list[Layer]:

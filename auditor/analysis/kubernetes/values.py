@@ -81,8 +81,7 @@ def _describe_value(node: Node) -> str:
 
 def items(node: Node | None, *path: str) -> Iterator[Node]:
     """Return the mappings in the list at a path."""
-    listed_node = node.get(*path) if node is not None else None
-    return (item for item in (listed_node.children() if listed_node is not None else ()) if item.kind == "map")
+    return (item for item in (node.children(*path) if node is not None else ()) if item.kind == "map")
 
 
 def is_set(node: Node | None) -> TypeGuard[Node]:
@@ -95,7 +94,7 @@ def texts(node: Node | None, key: str, *, alone: bool = False) -> list[str]:
     value = node.get(key) if node is not None else None
     if value is None:
         return []
-    return [value.text] if alone and value.text else [item.text for item in value.children() if item.kind == "scalar"]
+    return [value.text] if alone and value.text else value.texts_at()
 
 
 def filters(block: Node | None) -> list[Node]:

@@ -354,8 +354,7 @@ def read(file: str, data: bytes) -> list[Element]:
         return _parse_formatted_sql(text)
     entries: list[Element] = []
     for node in parse(data):
-        log = node.get("databaseChangeLog")
-        for item in log.children() if log is not None else ():
+        for item in node.children("databaseChangeLog"):
             for name, value in item.pairs():
                 entries.append(_element(name, value))
     return entries

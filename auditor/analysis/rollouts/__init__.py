@@ -18,12 +18,12 @@ from auditor.analysis.rollouts.templates import (
     is_template,
     resolve_templates,
 )
-from auditor.analysis.rollouts.values import Defects, Item, find_node, find_version_errors, text
+from auditor.analysis.rollouts.values import Defects, Item, find_node, find_version_errors
 from auditor.model.facts.rollouts import Analysis, AnalysisTemplate, Metric
 from auditor.model.gap import Gap
 from auditor.model.record import Fact
 from auditor.readers.text.sentence import sentence
-from auditor.readers.text.yaml import Node
+from auditor.readers.text.yaml import Node, text_of
 
 KINDS = ("rollout", "analysis", "analysis_template")
 OBJECTS = frozenset({"Rollout", "AnalysisTemplate", "ClusterAnalysisTemplate", "Canary", "MetricTemplate"})
@@ -37,7 +37,7 @@ def is_rollout(group: str, kind: str) -> bool:
 def rollout_target(node: Node) -> tuple[str, str]:
     """Return kind and name of the workload that a Canary controls, or whose Pod template a Rollout uses."""
     reference = find_node(node, "spec", "targetRef") or find_node(node, "spec", "workloadRef")
-    return text(reference, "kind") or ("Deployment" if reference is not None else ""), text(reference, "name")
+    return text_of(reference, "kind") or ("Deployment" if reference is not None else ""), text_of(reference, "name")
 
 
 def is_supported(group: str, kind: str) -> bool:

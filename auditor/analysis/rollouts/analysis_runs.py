@@ -10,7 +10,7 @@ from typing import Any
 from msgspec import Struct
 
 from auditor.analysis.rollouts.templates import MAX_TEMPLATES, Templates, read_arguments, template_references
-from auditor.analysis.rollouts.values import Item, find_node, mappings, text
+from auditor.analysis.rollouts.values import Item, find_node, mappings
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.yaml import Node
@@ -100,7 +100,7 @@ def find_undecided(item: Item, part: str, templates: Templates, runs: Iterable[R
             [run for run in matching_runs if run.measured or run.phase == SUCCESSFUL],
             "successful runs",
         )
-    promoted = next((run for run in matching_runs if run.revision == text(item.node, "status", "stableRS")), None)
+    promoted = next((run for run in matching_runs if run.revision == item.node.text_at("status", "stableRS")), None)
     if len(matching_runs) < MIN_RUNS or promoted is None or any(run.measured for run in matching_runs):
         return []
     message = f"None of the last {len(matching_runs)} {description} has a valid measurement, and the current release was still promoted."
@@ -114,7 +114,7 @@ def _is_history_complete(item: Item, runs: list[Run]) -> bool:
     exist."""
     successful = sum(key.phase == SUCCESSFUL for key in runs)
     counts = ((successful, "successfulRunHistoryLimit"), (len(runs) - successful, "unsuccessfulRunHistoryLimit"))
-    limits = {limit: text(item.node, "spec", "analysis", limit) for _, limit in counts}
+    limits = {limit: item.node.text_at("spec", "analysis", limit) for _, limit in counts}
     return all(
         count < (int(limits[key]) if limits[key].isdecimal() else DEFAULT_HISTORY_LIMIT) for count, key in counts
     )

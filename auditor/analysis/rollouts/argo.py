@@ -15,7 +15,7 @@ from auditor.analysis.rollouts.templates import (
     resolve_templates,
     template_references,
 )
-from auditor.analysis.rollouts.values import Defects, Item, find_node, find_version_errors, mappings, text
+from auditor.analysis.rollouts.values import Defects, Item, find_node, find_version_errors, mappings
 from auditor.model.facts.rollouts import Analysis, Rollout, Step
 from auditor.readers.text.yaml import Node
 
@@ -54,7 +54,7 @@ def build_rollout(item: Item, templates: Templates, scaling: ScalingIndex) -> tu
         namespace=item.namespace,
         name=item.name,
         chart=item.chart,
-        target=f"{text(reference, 'kind')}/{text(reference, 'name')}" if reference is not None else "",
+        target=f"{reference.text_at('kind')}/{reference.text_at('name')}" if reference is not None else "",
         strategy=strategy,  # type: ignore[arg-type]
         steps=steps,
         first_weight=first_weight,
@@ -109,7 +109,7 @@ def _minimum_replicas(item: Item, spec: Node | None, scaling: ScalingIndex, defe
 def _check_kept_deployment(item: Item, scaling: ScalingIndex, defects: Defects) -> None:
     """Report a Deployment that keeps its own Pods beside the Rollout, because it updates them all at once."""
     target = scaling.find_deployment(item) if scaling.keeps_deployment(item) else None
-    if target is not None and text(target.node, "spec", "replicas") != "0":
+    if target is not None and target.node.text_at("spec", "replicas") != "0":
         node = find_node(item.node, "spec", "workloadRef") or item.node
         defects.add(
             f"Deployment `{target.name}` keeps its own Pods (`scaleDown: never`) and updates them all at once.",
@@ -188,15 +188,15 @@ def _read_experiment(item: Item, part: str, node: Node, templates: Templates) ->
     deciding = [
         analysis
         for analysis in all_analyses
-        if not has_duration or text(analysis, "requiredForCompletion").lower() == "true"
+        if not has_duration or analysis.text_at("requiredForCompletion").lower() == "true"
     ]
     if not deciding:
         harmless.append(f"{_CANNOT_STOP}: the experiment has a duration, and no analysis sets `requiredForCompletion`.")
     for analysis in deciding or all_analyses:
-        cluster = text(analysis, "clusterScope").lower() == "true"
+        cluster = analysis.text_at("clusterScope").lower() == "true"
         kind = "ClusterAnalysisTemplate" if cluster else "AnalysisTemplate"
         template = resolve_templates(
-            [(kind, text(analysis, "templateName"))],
+            [(kind, analysis.text_at("templateName"))],
             item.namespace,
             templates,
             read_arguments(analysis),

@@ -8,9 +8,9 @@ from auditor.analysis.rollouts.queries import result_range
 from auditor.analysis.rollouts.refusals import CANARY_RULES
 from auditor.analysis.rollouts.scaling import ScalingIndex
 from auditor.analysis.rollouts.templates import METRIC_TEMPLATE, Templates
-from auditor.analysis.rollouts.values import Defects, Item, find_node, find_version_errors, mappings, text
+from auditor.analysis.rollouts.values import Defects, Item, find_node, find_version_errors, mappings
 from auditor.model.facts.rollouts import Analysis, Metric, Rollout, Step
-from auditor.readers.text.yaml import Node
+from auditor.readers.text.yaml import Node, text_of
 
 GROUP, KIND = "flagger.app", "Canary"
 DEFAULT_PROVIDER = "istio"
@@ -48,7 +48,7 @@ def build_canary(item: Item, templates: Templates, scaling: ScalingIndex) -> tup
         namespace=item.namespace,
         name=item.name,
         chart=item.chart,
-        target=f"{text(target, 'kind') or 'Deployment'}/{text(target, 'name')}",
+        target=f"{text_of(target, 'kind') or 'Deployment'}/{text_of(target, 'name')}",
         strategy=strategy,  # type: ignore[arg-type]
         steps=steps,
         first_weight=weights[0] if weights else 100,
@@ -62,7 +62,7 @@ def build_canary(item: Item, templates: Templates, scaling: ScalingIndex) -> tup
 
 
 def _find_provider(spec: Node | None, scaling: ScalingIndex) -> str:
-    return text(spec, "provider") or scaling.flagger_provider() or DEFAULT_PROVIDER
+    return text_of(spec, "provider") or scaling.flagger_provider() or DEFAULT_PROVIDER
 
 
 def _build_steps(analysis: Node | None, provider: str, defects: Defects) -> tuple[list[Step], str]:
@@ -109,14 +109,14 @@ def _build_analysis(item: Item, node: Node, templates: Templates) -> Analysis:
     missing, metrics = [], []
     for metric in mappings(node, "metrics"):
         # upstream: fluxcd/flagger pkg/controller/scheduler_metrics.go, since 1.36
-        if text(metric, "name") not in BUILT_IN_METRICS and not _has_query(metric):
+        if metric.text_at("name") not in BUILT_IN_METRICS and not _has_query(metric):
             problem = (
-                f"Metric `{text(metric, 'name') or '(unnamed)'}` is not built in and has no `templateRef` or `query`."
+                f"Metric `{metric.text_at('name') or '(unnamed)'}` is not built in and has no `templateRef` or `query`."
             )
             defects.add(f"{problem} Flagger ignores it, and from 1.36 on, it rolls back every change.", metric)
         reference, template = find_node(metric, "templateRef"), None
         if reference is not None:
-            name, namespace = text(reference, "name"), text(reference, "namespace") or item.namespace
+            name, namespace = reference.text_at("name"), reference.text_at("namespace") or item.namespace
             template = templates.find(METRIC_TEMPLATE, name, namespace)
             if template is None:
                 missing.append(f"{METRIC_TEMPLATE}/{name}")
@@ -124,11 +124,15 @@ def _build_analysis(item: Item, node: Node, templates: Templates) -> Analysis:
                 defects.remarks += find_version_errors(template)
         metrics.append(
             _build_metric(
-                metric, item, text(template.node, "spec", "query") if template is not None else text(metric, "query")
+                metric,
+                item,
+                template.node.text_at("spec", "query") if template is not None else metric.text_at("query"),
             )
         )
     hooks = [
-        _build_webhook(metric, item) for metric in mappings(node, "webhooks") if text(metric, "type") in {"", "rollout"}
+        _build_webhook(metric, item)
+        for metric in mappings(node, "webhooks")
+        if metric.text_at("type") in {"", "rollout"}
     ]
     metrics += [
         hook for hook in hooks if not hook.harmless
@@ -147,9 +151,9 @@ def _build_analysis(item: Item, node: Node, templates: Templates) -> Analysis:
 
 
 def _build_metric(node: Node, item: Item, query: str) -> Metric:
-    name = text(node, "name") or "(unnamed)"
+    name = node.text_at("name") or "(unnamed)"
     source = (
-        "template" if find_node(node, "templateRef") is not None else "query" if text(node, "query") else "built-in"
+        "template" if find_node(node, "templateRef") is not None else "query" if node.text_at("query") else "built-in"
     )
     return Metric(name=name, provider=source, harmless=_why_never_fails(node, name, query), at=item.at(node))
 
@@ -158,14 +162,14 @@ def _why_never_fails(node: Node, name: str, query: str) -> list[str]:
     # upstream: fluxcd/flagger pkg/controller/scheduler_metrics.go, since 1.0
     limits, is_built_in = find_node(node, "thresholdRange"), not _has_query(node) and name in BUILT_IN_METRICS
     lowest_value, highest_value = BUILT_IN_METRICS[name] if is_built_in else result_range(query)
-    minimum, maximum = text(limits, "min"), text(limits, "max")
+    minimum, maximum = text_of(limits, "min"), text_of(limits, "max")
     if limits is not None and not minimum and not maximum:
         return ["its `thresholdRange` has neither min nor max"]
     if (
         limits is None
     ):  # then `threshold` applies (default 0): a minimum for the success rate, a maximum for other metrics
         minimum, maximum = (
-            (text(node, "threshold"), "") if name == SUCCESS_RATE else ("", text(node, "threshold") or "0")
+            (node.text_at("threshold"), "") if name == SUCCESS_RATE else ("", node.text_at("threshold") or "0")
         )
     if (is_built_in or query) and _is_at_most(minimum, lowest_value) and not _is_below(maximum, highest_value):
         return ["its value is always within the limits"]
@@ -174,7 +178,7 @@ def _why_never_fails(node: Node, name: str, query: str) -> list[str]:
 
 def _has_query(node: Node) -> bool:
     """Return whether the metric has a query of its own."""
-    return find_node(node, "templateRef") is not None or bool(text(node, "query"))
+    return find_node(node, "templateRef") is not None or bool(node.text_at("query"))
 
 
 def _is_at_most(number: str, limit: float) -> bool:
@@ -196,8 +200,8 @@ def _parse_number(number: str) -> float | None:
 def _build_webhook(node: Node, item: Item) -> Metric:
     """Build the metric of a webhook that is called during the rollout. The load tester runs a plain `cmd` in the
     background, so its result is ignored."""
-    runs_in_background = bool(text(node, "metadata", "cmd")) and text(node, "metadata", "type") in {"", "cmd"}
+    runs_in_background = bool(node.text_at("metadata", "cmd")) and node.text_at("metadata", "type") in {"", "cmd"}
     harmless = (
         ["the load tester runs the command in the background and ignores its result"] if runs_in_background else []
     )
-    return Metric(name=text(node, "name") or "(unnamed)", provider="webhook", harmless=harmless, at=item.at(node))
+    return Metric(name=node.text_at("name") or "(unnamed)", provider="webhook", harmless=harmless, at=item.at(node))

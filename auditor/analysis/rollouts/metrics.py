@@ -8,7 +8,7 @@ from collections.abc import Mapping
 
 from auditor.analysis.rollouts.constant_conditions import constant_value
 from auditor.analysis.rollouts.queries import result_range
-from auditor.analysis.rollouts.values import Defects, find_node, parse_duration, text
+from auditor.analysis.rollouts.values import Defects, find_node, parse_duration
 from auditor.model.facts.rollouts import Metric
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.validation_rules import describe_value
@@ -64,7 +64,7 @@ def build_metric(
     node: Node, arguments: Arguments, defects: Defects, *, is_dry_run: bool
 ) -> tuple[Metric, float | None]:
     """Return the metric, and the seconds during which it is measured. None: until the analysis ends."""
-    name = text(node, "name") or "(unnamed)"
+    name = node.text_at("name") or "(unnamed)"
     provider = next((key for key in PROVIDERS if find_node(node, "provider", key) is not None), "")
     if not provider:
         defects.add(f"Metric `{name}` has no supported provider.", node)
@@ -125,7 +125,7 @@ def initial_delay(node: Node, arguments: Arguments, defects: Defects) -> float:
 
 def _why_conditions_never_fail(node: Node, provider: str, arguments: Arguments) -> list[str]:
     success, failure = (
-        fill_arguments(text(node, key), arguments).strip() for key in ("successCondition", "failureCondition")
+        fill_arguments(node.text_at(key), arguments).strip() for key in ("successCondition", "failureCondition")
     )
     if provider == "job" and _runs_nothing(
         find_node(node, "provider", "job", "spec", "template", "spec", "containers")
@@ -135,7 +135,7 @@ def _why_conditions_never_fail(node: Node, provider: str, arguments: Arguments) 
         return []
     if not success and not failure:
         return ["it has no condition, so every measurement succeeds"]
-    result = result_range(fill_arguments(text(node, "provider", provider, "query"), arguments))
+    result = result_range(fill_arguments(node.text_at("provider", provider, "query"), arguments))
     if failure:
         if constant_value(failure, result=result) is not False:
             return []

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
-from auditor.analysis.rollouts.values import find_node, mappings, text
+from auditor.analysis.rollouts.values import find_node, mappings
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.validation_rules import ValidationRule
-from auditor.readers.text.yaml import Node
+from auditor.readers.text.yaml import Node, text_of
 
 _CANARY = "strategy.canary"
 _ROUTING, _STEP = f"{_CANARY}.trafficRouting", f"{_CANARY}.steps[]"
@@ -67,13 +67,13 @@ def _misses_service(service: str) -> Callable[[Node, Node], bool]:
             *(() if has_ping_pong else ("alb",)),
             *(() if has_ping_pong or by_labels else ("istio",)),
         )
-        return requires_service and not text(spec, "strategy", "canary", service)
+        return requires_service and not spec.text_at("strategy", "canary", service)
 
     return is_missing
 
 
 def _are_equal(first: str, second: str, node: Node) -> bool:
-    return text(node, first) != "" and text(node, first) == text(node, second)
+    return node.text_at(first) != "" and node.text_at(first) == node.text_at(second)
 
 
 def _has_invalid_affinity(node: Node, _: Node) -> bool:
@@ -88,20 +88,20 @@ def _has_invalid_affinity(node: Node, _: Node) -> bool:
 
 def _is_invalid_match(value: Node | None, spec: Node) -> bool:
     """Return whether there is not exactly one way to compare. ALB only supports exact matches."""
-    methods = [name for name in _MATCHES if text(value, name)]
+    methods = [name for name in _MATCHES if text_of(value, name)]
     return methods != ["exact"] if _has_router(spec, "alb") else len(methods) != 1
 
 
 def _is_unmanaged_route(route: Node, spec: Node) -> bool:
     routing = find_node(spec, "strategy", "canary", "trafficRouting")
-    return routing is not None and text(route, "name") not in {
-        text(managed, "name") for managed in mappings(routing, "managedRoutes")
+    return routing is not None and route.text_at("name") not in {
+        managed.text_at("name") for managed in mappings(routing, "managedRoutes")
     }
 
 
 def _has_both_or_none(first: str, second: str) -> Callable[[Node, Node], bool]:
     """Return a check whether both keys are set, or none."""
-    return lambda node, _: bool(text(node, first)) is (find_node(node, second) is not None)
+    return lambda node, _: bool(node.text_at(first)) is (find_node(node, second) is not None)
 
 
 def _has_other_router(*routers: str) -> Callable[[Node, Node], bool]:
@@ -162,7 +162,7 @@ ROLLOUT_RULES: tuple[ValidationRule[Node], ...] = (
     ValidationRule(
         _CANARY,
         "`maxSurge` and `maxUnavailable` are both 0.",
-        lambda node, _: text(node, "maxSurge") in _ZERO and text(node, "maxUnavailable") in _ZERO,
+        lambda node, _: node.text_at("maxSurge") in _ZERO and node.text_at("maxUnavailable") in _ZERO,
         since=(0, 9),
     ),
     ValidationRule(
@@ -201,7 +201,7 @@ ROLLOUT_RULES: tuple[ValidationRule[Node], ...] = (
         f"{_CANARY}.pingPong",
         "`pingPong` with alb requires a `rootService`.",
         lambda _, spec: (
-            _has_router(spec, "alb") and not text(spec, "strategy", "canary", "trafficRouting", "alb", "rootService")
+            _has_router(spec, "alb") and not spec.text_at("strategy", "canary", "trafficRouting", "alb", "rootService")
         ),
         since=(1, 2),
     ),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from auditor.analysis.rollouts.values import Item, find_node, text
+from auditor.analysis.rollouts.values import Item, find_node
 
 _SCALERS = {("autoscaling", "HorizontalPodAutoscaler"): "minReplicas", ("keda.sh", "ScaledObject"): "minReplicaCount"}
 WORKLOADS = frozenset({"Deployment", "StatefulSet", "DaemonSet"})
@@ -28,10 +28,10 @@ class ScalingIndex:
             if key is None or scaler.namespace != item.namespace:
                 continue
             if (
-                text(scaler.node, "spec", "scaleTargetRef", "kind") == item.kind
-                and text(scaler.node, "spec", "scaleTargetRef", "name") == item.name
+                scaler.node.text_at("spec", "scaleTargetRef", "kind") == item.kind
+                and scaler.node.text_at("spec", "scaleTargetRef", "name") == item.name
             ):
-                minimum = text(scaler.node, "spec", key)
+                minimum = scaler.node.text_at("spec", key)
                 return max(int(minimum), 1) if minimum.isascii() and minimum.isdigit() and len(minimum) < 9 else 1
         return None
 
@@ -40,13 +40,13 @@ class ScalingIndex:
         reference = find_node(item.node, "spec", "workloadRef")
         return (
             reference is not None
-            and text(reference, "scaleDown") in {"", "never"}
-            and text(reference, "kind") == "Deployment"
+            and reference.text_at("scaleDown") in {"", "never"}
+            and reference.text_at("kind") == "Deployment"
         )
 
     def find_deployment(self, item: Item) -> Item | None:
         """Return the Deployment whose template a Rollout uses."""
-        name = text(item.node, "spec", "workloadRef", "name")
+        name = item.node.text_at("spec", "workloadRef", "name")
         return next(
             (
                 workload
@@ -60,7 +60,7 @@ class ScalingIndex:
         """Return the mesh provider of Flagger, based on its Deployment or chart, or ""."""
         for workload in self._items:
             for container in (workload.node.get("spec", "template", "spec", "containers") or workload.node).children():
-                if "flagger" not in text(container, "image"):
+                if "flagger" not in container.text_at("image"):
                     continue
                 for key in ("args", "command"):
                     for word in (container.get(key) or workload.node).children():

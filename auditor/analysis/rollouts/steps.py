@@ -5,7 +5,7 @@ from __future__ import annotations
 from msgspec import Struct
 
 from auditor.analysis.rollouts.exposure import canary_pods, percent_rounded_up
-from auditor.analysis.rollouts.values import Defects, find_node, mappings, parse_duration, parse_pause, text
+from auditor.analysis.rollouts.values import Defects, find_node, mappings, parse_duration, parse_pause
 from auditor.model.facts.rollouts import Step
 from auditor.readers.text.validation_rules import describe_value
 from auditor.readers.text.yaml import Node
@@ -80,7 +80,7 @@ def _step_duration(kind: str, node: Node, number: int, defects: Defects) -> floa
     if kind == "experiment":
         # upstream: argoproj/argo-rollouts experiments/experiment.go, since 0.9
         return (
-            0 if parse_duration(text(node, "experiment", "duration")) == 0 else None
+            0 if parse_duration(node.text_at("experiment", "duration")) == 0 else None
         )  # without a duration, it runs until a person or an analysis ends it
     if kind != "pause":
         return 0
@@ -103,9 +103,9 @@ def _experiment_weight(node: Node, weight: int) -> int:
     """Return the traffic share of the new version during an experiment, including the current weight. Return 0 without
     weights."""
     shares = [
-        text(template, "weight")
+        template.text_at("weight")
         for template in mappings(node, "experiment", "templates")
-        if text(template, "specRef") != "stable"
+        if template.text_at("specRef") != "stable"
     ]
     total = sum(int(share) for share in shares if share.isascii() and share.isdigit() and len(share) < 4)
     return weight + total if total else 0
@@ -115,7 +115,7 @@ def first_exposure(canary_steps: CanarySteps, replicas: int, canary: Node, *, ro
     """Return the percentage of traffic that the first step receives, rounded up."""
     if routed:
         return percent_rounded_up(canary_steps.first_weight, canary_steps.max_weight)
-    surge = text(canary, "maxSurge") not in {"0", "0%"}
+    surge = canary.text_at("maxSurge") not in {"0", "0%"}
     return percent_rounded_up(
         *canary_pods(replicas, canary_steps.first_weight, max_weight=canary_steps.max_weight, surge=surge)
     )

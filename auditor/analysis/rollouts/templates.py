@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from msgspec import Struct
 
 from auditor.analysis.rollouts.metrics import Arguments, build_metric, earliest_failure, initial_delay
-from auditor.analysis.rollouts.values import Defects, Item, find_node, find_version_errors, mappings, text
+from auditor.analysis.rollouts.values import Defects, Item, find_node, find_version_errors, mappings
 from auditor.model.facts.rollouts import Metric
 from auditor.readers.text.yaml import Node
 
@@ -56,13 +56,13 @@ class ResolvedTemplates(Struct):
 def template_references(node: Node | None) -> Iterator[tuple[str, str, Node]]:
     """Yield kind, name and node of each template that an analysis or template refers to."""
     for reference in mappings(node, "templates"):
-        cluster = text(reference, "clusterScope").lower() == "true"
-        yield CLUSTER_TEMPLATE if cluster else TEMPLATE, text(reference, "templateName"), reference
+        cluster = reference.text_at("clusterScope").lower() == "true"
+        yield CLUSTER_TEMPLATE if cluster else TEMPLATE, reference.text_at("templateName"), reference
 
 
 def read_arguments(node: Node | None) -> dict[str, str | None]:
     """Return the arguments that an analysis sets."""
-    return {text(argument, "name"): _read_value(argument) for argument in mappings(node, "args")}
+    return {argument.text_at("name"): _read_value(argument) for argument in mappings(node, "args")}
 
 
 def _read_value(node: Node) -> str | None:
@@ -73,7 +73,7 @@ def _read_value(node: Node) -> str | None:
 def dry_run_patterns(node: Node | None) -> list[str]:
     """Return the patterns of metrics that are ignored (`dryRun`). As in Go's regexp.MatchString, they can match a part
     of the name; `*` matches all."""
-    return [name for entry in mappings(node, "dryRun") if (name := text(entry, "metricName"))]
+    return [name for entry in mappings(node, "dryRun") if (name := entry.text_at("metricName"))]
 
 
 def _matches_dry_run(expression: str, name: str) -> bool:
@@ -123,7 +123,7 @@ def _add_template(
     item: Item, spec: Node | None, arguments: Arguments, dry_run: list[str], result: ResolvedTemplates, defects: Defects
 ) -> None:
     all_arguments = {**read_arguments(spec), **arguments}
-    declared = {text(argument, "name"): argument for argument in mappings(spec, "args")}
+    declared = {argument.text_at("name"): argument for argument in mappings(spec, "args")}
     unset = {
         name
         for name, argument in declared.items()
@@ -131,7 +131,7 @@ def _add_template(
     }
     template_defects = Defects(item, find_version_errors(item))
     for node in mappings(spec, "metrics")[: MAX_METRICS - len(result.metrics)]:
-        name = text(node, "name")
+        name = node.text_at("name")
         built, duration = build_metric(
             node,
             all_arguments,

@@ -67,12 +67,6 @@ class Defects(Struct):
         return value
 
 
-def text(node: Node | None, *path: str) -> str:
-    """Return the text of a scalar, "" for anything else."""
-    child = node.get(*path) if node is not None else None
-    return child.text if child is not None and child.kind == "scalar" and not child.is_null else ""
-
-
 def find_node(node: Node | None, *path: str) -> Node | None:
     """Return the node at a path, or None if it is null."""
     result = node.get(*path) if node is not None else None
@@ -81,8 +75,7 @@ def find_node(node: Node | None, *path: str) -> Node | None:
 
 def mappings(node: Node | None, *path: str) -> list[Node]:
     """Return the mappings in the list at a path."""
-    items = node.get(*path) if node is not None else None
-    return [item for item in items.children() if item.kind == "map"] if items is not None else []
+    return [item for item in node.children(*path) if item.kind == "map"] if node is not None else []
 
 
 def find_version_errors(item: Item) -> list[Remark]:

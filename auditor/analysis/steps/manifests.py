@@ -301,13 +301,11 @@ def _read_kustomization(
         return False
     for image in (document.get("images") or document).children():
         name = image.get("name")
-        tag, digest, new_name = (
-            value.text if (value := image.get(key)) is not None else "" for key in ("newTag", "digest", "newName")
-        )
+        tag, digest, new_name = map(image.raw_text_at, ("newTag", "digest", "newName"))
         if name is not None:
             replaced[name.text] = (new_name or name.text) + (f"@{digest}" if digest else f":{tag}" if tag else "")
     for key in ("bases", "resources"):
-        for resource in (document.get(key) or Node(0, 0, "", "null")).children():
+        for resource in document.children(key):
             path = join_path(folder, resource.text)
             if "://" in resource.text or "?" in resource.text:
                 return False

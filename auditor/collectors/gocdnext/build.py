@@ -123,8 +123,7 @@ def build_approval(node: Node, at: At) -> Approval:
     if required is not None:
         votes = scalars.lenient_integer(required)
         approval.required, approval.required_at = (1 if votes == 0 else votes), position_of(required)
-    labels = node.get("quorum_by_label")
-    for label, value in labels.pairs() if labels is not None else ():
+    for label, value in node.pairs("quorum_by_label"):
         approval.overrides.append(LabelOverride(label.lower(), scalars.lenient_integer(value), position_of(value)))
     if flag is not None:
         approval.author_excluded = scalars.lenient_boolean(flag)

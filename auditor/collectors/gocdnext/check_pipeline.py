@@ -105,8 +105,7 @@ def _find_glob_error(pattern: str) -> str:
 
 def _check_materials(root: Node, pipeline: Pipeline) -> list[Diagnostic]:
     diagnostics = []
-    materials = root.get("materials")
-    for node in materials.children() if materials is not None else ():
+    for node in root.children("materials"):
         if not node.is_null and build_material(node) is None:
             diagnostics.append(
                 Diagnostic(

@@ -29,8 +29,7 @@ def find_in_file(root: Node) -> list[Diagnostic]:
     ):
         if non_null(root.get(key)) is not None:
             diagnostics.append(Diagnostic("no-effect", f"`{key}` has no effect: {reason}", key_position(root, key)))
-    materials = root.get("materials")
-    for node in materials.children() if materials is not None else ():
+    for node in root.children("materials"):
         kinds = [kind for kind in ("git", "upstream", "cron", "manual") if non_null(node.get(kind)) is not None]
         if len(kinds) > 1:
             diagnostics.append(

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from auditor.analysis.kubernetes.names import nodes
-from auditor.analysis.kubernetes.releases import text
 from auditor.collectors.helm.gitops import flatten_settings
 from auditor.readers.text.yaml import Node, TextError, parse
 
@@ -25,16 +24,16 @@ def find_action_arguments(data: bytes) -> dict[str, list[list[str]]]:
             continue
         names, settings = _files(inputs), _settings(inputs)
         if names and settings is not None:
-            chart = text(inputs, "chart")
-            options = ["--namespace", text(inputs, "namespace"), *(word for name in names for word in ("-f", name))]
+            chart = inputs.text_at("chart")
+            options = ["--namespace", inputs.text_at("namespace"), *(word for name in names for word in ("-f", name))]
             options += [word for setting in settings for word in ("--set", setting)]
-            arguments.setdefault(chart, []).append(["upgrade", text(inputs, "release") or "$", chart, *options])
+            arguments.setdefault(chart, []).append(["upgrade", inputs.text_at("release") or "$", chart, *options])
     return arguments
 
 
 def _settings(inputs: Node) -> list[str] | None:
     """Return the input `values` as `KEY=VALUE`, None if it has expressions or is not a mapping in YAML or JSON."""
-    values = text(inputs, "values")
+    values = inputs.text_at("values")
     try:
         documents = parse(values)
         if "$" in values or "," in "".join(node.text for document in documents for node in nodes(document)):
@@ -48,7 +47,7 @@ def _settings(inputs: Node) -> list[str] | None:
 
 def _files(inputs: Node) -> list[str]:
     """Return `value-files`, which is one path or a JSON list. Return none if an expression sets it."""
-    value = text(inputs, "value-files").strip()
+    value = inputs.text_at("value-files").strip()
     if "${{" in value or not value:
         return []
     try:

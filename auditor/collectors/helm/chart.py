@@ -78,9 +78,8 @@ def load(folder: Path) -> ChartFiles:
     if "Chart.yaml" not in chart.files:
         raise Unreadable("it contains no Chart.yaml")
     chart.metadata = parse_mapping("Chart.yaml", chart.files["Chart.yaml"])
-    name, version = chart.metadata.get("name"), chart.metadata.get("version")
-    chart.name = name.text if name is not None else ""
-    chart.version = version.text if version is not None else ""
+    chart.name = chart.metadata.raw_text_at("name")
+    chart.version = chart.metadata.raw_text_at("version")
     for archive in [inner for inner in chart.files if inner.startswith("charts/") and inner.endswith(".tgz")]:
         _unpack(chart, archive)
     return chart
@@ -222,10 +221,9 @@ def _list_subcharts(chart: ChartFiles, base: str) -> Iterator[tuple[str, str]]:
         folder, separator, inner = rest.partition("!")
         is_direct = (inner.count("/") == 1 and "/" not in folder) if separator else rest.count("/") == 1
         if is_direct and rest.endswith("/Chart.yaml"):
-            name = parse_mapping(path, data).get("name")
             yield (
                 (charts_folder + folder if separator else charts_folder + rest.removesuffix("Chart.yaml")),
-                (name.text if name is not None else ""),
+                (parse_mapping(path, data).raw_text_at("name")),
             )
 
 
@@ -233,10 +231,7 @@ def list_aliases(chart: ChartFiles, base: str, name: str) -> list[str]:
     """Return the names under which the chart at `base` renders its dependency `name`."""
     data = chart.files.get(f"{base}Chart.yaml", b"")
     declared = parse_mapping("Chart.yaml", data).get("dependencies") if data else None
-    aliases = [
-        alias.text if (alias := item.get("alias")) is not None and alias.text else name
-        for item in _find_dependency(declared, name)
-    ]
+    aliases = [item.raw_text_at("alias") or name for item in _find_dependency(declared, name)]
     return aliases or [name]
 
 

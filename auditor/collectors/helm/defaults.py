@@ -8,7 +8,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from os.path import relpath
 from pathlib import Path
 
-from auditor.analysis.kubernetes.releases import text
 from auditor.analysis.production.names import ends_with_other_environment, names_production
 from auditor.collectors.helm.gitops import CHART_FILE, EXTERNAL_FILE, Delivery, find_override_settings
 from auditor.collectors.helm.prepare import MAX_VALUES_SIZE, ONE_OF
@@ -93,7 +92,7 @@ def _is_named_for_testing(chart: Path, root: Path) -> bool:
     production."""
     return (
         is_production_name(
-            [*(text(document, "name") for document in _parse_file(chart / CHART_FILE)), *folder_names(chart, root)]
+            [*(document.text_at("name") for document in _parse_file(chart / CHART_FILE)), *folder_names(chart, root)]
         )
         is False
     )
@@ -168,8 +167,7 @@ def _rollout_switch(chart: Path, values_files: Sequence[Path]) -> dict[str, str]
     """Return the setting that enables the rollout of a chart, if it is disabled by default and no values file sets
     it."""
     for name, node in [pair for document in _parse_file(chart / "values.yaml")[:1] for pair in document.pairs()]:
-        enabled = node.get("enabled")
-        if "rollout" in name.lower() and "." not in name and enabled is not None and enabled.text == "false":
+        if "rollout" in name.lower() and "." not in name and node.raw_text_at("enabled") == "false":
             settings = [document.get(name, "enabled") for file in values_files for document in _parse_file(file)[:1]]
             return {} if any(settings) else {f"{name}.enabled": "true"}
     return {}

@@ -32,14 +32,14 @@ def find_missing(chart: ChartFiles) -> list[str]:
     for path, data in chart.all_files():
         parts = PurePosixPath(path.replace("!", "/")).parts
         if parts[0] == "charts" and parts[-1] == "Chart.yaml" and len(parts) == (4 if "!" in path else 3):
-            present.add(_text_of(charts.parse_mapping(path, data), "name"))
-    return sorted({_text_of(dependency, "name") for dependency in _declared_dependencies(chart)} - present - {""})
+            present.add(charts.parse_mapping(path, data).raw_text_at("name"))
+    return sorted({dependency.raw_text_at("name") for dependency in _declared_dependencies(chart)} - present - {""})
 
 
 def list_declared(chart: ChartFiles) -> Iterator[tuple[str, str, str]]:
     """Yield name, version range and repository of each declared dependency."""
     for dependency in _declared_dependencies(chart):
-        yield _text_of(dependency, "name"), _text_of(dependency, "version"), _text_of(dependency, "repository")
+        yield dependency.raw_text_at("name"), dependency.raw_text_at("version"), dependency.raw_text_at("repository")
 
 
 def add_placeholders(chart: ChartFiles, names: Collection[str], used_values: Iterable[str] = ()) -> None:
@@ -53,10 +53,10 @@ def add_placeholders(chart: ChartFiles, names: Collection[str], used_values: Ite
     tree = charts.parse_mapping(file, chart.files[file]).plain()
     values: dict[str, object] = dict.fromkeys(used_values, "auditor")
     for node, entry in zip(_declared_dependencies(chart), tree["dependencies"], strict=True):
-        if _text_of(node, "name") in names:
+        if node.raw_text_at("name") in names:
             entry["version"] = "*"
             # default values of the placeholder enable it, with priority over `tags` and later conditions
-            values |= dict.fromkeys(_text_of(node, "condition").replace(" ", "").split(","), True)
+            values |= dict.fromkeys(node.raw_text_at("condition").replace(" ", "").split(","), True)
     chart.files[file] = json.dumps(tree).encode()
     for name in names:
         config_map = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": _placeholder_name(name)}}
@@ -89,7 +89,7 @@ def may_affect_chart(request: Request, rendering: RenderResult | None, names: Co
     """
     chart = request.chart
     if any(
-        _text_of(dependency, "name") in names and dependency.get("import-values") is not None
+        dependency.raw_text_at("name") in names and dependency.get("import-values") is not None
         for dependency in _declared_dependencies(chart)
     ):
         return True
@@ -134,8 +134,7 @@ def relevant_output(rendering: RenderResult) -> list[object]:
         output += [(item.object, item.name, item.role, item.image) for item in find_containers(documents)]
         for item in find_objects(documents):
             if is_supported(item.group, item.kind):
-                spec = item.node.get("spec")
-                parts = spec.pairs() if spec is not None else ()
+                parts = item.node.pairs("spec")
                 output.append(
                     (item.kind, item.name, [(key, value.plain()) for key, value in parts if key != "template"])
                 )
@@ -159,9 +158,9 @@ def _nest_values(values: Mapping[str, object], value_keys: Collection[str]) -> d
 def find_value_keys(chart: ChartFiles, names: Collection[str]) -> set[str]:
     """Return the names or aliases under which the values of these dependencies are set."""
     return {
-        _text_of(dependency, "alias") or _text_of(dependency, "name")
+        dependency.raw_text_at("alias") or dependency.raw_text_at("name")
         for dependency in _declared_dependencies(chart)
-        if _text_of(dependency, "name") in names
+        if dependency.raw_text_at("name") in names
     }
 
 
@@ -173,10 +172,4 @@ def _declaring_file(chart: ChartFiles) -> str:
 
 def _declared_dependencies(chart: ChartFiles) -> Iterator[Node]:
     file = _declaring_file(chart)
-    declared = charts.parse_mapping(file, chart.files[file]).get("dependencies")
-    yield from declared.children() if declared is not None else ()
-
-
-def _text_of(node: Node, key: str) -> str:
-    value = node.get(key)
-    return value.text if value is not None else ""
+    yield from charts.parse_mapping(file, chart.files[file]).children("dependencies")

@@ -14,11 +14,11 @@ from msgspec import Struct
 
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object, objects
-from auditor.analysis.kubernetes.releases import Layer, Release, releases, text
+from auditor.analysis.kubernetes.releases import Layer, Release, releases
 from auditor.analysis.production.names import ends_with_other_environment, names_other_environment, names_production
 from auditor.readers.text import files, redact
 from auditor.readers.text.document import Document
-from auditor.readers.text.yaml import Node, TextError, is_template, parse
+from auditor.readers.text.yaml import Node, TextError, is_template, parse, text_of
 
 CHART_FILE = "Chart.yaml"
 MAX_PARAMETERS = 20
@@ -79,7 +79,7 @@ def _find_flux_kustomization(obj: Object) -> Iterator[Release]:
     """Yield the folder that a Flux Kustomization applies."""
     if obj.is_a("kustomize.toolkit.fluxcd.io", "Kustomization"):
         spec = obj.node.get("spec")
-        yield Release(obj, path=text(spec, "path"), name=obj.name, namespace=text(spec, "targetNamespace"))
+        yield Release(obj, path=text_of(spec, "path"), name=obj.name, namespace=text_of(spec, "targetNamespace"))
 
 
 def _build_deliveries(
@@ -192,11 +192,11 @@ def _resolve_values_file(path: str, release: Release, chart: str) -> str:
             or release.object.node
         )
         sources = list((spec.get("sources") or spec).children())
-        same_repository = {text(source, "repoURL") for source in sources if text(source, "path") == release.path}
+        same_repository = {source.text_at("repoURL") for source in sources if source.text_at("path") == release.path}
         return (
             normpath(rest)
             if any(
-                text(source, "ref") == reference[1:] and text(source, "repoURL") in same_repository
+                source.text_at("ref") == reference[1:] and source.text_at("repoURL") in same_repository
                 for source in sources
             )
             else path
@@ -244,8 +244,8 @@ def layer_settings(kind: str, node: Node, parameters: Mapping[str, str]) -> Iter
     """Yield the values that an object contains, as with `--set`. Values that look like secrets are omitted, because
     they must not be copied. Invalid YAML yields nothing, because Helm rejects it."""
     settings: list[tuple[str, str]] = []
-    if kind == "set" and text(node, "name"):
-        settings = [(text(node, "name"), _escape_value(_fill_template(text(node, "value"), parameters)))]
+    if kind == "set" and node.text_at("name"):
+        settings = [(node.text_at("name"), _escape_value(_fill_template(node.text_at("value"), parameters)))]
     elif kind == "values":
         settings = [(name, _fill_template(value, parameters)) for name, value in flatten_settings(node.plain(), "")]
     elif kind == "text":

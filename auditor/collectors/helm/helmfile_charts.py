@@ -11,7 +11,6 @@ from msgspec import Struct
 
 from auditor.analysis.kubernetes import helmfile
 from auditor.analysis.kubernetes.installation import is_helmfile
-from auditor.analysis.kubernetes.objects import text_of
 from auditor.analysis.kubernetes.releases import FILE, Layer, Release, releases
 from auditor.analysis.kubernetes.values import is_open
 from auditor.analysis.production.names import names_other_environment, names_production
@@ -89,7 +88,7 @@ def _chart_folders(text: str, path: Path, root: Path) -> tuple[set[Path], bool]:
     folders = {
         root / release.possible_path for obj in objects for release in releases(obj, []) if release.possible_path
     }
-    is_open_list = any(obj.altered or is_open(text_of(obj.node.get("chart"))) for obj in objects)
+    is_open_list = any(obj.altered or is_open(obj.node.text_at("chart")) for obj in objects)
     return folders, bool(objects) and not is_open_list
 
 

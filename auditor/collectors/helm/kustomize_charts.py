@@ -7,7 +7,7 @@ from os.path import normpath, relpath
 from pathlib import Path
 
 from auditor.analysis.kubernetes.objects import Object
-from auditor.analysis.kubernetes.releases import releases, text
+from auditor.analysis.kubernetes.releases import releases
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.helm.defaults import folder_names, is_production_name
 from auditor.collectors.helm.gitops import CHART_FILE, Delivery, flatten_settings, layer_settings
@@ -32,21 +32,22 @@ def find_kustomize_charts(data: bytes, path: Path, root: Path) -> Iterator[Deliv
             return
         raise
     for document in documents:
-        chart_home = text(document, "helmGlobals", "chartHome")
+        chart_home = document.text_at("helmGlobals", "chartHome")
         nodes = [*items(document, "helmCharts"), *items(document, "helmChartInflationGenerator")]
-        for node in [document] if text(document, "kind") == _GENERATOR else nodes:
-            folder = _chart_folder(node, path.parent, text(node, "chartHome") or chart_home or "charts")
+        for node in [document] if document.text_at("kind") == _GENERATOR else nodes:
+            folder = _chart_folder(node, path.parent, node.text_at("chartHome") or chart_home or "charts")
             if folder.is_relative_to(root) and (folder / CHART_FILE).is_file():
-                yield _build_delivery(node, folder, text(document, "namespace"), path, root)
+                yield _build_delivery(node, folder, document.text_at("namespace"), path, root)
 
 
 def _chart_folder(node: Node, base: Path, chart_home: str) -> Path:
     """Return the folder of a chart, which may have been downloaded earlier."""
     # upstream: kubernetes-sigs/kustomize api/internal/builtins/HelmChartInflationGenerator.go, since 5.0
     name, version = (
-        text(node, key) or text(node, old_key) for key, old_key in (("name", "chartName"), ("version", "chartVersion"))
+        node.text_at(key) or node.text_at(old_key)
+        for key, old_key in (("name", "chartName"), ("version", "chartVersion"))
     )
-    download_folder = f"{name}-{version}" if version and (text(node, "repo") or text(node, "chartRepo")) else ""
+    download_folder = f"{name}-{version}" if version and (node.text_at("repo") or node.text_at("chartRepo")) else ""
     return Path(normpath(base / chart_home / download_folder / name))
 
 

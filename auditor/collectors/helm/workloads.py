@@ -67,33 +67,32 @@ def find_objects(documents: list[Node]) -> Iterator[ManifestObject]:
     pending = [(document, "") for document in reversed(documents)]
     while pending:
         document, item_kind = pending.pop()
-        kind, items = _text_of(document, "kind") or item_kind, document.get("items")
+        kind, items = document.text_at("kind") or item_kind, document.get("items")
         if kind.endswith("List") and items is not None and items.items is not None:
             pending.extend(
                 (item, kind.removesuffix("List")) for item in reversed(items.items)
             )  # the items of a PodList may omit their kind
             continue
         if kind and not _is_test(document):
-            group, slash, _ = _text_of(document, "apiVersion").rpartition("/")
-            name = _text_of(document, "metadata", "name") or _text_of(document, "metadata", "generateName")
+            group, slash, _ = document.text_at("apiVersion").rpartition("/")
+            name = document.text_at("metadata", "name") or document.text_at("metadata", "generateName")
             yield ManifestObject(
-                group if slash else "", kind, _text_of(document, "metadata", "namespace"), name, document
+                group if slash else "", kind, document.text_at("metadata", "namespace"), name, document
             )
 
 
 def _find_workflow_containers(document: Node, name: str) -> Iterator[Container]:
     """Yield the containers in templates of Argo Workflows. Each template runs a container or a script in one."""
     for path in (("spec",), ("spec", "workflowSpec")):
-        templates = document.get(*path, "templates")
-        for template in templates.children() if templates is not None else ():
+        for template in document.children(*path, "templates"):
             for key in ("container", "script"):
                 container = template.get(key)
                 if container is not None and container.entries is not None and container.get("image") is not None:
                     yield Container(
                         name,
-                        _text_of(template, "name"),
+                        template.text_at("name"),
                         "container",
-                        _text_of(container, "image"),
+                        container.text_at("image"),
                         (container.get("image") or container).line,
                     )
             yield from _find_pod_containers(template, name)
@@ -101,19 +100,13 @@ def _find_workflow_containers(document: Node, name: str) -> Iterator[Container]:
 
 def _find_pod_containers(spec: Node, name: str) -> Iterator[Container]:
     for key, role in _ROLES:
-        containers = spec.get(key)
-        for container in containers.children() if containers is not None else ():
+        for container in spec.children(key):
             if container.entries is not None:
                 image = container.get("image")
                 line = image.line if image is not None else container.line
-                yield Container(name, _text_of(container, "name"), role, _text_of(container, "image"), line)
-
-
-def _text_of(node: Node, *path: str) -> str:
-    value = node.get(*path)
-    return value.text if value is not None and value.kind == "scalar" and not value.is_null else ""
+                yield Container(name, container.text_at("name"), role, container.text_at("image"), line)
 
 
 def _is_test(document: Node) -> bool:
-    hooks = {hook.strip() for hook in _text_of(document, "metadata", "annotations", "helm.sh/hook").split(",")}
+    hooks = {hook.strip() for hook in document.text_at("metadata", "annotations", "helm.sh/hook").split(",")}
     return hooks <= _TEST_HOOKS

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 
 from auditor.analysis.kubernetes.installation import controller_of_chart
-from auditor.analysis.kubernetes.objects import VALUES, Manifests, Object, text_of
+from auditor.analysis.kubernetes.objects import VALUES, Manifests, Object
 from auditor.analysis.kubernetes.releases import releases
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.engines import is_any_controller
@@ -79,7 +79,7 @@ def unread_deployment(manifests: Manifests, context: CollectContext) -> str:
     for obj in manifests.objects:
         addresses = []
         if obj.is_a("source.toolkit.fluxcd.io", *_SOURCES):
-            addresses = [text_of(obj.node.get("spec", "url")) or obj.name]
+            addresses = [obj.node.text_at("spec", "url") or obj.name]
         elif obj.is_a(_ARGO, "Application", "ApplicationSet"):
             spec = obj.node.get("spec", "template", "spec") or obj.node.get("spec")
             sources = [
@@ -87,7 +87,7 @@ def unread_deployment(manifests: Manifests, context: CollectContext) -> str:
                 for source in ((spec.get("source") if spec is not None else None), *items(spec, "sources"))
                 if source
             ]
-            addresses = [text_of(source.get("repoURL")) for source in sources if source.get("chart") is None]
+            addresses = [source.text_at("repoURL") for source in sources if source.get("chart") is None]
         charts = [
             release.chart
             for release in releases(obj, manifests.objects)

@@ -13,7 +13,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
-from auditor.analysis.kubernetes.releases import deployed_sources, text
+from auditor.analysis.kubernetes.releases import deployed_sources
 from auditor.analysis.production.declared import is_other_environment, matches_any
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.kubernetes import DeployedBranch, Workload
@@ -78,38 +78,40 @@ def _list_sources(objects: Sequence[Object]) -> Iterator[_Source]:
         if not is_release and not obj.is_a("kustomize.toolkit.fluxcd.io", "Kustomization"):
             continue
         spec = obj.node.get("spec", "chart", "spec") if is_release else obj.node.get("spec")
-        if spec is None or text(spec, "sourceRef", "kind") != "GitRepository":
+        if spec is None or spec.text_at("sourceRef", "kind") != "GitRepository":
             continue
-        repository = repositories.get(text(spec, "sourceRef", "name"))
+        repository = repositories.get(spec.text_at("sourceRef", "name"))
         yield _Source(
             by=obj,
             tool="Flux",
-            url=text(repository.node, "spec", "url") if repository is not None else "",
+            url=repository.node.text_at("spec", "url") if repository is not None else "",
             ref=_flux_ref(repository) if repository is not None else "",
-            namespace=text(obj.node, "spec", "targetNamespace") or (obj.namespace if is_release else ""),
-            names=(obj.name, *text(spec, "path").split("/")),
+            namespace=obj.node.text_at("spec", "targetNamespace") or (obj.namespace if is_release else ""),
+            names=(obj.name, *spec.text_at("path").split("/")),
         )
 
 
 def _list_argo_sources(obj: Object) -> Iterator[_Source]:
     for application, spec, source in deployed_sources(obj):
-        if text(source, "chart"):
+        if source.text_at("chart"):
             continue
-        revision, automated = text(source, "targetRevision"), spec.get("syncPolicy", "automated")
+        revision, automated = source.text_at("targetRevision"), spec.get("syncPolicy", "automated")
         ref: str | None = f"branch {revision.removeprefix('refs/heads/')}"
         if revision in {"", "HEAD"} or "{{" in revision:
             ref = ""
         elif _RANGE.search(revision) or _PINNED.fullmatch(revision):
             ref = _ANY_TAG if _RANGE.search(revision) else None
-        names = (text(application, "metadata", "name"), text(spec, "destination", "name"), revision)
+        names = (application.text_at("metadata", "name"), spec.text_at("destination", "name"), revision)
         yield _Source(
             by=obj,
             tool="Argo CD",
-            url=text(source, "repoURL"),
+            url=source.text_at("repoURL"),
             ref=ref,
-            namespace=text(spec, "destination", "namespace"),
-            names=(*names, *text(source, "path").split("/")),
-            automatic=automated is not None and automated.entries is not None and text(automated, "enabled") != "false",
+            namespace=spec.text_at("destination", "namespace"),
+            names=(*names, *source.text_at("path").split("/")),
+            automatic=automated is not None
+            and automated.entries is not None
+            and automated.text_at("enabled") != "false",
         )
 
 
@@ -117,7 +119,7 @@ def _list_argo_sources(obj: Object) -> Iterator[_Source]:
 def _flux_ref(repository: Object) -> str | None:
     """Return the reference of a GitRepository. Its fields take precedence in this order."""
     commit, name, semver, tag, branch = (
-        text(repository.node, "spec", "ref", key) for key in ("commit", "name", "semver", "tag", "branch")
+        repository.node.text_at("spec", "ref", key) for key in ("commit", "name", "semver", "tag", "branch")
     )
     if commit or name:
         return f"branch {name.removeprefix('refs/heads/')}" if not commit and name.startswith("refs/heads/") else None

@@ -24,7 +24,6 @@ from auditor.analysis.kubernetes.names import (
     relevant_kustomizations,
     rollout_namespaces,
 )
-from auditor.analysis.kubernetes.objects import text_of
 from auditor.analysis.production.names import names_production, production_counterparts
 from auditor.collectors.kubernetes.manifests.chart_objects import (
     DELIVERY_MARKS,
@@ -44,7 +43,7 @@ from auditor.model.evidence import Assumed
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.hcl.files import TERRAFORM
-from auditor.readers.text.yaml import Node, TextError, is_template, parse
+from auditor.readers.text.yaml import Node, TextError, is_template, parse, text_of
 
 _MARKS = (b"argoproj.io/", b"flagger.app/", *(f"{group}/".encode() for group in POLICY_GROUPS))
 _ENGINE_MARKS = (
@@ -387,9 +386,6 @@ def _configures(document: Node) -> bool:
         return values is not None and values.get("policy") is not None and values.get("validators") is not None
     if kind.text == "ConfigMap":
         return name is not None and (name.text == "config-policy-controller" or "connaisseur" in name.text)
-    labels = document.get("metadata", "labels")
-    return (
-        kind.text == "Namespace"
-        and labels is not None
-        and any(mark.decode() in key for key, _ in labels.pairs() for mark in _ENGINE_MARKS)
+    return kind.text == "Namespace" and any(
+        mark.decode() in key for key, _ in document.pairs("metadata", "labels") for mark in _ENGINE_MARKS
     )

@@ -50,8 +50,7 @@ def unsupported_controller(group: str, kind: str, node: Node) -> str:
         "AdmissionPolicyGroup",
         "ClusterAdmissionPolicyGroup",
     }:
-        module = node.get("spec", "module")
-        return "Kubewarden" if module is not None and "verify-image" in module.text else ""
+        return "Kubewarden" if "verify-image" in node.raw_text_at("spec", "module") else ""
     return _NOT_JUDGED.get(group, "")
 
 

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.extent import YES
-from auditor.collectors.kubernetes.admission.match_constraints import text_at, texts_at, validating_rule
+from auditor.collectors.kubernetes.admission.match_constraints import validating_rule
 from auditor.collectors.kubernetes.admission.requests import GroupVersionKind
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
 
@@ -17,9 +17,9 @@ GROUP = "constraints.gatekeeper.sh"
 
 def constraint_rule(obj: Object, identity: str, gvk: GroupVersionKind) -> AdmissionRule | None:
     """Return a constraint as a rule with an unknown effect. None if it rejects nothing, or no objects of the kind."""
-    if text_at(obj.node, "spec", "enforcementAction") not in {"", "deny", "scoped"}:
+    if obj.node.text_at("spec", "enforcementAction") not in {"", "deny", "scoped"}:
         return None
-    kinds = {kind for entry in items(obj.node, "spec", "match", "kinds") for kind in texts_at(entry, "kinds")}
+    kinds = {kind for entry in items(obj.node, "spec", "match", "kinds") for kind in entry.texts_at("kinds")}
     if kinds and not kinds & {gvk.kind, "*"}:
         return None
     doubt = f"{obj.kind} `{obj.name}` may reject {gvk.kind}s, but constraints of Gatekeeper are not evaluated"

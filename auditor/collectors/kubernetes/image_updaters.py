@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from auditor.analysis.kubernetes.objects import Manifests, Object, text_of
+from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import items
 from auditor.model.place import At
-from auditor.readers.text.yaml import Node
+from auditor.readers.text.yaml import Node, text_of
 
 _ANNOTATION = "argocd-image-updater.argoproj.io/"
 
@@ -37,7 +37,7 @@ def _by_annotation(obj: Object) -> Iterator[tuple[str, str, str, At]]:
         return
     if _commits(annotations.get(f"{_ANNOTATION}write-back-method")):
         return
-    namespace = text_of(application.get("spec", "destination", "namespace"))
+    namespace = application.text_at("spec", "destination", "namespace")
     for entry in text_of(images).split(","):
         if entry.strip():
             yield (*_split(entry.strip().rpartition("=")[2]), namespace, obj.at(images))

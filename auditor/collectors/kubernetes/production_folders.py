@@ -7,7 +7,7 @@ from os.path import normpath
 from pathlib import Path
 
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, listed_files
-from auditor.analysis.kubernetes.objects import WORKLOADS, Object, text_of
+from auditor.analysis.kubernetes.objects import WORKLOADS, Object
 from auditor.analysis.production.names import ENVIRONMENT_PARENTS, is_platform_namespace, names_production
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.discovery.base import MAX_FILE
@@ -38,7 +38,7 @@ class ProductionFolders:
                 continue
             self._seen.add(entry)
             if path in self._kustomizations:
-                namespace = namespace or "".join(text_of(node.get("namespace")) for node in self._parse(path)[:1])
+                namespace = namespace or "".join(node.text_at("namespace") for node in self._parse(path)[:1])
                 listed = listed_files({path: self._kustomizations[path]}, [path])
                 pending += [(file, namespace) for target in listed for file in self._contents(target)]
             elif path in self._manifests:
@@ -67,9 +67,9 @@ class ProductionFolders:
         """Yield the files that the Flux Kustomizations in a file apply, each with its `targetNamespace`."""
         for obj in self._objects(path):
             if obj.is_a("kustomize.toolkit.fluxcd.io", "Kustomization"):
-                folder = Path(normpath(self._root / text_of(obj.node.get("spec", "path")).lstrip("/")))
+                folder = Path(normpath(self._root / obj.node.text_at("spec", "path").lstrip("/")))
                 for file in self._contents(folder) if folder != self._root else ():
-                    yield file, text_of(obj.node.get("spec", "targetNamespace"))
+                    yield file, obj.node.text_at("spec", "targetNamespace")
 
     def _contents(self, target: Path) -> list[Path]:
         """Return a file itself, the kustomization of a folder, or the manifests in a folder without one."""

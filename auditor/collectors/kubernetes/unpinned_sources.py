@@ -10,7 +10,7 @@ from msgspec import Struct
 
 from auditor.analysis.kubernetes.installation import CHARTS
 from auditor.analysis.kubernetes.names import nodes
-from auditor.analysis.kubernetes.objects import Manifests, Object, text_of
+from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.releases import Release, releases
 from auditor.analysis.kubernetes.values import is_open, items
 from auditor.analysis.production.declared import matches_any
@@ -25,7 +25,7 @@ from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.images import split
 from auditor.readers.text.sentence import sentence
-from auditor.readers.text.yaml import Node
+from auditor.readers.text.yaml import Node, text_of
 
 _LISTS = ("resources", "bases", "components")
 _FLUX, _ARGO = "source.toolkit.fluxcd.io", "argoproj.io"
@@ -197,7 +197,7 @@ def _repository(obj: Object, path: str) -> str:
     """Return the address of the Application's source with this path."""
     spec = obj.node.get("spec", "template", "spec") or obj.node.get("spec") or obj.node
     sources = [source for source in (spec.get("source"), *items(spec, "sources")) if source is not None]
-    address = next((text_of(source.get("repoURL")) for source in sources if text_of(source.get("path")) == path), "")
+    address = next((source.text_at("repoURL") for source in sources if source.text_at("path") == path), "")
     return "" if is_open(address) else address
 
 
@@ -223,7 +223,7 @@ def _version(version: str, chart: str, obj: Object) -> str | None:
 
 def _source(obj: Object, context: CollectContext) -> Iterator[_Use]:
     """Return the repository that a Flux source fetches."""
-    address, reference = text_of(obj.node.get("spec", "url")), obj.node.get("spec", "ref")
+    address, reference = obj.node.text_at("spec", "url"), obj.node.get("spec", "ref")
     reference_fields = {key: text_of(value) for key, value in reference.pairs()} if reference is not None else {}
     at = obj.at(reference)
     if is_open(address) or not address:
@@ -275,8 +275,8 @@ def _bases(manifests: Manifests) -> Iterator[_Use]:
             name = _LOGIN.sub("//", address.partition("?")[0])
             yield _Use("manifests", name, document.at(entry), _base(address))
         for chart in items(node, "helmCharts"):
-            name, version = text_of(chart.get("name")), text_of(chart.get("version"))
-            if "://" in text_of(chart.get("repo")):  # otherwise the chart is in this repository
+            name, version = chart.text_at("name"), chart.text_at("version")
+            if "://" in chart.text_at("repo"):  # otherwise the chart is in this repository
                 moves = None if is_open(version) else "" if _ONE.fullmatch(version) else _range_remark(version)
                 yield _Use("chart", name, document.at(chart), moves)
 
@@ -312,8 +312,8 @@ def _images(manifests: Manifests, workloads: Iterable[Workload], scope: Scope) -
                 yield from _image(container.image, container.at)
     for document, node in manifests.kustomizations:
         for entry in items(node, "images"):
-            name = text_of(entry.get("newName")) or text_of(entry.get("name"))
-            tag, digest = text_of(entry.get("newTag")), text_of(entry.get("digest"))
+            name = entry.text_at("newName") or entry.text_at("name")
+            tag, digest = entry.text_at("newTag"), entry.text_at("digest")
             at = document.at(entry.get("digest") or entry.get("newTag") or entry)
             if (tag or digest) and at not in locations:
                 yield from _image(name + (f":{tag}" if tag else "") + (f"@{digest}" if digest else ""), at)
@@ -335,12 +335,12 @@ def _updated_images(manifests: Manifests, scope: Scope) -> Iterator[_Use]:
 def _images_in_values(values: Node) -> Iterator[tuple[str, Node]]:
     """Return the images in values of a chart: `image: NAME:TAG`, or `repository` with `tag` or `digest`."""
     for node in nodes(values):
-        image, repository = node.get("image"), text_of(node.get("repository"))
+        image, repository = node.get("image"), node.text_at("repository")
         if image is not None and image.kind == "scalar" and not image.is_null and ":" in image.text:
             yield image.text, image
         tag, digest = node.get("tag"), node.get("digest")
         if repository and (text_of(tag) or text_of(digest)):
-            registry = text_of(node.get("registry"))
+            registry = node.text_at("registry")
             name = f"{registry}/{repository}" if registry else repository
             suffix = text_of(tag) + (f"@{text_of(digest)}" if text_of(digest) else "")
             yield f"{name}{'' if suffix.startswith('@') else ':'}{suffix}", tag or digest or node

@@ -121,8 +121,7 @@ def _may_run(group: str, kind: str) -> bool:
 
 def _kustomization_namespaces(kustomization: Node) -> Iterator[str]:
     """Return the namespace that a kustomization sets, and those into which it installs charts."""
-    charts = kustomization.get("helmCharts")
-    for node in (kustomization, *(charts.children() if charts is not None else ())):
+    for node in (kustomization, *kustomization.children("helmCharts")):
         namespace = node.get("namespace")
         if namespace is not None and namespace.kind == "scalar":
             yield namespace.text

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from msgspec import structs
 
-from auditor.analysis.kubernetes.objects import Manifests, Object, text_of
+from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import items
 from auditor.analysis.rollouts.rolled_out import rollout_mode
 from auditor.collectors.kubernetes.patterns.automata import matches
@@ -16,7 +16,7 @@ from auditor.model.place import At
 from auditor.readers.text.images import is_first_party, split, tag_and_digest
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.sentence import sentence
-from auditor.readers.text.yaml import Node
+from auditor.readers.text.yaml import Node, text_of
 
 TEMPLATES: dict[tuple[str, str], tuple[str, ...]] = {
     ("", "Pod"): ("spec",),
@@ -110,9 +110,9 @@ def _has_ended(obj: Object) -> bool:
     """Return whether a Pod or Job has ended. Clusters keep them for a long time."""
     status = obj.node.get("status")
     if obj.is_a("", "Pod"):
-        return status is not None and text_of(status.get("phase")) in {"Succeeded", "Failed"}
+        return status is not None and status.text_at("phase") in {"Succeeded", "Failed"}
     return obj.is_a("batch", "Job") and any(
-        text_of(condition.get("type")) in {"Complete", "Failed"} and text_of(condition.get("status")) == "True"
+        condition.text_at("type") in {"Complete", "Failed"} and condition.text_at("status") == "True"
         for condition in items(status, "conditions")
     )
 
@@ -123,7 +123,7 @@ def _rollouts_by_template(objects: Iterable[Object]) -> dict[str, list[str]]:
     for obj in objects:
         if obj.is_a("argoproj.io", "Rollout") and (reference := obj.node.get("spec", "workloadRef")) is not None:
             namespace = obj.namespace or "default"
-            lender = f"{namespace}/{text_of(reference.get('kind'))}/{text_of(reference.get('name'))}"
+            lender = f"{namespace}/{reference.text_at('kind')}/{reference.text_at('name')}"
             rollouts.setdefault(lender, []).append(f"{namespace}/Rollout/{obj.name}")
     return rollouts
 
@@ -131,14 +131,14 @@ def _rollouts_by_template(objects: Iterable[Object]) -> dict[str, list[str]]:
 def _scaled_to_zero(manifests: Manifests) -> frozenset[str]:
     """Return the Deployments of a running cluster that are scaled to zero. A change to them affects no users."""
     woken = {
-        f"{obj.namespace or 'default'}/{text_of(target.get('kind')) or 'Deployment'}/{text_of(target.get('name'))}"
+        f"{obj.namespace or 'default'}/{target.text_at('kind') or 'Deployment'}/{target.text_at('name')}"
         for obj in manifests.objects
         if _can_scale_up(obj) and (target := obj.node.get("spec", "scaleTargetRef")) is not None
     }
     none = {
         f"{obj.namespace or 'default'}/Deployment/{obj.name}"
         for obj in manifests.objects
-        if obj.is_a("apps", "Deployment") and text_of(obj.node.get("spec", "replicas")) == "0"
+        if obj.is_a("apps", "Deployment") and obj.node.text_at("spec", "replicas") == "0"
     }
     return frozenset(none - woken)
 
@@ -146,7 +146,7 @@ def _scaled_to_zero(manifests: Manifests) -> frozenset[str]:
 def _can_scale_up(obj: Object) -> bool:
     """Return whether an object can scale a workload up from zero."""
     if obj.is_a("autoscaling", "HorizontalPodAutoscaler"):
-        return text_of(obj.node.get("spec", "minReplicas")) == "0"
+        return obj.node.text_at("spec", "minReplicas") == "0"
     return obj.is_a("keda.sh", "ScaledObject")
 
 
@@ -211,7 +211,7 @@ def _containers(spec: Node | None, obj: Object, owner: str, images: Sequence[str
         for node in items(spec, key):
             image = node.get("image")
             at = obj.at(image if image is not None else node)
-            yield _container(text_of(node.get("name")), role, text_of(image), at, owner, images)
+            yield _container(node.text_at("name"), role, text_of(image), at, owner, images)
 
 
 def _container(name: str, role: str, image: str, at: At, owner: str, images: Sequence[str]) -> WorkloadContainer:

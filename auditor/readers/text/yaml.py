@@ -40,6 +40,7 @@ _PREFIX = "tag:yaml.org,2002:"
 _UTF16 = {b"\xff\xfe", b"\xfe\xff"}
 """The byte order marks of UTF-16."""
 _LINE_BREAK = compile_lazily("\r\n|[\n\r\x85\u2028\u2029]")
+_BOOLEANS = {"true": True, "yes": True, "on": True, "false": False, "no": False, "off": False}
 _END_EVENTS = frozenset({yaml.MappingEndEvent, yaml.SequenceEndEvent})
 
 _Key = tuple[str, int, int]
@@ -106,13 +107,35 @@ class Node(msgspec.Struct, gc=False):
                 return None
         return node
 
-    def children(self) -> Iterator[Node]:
-        """Iterate over the items of a list. Other nodes have none."""
-        return iter(self.items or ())
+    def children(self, *path: str) -> Iterator[Node]:
+        """Iterate over the items of the list at a path. Other values have none."""
+        node = self.get(*path) if path else self
+        return iter(node.items if node is not None and node.items else ())
 
-    def pairs(self) -> Iterator[tuple[str, Node]]:
-        """Iterate over the entries of a mapping. Other nodes have none."""
-        return iter((self.entries or {}).items())
+    def pairs(self, *path: str) -> Iterator[tuple[str, Node]]:
+        """Iterate over the entries of the mapping at a path. Other values have none."""
+        node = self.get(*path) if path else self
+        return iter(node.entries.items() if node is not None and node.entries else ())
+
+    def text_at(self, *path: str | int) -> str:
+        """Return the text of the scalar at a path, "" if it is missing, null or no scalar. To tell these apart, use
+        `get`."""
+        node = self.get(*path)
+        return node.text if node is not None and node.kind == "scalar" and not node.is_null else ""
+
+    def raw_text_at(self, *path: str) -> str:
+        """Return the text at a path like `text_at`, but null as it is written: `null` or `~`."""
+        node = self.get(*path)
+        return node.text if node is not None else ""
+
+    def texts_at(self, *path: str) -> list[str]:
+        """Return the scalars in the list at a path as they are written. Other values have none."""
+        return [item.text for item in self.children(*path) if item.kind == "scalar"]
+
+    def boolean_at(self, *path: str) -> bool | None:
+        """Return the Boolean at a path, or None if the value is missing or has another type."""
+        node = self.get(*path)
+        return _BOOLEANS.get(node.text.lower()) if node is not None and node.tag == "bool" else None
 
     def plain(self) -> Any:
         """Return plain data with the types of YAML 1.1, like Kubernetes and Helm. Timestamps remain text.
@@ -120,6 +143,11 @@ class Node(msgspec.Struct, gc=False):
         Raises TextError for more than MAX_NODES values.
         """
         return _to_plain_data(self, [MAX_NODES])
+
+
+def text_of(node: Node | None, *path: str) -> str:
+    """Return `Node.text_at` for a node that can be missing."""
+    return node.text_at(*path) if node is not None else ""
 
 
 def _to_plain_data(node: Node, budget: list[int]) -> Any:

@@ -66,7 +66,7 @@ def _find_references(configuration: Node) -> Iterator[str]:
                 yield from (item.text for item in value.children()) if value is not None and value.items else ()
                 if value is not None and value.kind == "scalar" and value.text:
                     yield value.text
-            images, labels = (entry.get("images") or entry.get("repositories")), entry.get("tags")
+            images = entry.get("images") or entry.get("repositories")
             for image in images.children() if images is not None else ():
-                for label in labels.children() if labels is not None else ():
+                for label in entry.children("tags"):
                     yield f"{image.text}:{label.text}"

@@ -8,7 +8,7 @@ from auditor.collectors.github_actions.workflow import Action
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
-from auditor.readers.text.yaml import Node, TextError, parse
+from auditor.readers.text.yaml import TextError, parse
 
 FILES = ("action.yml", "action.yaml")
 DOCKERFILES = ("Dockerfile", "dockerfile")
@@ -50,17 +50,10 @@ def decode_action(document: Document, path: str) -> Action:
         path=path,
         at=document.at(root),
         using=using.text,
-        inputs={name: builder.input(name, node, document.at(node)) for name, node in _pairs(root, "inputs")},
+        inputs={name: builder.input(name, node, document.at(node)) for name, node in root.pairs("inputs")},
         outputs={
-            name: text
-            for name, node in _pairs(root, "outputs")
-            if (text := builder.text(node.get("value"))) is not None
+            name: text for name, node in root.pairs("outputs") if (text := builder.text(node.get("value"))) is not None
         },
         steps=builder.steps(root.get("runs", "steps")),
         image=builder.text(root.get("runs", "image")),
     )
-
-
-def _pairs(root: Node, key: str) -> list[tuple[str, Node]]:
-    node = root.get(key)
-    return list(node.pairs()) if node is not None else []

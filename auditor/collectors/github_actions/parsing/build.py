@@ -201,11 +201,10 @@ class Builder:
         yield from self.texts(node.get("labels"))
 
     def _images(self, node: Node) -> Iterator[tuple[Literal["image", "service"], Text]]:
-        services = node.get("services")
         image = self.text(node.get("container")) or self.text(node.get("container", "image"))
         if image is not None and image.text:
             yield "image", image
-        for _, service in services.pairs() if services is not None else ():
+        for _, service in node.pairs("services"):
             image = self.text(service) or self.text(service.get("image"))
             if image is not None and image.text:
                 yield "service", image

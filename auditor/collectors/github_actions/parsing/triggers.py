@@ -93,7 +93,6 @@ def _build_trigger(name: str, settings: Node | None, at: At, builder: Builder) -
     def words(key: str) -> tuple[str, ...]:
         return tuple(text.text for text in builder.texts(settings.get(key)))
 
-    inputs, outputs, secrets = settings.get("inputs"), settings.get("outputs"), settings.get("secrets")
     locate = builder.document.at
     return Trigger(
         event=name,
@@ -106,16 +105,14 @@ def _build_trigger(name: str, settings: Node | None, at: At, builder: Builder) -
         paths=words("paths"),
         paths_ignore=words("paths-ignore"),
         workflows=words("workflows"),
-        inputs={key: builder.input(key, node, locate(node)) for key, node in inputs.pairs()}
-        if inputs is not None
-        else {},
+        inputs={key: builder.input(key, node, locate(node)) for key, node in settings.pairs("inputs")},
         outputs={
             key: text
-            for key, node in (outputs.pairs() if outputs is not None else ())
+            for key, node in settings.pairs("outputs")
             if (text := builder.text(node.get("value"))) is not None
         },
         secrets={
             key: (required := builder.text(node.get("required"))) is not None and required.text == "true"
-            for key, node in (secrets.pairs() if secrets is not None else ())
+            for key, node in settings.pairs("secrets")
         },
     )

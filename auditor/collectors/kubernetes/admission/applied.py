@@ -29,15 +29,10 @@ def reasons_for_absence(obj: Object, identity: str) -> list[str]:
     if obj.unlisted:
         reasons.insert(0, obj.unlisted)
     for key, values in _KEPT_BACK.items():
-        hooks = {part.strip() for part in _text(obj, "annotations", key).split(",")}
+        hooks = {part.strip() for part in obj.node.text_at("metadata", "annotations", key).split(",")}
         if hooks <= values:
             reasons.append(f"annotation `{key}` may prevent {obj.kind} `{obj.name}` from being applied")
-    expires = _text(obj, "labels", _EXPIRES)
+    expires = obj.node.text_at("metadata", "labels", _EXPIRES)
     return (
         [*reasons, f"label `{_EXPIRES}` deletes {obj.kind} `{obj.name}` after {expires[:40]}"] if expires else reasons
     )
-
-
-def _text(obj: Object, part: str, key: str) -> str:
-    node = obj.node.get("metadata", part, key)
-    return node.text if node is not None and node.kind == "scalar" and not node.is_null else ""

@@ -32,8 +32,7 @@ def identity(node: Node) -> Identity:
     """Return the identity in a `keyless` mapping, or in an entry of `identities`."""
 
     def text(key: str) -> str:
-        value = node.get(key)
-        return value.text.strip() if value is not None and value.kind == "scalar" and not value.is_null else ""
+        return node.text_at(key).strip()
 
     return make_identity(
         text("issuer"),

@@ -115,33 +115,21 @@ def selected_objects(constraints: Node, view: NamespaceView, obj: Object) -> App
 def _match_exclusion(
     node: Node, operation: str, gvk: GroupVersionKind, obj: Object, view: NamespaceView
 ) -> Applicability:
-    names = set(texts_at(node, "resourceNames"))
+    names = set(node.texts_at("resourceNames"))
     return NO if names and names <= view.driven else _rule(node, operation, gvk, obj)
 
 
 def _rule(node: Node, operation: str, gvk: GroupVersionKind, obj: Object) -> Applicability:
     at, plural = obj.at(node), f"{gvk.kind.lower()}s"
     groups, versions, resources, operations = (
-        set(texts_at(node, key)) for key in ("apiGroups", "apiVersions", "resources", "operations")
+        set(node.texts_at(key)) for key in ("apiGroups", "apiVersions", "resources", "operations")
     )
     if not ({plural, "*", "*/*"} & resources and {gvk.group, "*"} & groups and {gvk.version, "*"} & versions):
         return never(f"it matches {', '.join(sorted(resources)) or 'nothing'}, not {gvk.kind}s", at, other_kind=True)
     if not {operation, "*"} & operations:
         return never(f"it matches {', '.join(sorted(operations)) or 'no operation'}, not {operation}", at)
-    if text_at(node, "scope") == "Cluster":
+    if node.text_at("scope") == "Cluster":
         return NO
-    if texts_at(node, "resourceNames"):
-        return sometimes(f"it matches only {gvk.kind}s named {', '.join(texts_at(node, 'resourceNames'))}", at)
+    if node.texts_at("resourceNames"):
+        return sometimes(f"it matches only {gvk.kind}s named {', '.join(node.texts_at('resourceNames'))}", at)
     return YES
-
-
-def text_at(node: Node | None, *path: str) -> str:
-    """Return the text at a path, "" if there is none."""
-    value = node.get(*path) if node is not None else None
-    return value.text if value is not None and value.kind == "scalar" and not value.is_null else ""
-
-
-def texts_at(node: Node | None, key: str) -> list[str]:
-    """Return the texts in a list, [] if there is none."""
-    values = node.get(key) if node is not None else None
-    return [value.text for value in values.children() if value.kind == "scalar"] if values is not None else []

@@ -31,8 +31,7 @@ _ENGINE_GROUPS = {"admissionregistration.k8s.io", "apiextensions.k8s.io", "sched
 
 def labels_of(obj: Object) -> dict[str, str]:
     """Return the labels of an object."""
-    labels = obj.node.get("metadata", "labels")
-    return {key: value.text for key, value in labels.pairs() if value.kind == "scalar"} if labels is not None else {}
+    return {key: value.text for key, value in obj.node.pairs("metadata", "labels") if value.kind == "scalar"}
 
 
 def namespaces(cluster: str, manifests: Manifests) -> Iterator[tuple[str, Fact]]:

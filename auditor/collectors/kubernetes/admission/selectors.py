@@ -118,16 +118,13 @@ def match_labels(selector: Node, view: NamespaceView) -> Applicability:
 
 def requirements(selector: Node) -> Iterator[tuple[str, str, list[str]]]:
     """Return (key, operator, values) for each requirement of a label selector."""
-    labels = selector.get("matchLabels")
-    for key, value in labels.pairs() if labels is not None else ():
+    for key, value in selector.pairs("matchLabels"):
         yield key, "In", [value.text]
-    expressions = selector.get("matchExpressions")
-    for expression in expressions.children() if expressions is not None else ():
-        name, operator, values = expression.get("key"), expression.get("operator"), expression.get("values")
+    for expression in selector.children("matchExpressions"):
         yield (
-            name.text if name else "",
-            operator.text if operator else "",
-            [v.text for v in values.children()] if values is not None else [],
+            expression.raw_text_at("key"),
+            expression.raw_text_at("operator"),
+            [v.text for v in expression.children("values")],
         )
 
 

@@ -34,8 +34,7 @@ class Webhook(Struct, frozen=True):
     @property
     def failure_policy(self) -> Literal["Fail", "Ignore"]:
         """Return the failure policy. The default is Fail (admissionregistration.k8s.io/v1)."""
-        value = self.node.get("failurePolicy")
-        return "Ignore" if value is not None and value.text == "Ignore" else "Fail"
+        return "Ignore" if self.node.raw_text_at("failurePolicy") == "Ignore" else "Fail"
 
     @property
     def failure_at(self) -> At:
@@ -58,8 +57,7 @@ class Webhook(Struct, frozen=True):
 
     def exemptions(self, identity: str, engine: str) -> Iterator[PossibleExemption]:
         """Return what the selectors and match conditions exclude."""
-        name = self.node.get("name")
-        part = f"{identity}#{name.text if name is not None else ''}"
+        part = f"{identity}#{self.node.raw_text_at('name')}"
         at = self.object.at(self.node)
         excluded = _selector_part(self.node.get("namespaceSelector"), leaves_out=True)
         if excluded is not None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from auditor.analysis.kubernetes.objects import Object
-from auditor.analysis.kubernetes.values import items
+from auditor.analysis.kubernetes.values import items, texts
 from auditor.collectors.kubernetes.admission.extent import (
     ALWAYS,
     NEVER,
@@ -16,15 +16,11 @@ from auditor.collectors.kubernetes.admission.extent import (
     never,
     with_doubt,
 )
-from auditor.collectors.kubernetes.admission.match_constraints import (
-    selected_objects,
-    text_at,
-    texts_at,
-    validating_rule,
-)
+from auditor.collectors.kubernetes.admission.match_constraints import selected_objects, validating_rule
 from auditor.collectors.kubernetes.admission.requests import GroupVersionKind
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
+from auditor.readers.text.yaml import text_of
 
 
 def validating_admission_policy_rule(
@@ -34,10 +30,10 @@ def validating_admission_policy_rule(
     spec = obj.node.get("spec")
     # upstream: kubernetes-sigs/kustomize api/internal/konfig/builtinpluginconsts/namereference.go, since 5.5
     own_bindings = [
-        binding for binding in bindings if text_at(binding.node, "spec", "policyName") in {obj.name, *obj.former_names}
+        binding for binding in bindings if binding.node.text_at("spec", "policyName") in {obj.name, *obj.former_names}
     ]
     denies: list[Applicability] = []
-    if text_at(spec, "failurePolicy") == "Ignore":
+    if text_of(spec, "failurePolicy") == "Ignore":
         denies.append(
             never(
                 "its `failurePolicy` is Ignore, so objects are admitted if the policy cannot be evaluated",
@@ -60,7 +56,7 @@ def validating_admission_policy_rule(
 def _match_binding(binding: Object, view: NamespaceView) -> Applicability:
     """Return whether a binding rejects the objects of a namespace that violate its policy."""
     spec = binding.node.get("spec")
-    actions = texts_at(spec, "validationActions")
+    actions = texts(spec, "validationActions")
     if "Deny" not in actions:
         return never(
             f"the `validationActions` of its binding `{binding.name}` are {', '.join(actions) or 'empty'}, not Deny",

@@ -293,8 +293,7 @@ def _matches_resource(rules: list[Node], group: str, resource: str, operation: s
     names = {resource, "*/*", f"{kind}/*", f"*/{part}"} if part else {resource, "*", "*/*"}
 
     def texts(rule: Node, key: str) -> set[str]:
-        value = rule.get(key)
-        return {item.text for item in (value.children() if value is not None else ())}
+        return {item.text for item in rule.children(key)}
 
     return any(
         names & texts(rule, "resources")

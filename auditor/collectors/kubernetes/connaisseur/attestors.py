@@ -10,7 +10,7 @@ from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.attestors import KeyLookup, TrustedAttestor, attestors_in_secret
 from auditor.collectors.kubernetes.admission.identities import make_identity, split_identity
 from auditor.collectors.kubernetes.admission.keys import read_keys
-from auditor.collectors.kubernetes.connaisseur.configuration import Rule, text
+from auditor.collectors.kubernetes.connaisseur.configuration import Rule
 from auditor.readers.text.yaml import Node
 
 
@@ -20,20 +20,20 @@ def trust_roots(rule: Rule, lookup: KeyLookup) -> Iterator[TrustedAttestor]:
     A rule without `trustRoot` uses the one with the name `default`. `*` requires all of them, or as many as `threshold`
     sets.
     """
-    name = text(rule.node.get("with"), "trustRoot") or "default"
+    name = rule.node.text_at("with", "trustRoot") or "default"
     required_node = rule.option("required")
     required = [node.text for node in (required_node.children() if required_node is not None else ())]
     threshold = _number(rule.option("threshold"))
     roots = list(enumerate(items(rule.validator, "trustRoots"), 1))
     if name != "*":
-        chosen = [(number, root) for number, root in roots if text(root, "name") == name]
+        chosen = [(number, root) for number, root in roots if root.text_at("name") == name]
     elif required and threshold <= len(required):
-        chosen = [(number, root) for number, root in roots if text(root, "name") in required]
+        chosen = [(number, root) for number, root in roots if root.text_at("name") in required]
     else:
         chosen = roots
     for number, root in chosen:
         alternatives = (
-            max(0, len(chosen) - threshold) if name == "*" and threshold and text(root, "name") not in required else 0
+            max(0, len(chosen) - threshold) if name == "*" and threshold and root.text_at("name") not in required else 0
         )
         yield replace(_root(root, rule, lookup), path=str(number), alternatives=alternatives)
 
@@ -48,7 +48,9 @@ def _root(root: Node, rule: Rule, lookup: KeyLookup) -> TrustedAttestor:
     )
     keyless = root.get("keyless")
     if keyless is not None and keyless.kind == "map":
-        identity = make_identity(*(text(keyless, key) for key in ("issuer", "issuerRegex", "subject", "subjectRegex")))
+        identity = make_identity(
+            *(keyless.text_at(key) for key in ("issuer", "issuerRegex", "subject", "subjectRegex"))
+        )
         ignores = _is_disabled(rule, "verifySCT")
         return replace(
             base,
@@ -71,7 +73,7 @@ def _root(root: Node, rule: Rule, lookup: KeyLookup) -> TrustedAttestor:
 
 def _is_disabled(rule: Rule, key: str) -> bool:
     value = rule.option(key)
-    return value is not None and value.tag == "bool" and value.text.lower() in {"false", "no", "off"}
+    return value is not None and value.boolean_at() is False
 
 
 def _number(node: Node | None) -> int:

@@ -12,7 +12,7 @@ from auditor.collectors.kubernetes.patterns.automata import TooComplex
 from auditor.collectors.kubernetes.patterns.globs import expand
 from auditor.model.place import At
 from auditor.model.record import Remark
-from auditor.readers.text.yaml import Node
+from auditor.readers.text.yaml import Node, text_of
 from auditor.words import clip
 
 TYPES = ("static", "cosign", "notaryv1", "notation")
@@ -81,18 +81,18 @@ def read_configuration(obj: Object, identity: str, root: Node, *, complete: bool
 
 
 def _rule(node: Node, identity: str, validators: dict[str, Node], used_ids: set[str]) -> Rule:
-    pattern, name = text(node, "pattern"), text(node, "validator") or "default"
+    pattern, name = node.text_at("pattern"), node.text_at("validator") or "default"
     part = f"{identity}#{pattern}"
     while part in used_ids:
         part += " again"
     validator = validators.get(name)
-    kind = text(validator, "type")
+    kind = text_of(validator, "type")
     approve = validator.get("approve") if validator is not None else None
-    approves = approve is not None and approve.tag == "bool" and approve.text.lower() in {"true", "yes", "on"}
+    approves = approve is not None and approve.boolean_at() is True
     unverified = ""
     if kind == "static" and approves:
         unverified = f"its validator `{name}` approves every image"
-    elif kind == "notation" and text(node.get("with"), "verificationLevel") == "audit":
+    elif kind == "notation" and node.text_at("with", "verificationLevel") == "audit":
         unverified = "its `verificationLevel` is audit, so images with an invalid signature are admitted"
     return Rule(
         id=part,
@@ -102,7 +102,7 @@ def _rule(node: Node, identity: str, validators: dict[str, Node], used_ids: set[
         kind=kind,
         unverified=unverified,
         denies=validator is None or (kind == "static" and not approves),
-        pins=text(node.get("with"), "mode") != "insecureValidateOnly",
+        pins=node.text_at("with", "mode") != "insecureValidateOnly",
     )
 
 
@@ -113,7 +113,7 @@ def _configuration_defects(root: Node, *, complete: bool) -> Iterator[tuple[str,
     for key in sorted(set(root.entries or {}) - _PARTS) if complete else ():
         yield f"it has the unknown key `{key[:40]}`", root
     for rule in items(root, "policy"):
-        pattern = text(rule, "pattern")
+        pattern = rule.text_at("pattern")
         if not pattern:
             yield "a rule has no `pattern`", rule
         try:
@@ -124,13 +124,13 @@ def _configuration_defects(root: Node, *, complete: bool) -> Iterator[tuple[str,
             ("mode", {"mutate", "insecureValidateOnly"}),
             ("verificationLevel", {"strict", "permissive", "audit"}),
         ):
-            value = text(rule.get("with"), key)
+            value = rule.text_at("with", key)
             if value and value not in allowed:
                 yield f"`{value[:40]}` is not a valid `{key}`", rule.get("with", key) or rule
 
 
 def _validator_defects(validator: Node) -> Iterator[tuple[str, Node]]:
-    name, kind = text(validator, "name"), text(validator, "type")
+    name, kind = text_of(validator, "name"), text_of(validator, "type")
     if kind not in TYPES:
         yield f"validator `{name}` has the unknown type `{kind[:40]}`", validator
     approve = validator.get("approve")
@@ -152,11 +152,5 @@ def _validator_defects(validator: Node) -> Iterator[tuple[str, Node]]:
                 root,
             )
         for attribute in ("issuer", "subject") if forms == ["keyless"] else ():
-            if not any(text(root.get("keyless"), key) for key in (attribute, attribute + "Regex")):
+            if not any(root.text_at("keyless", key) for key in (attribute, attribute + "Regex")):
                 yield f"a keyless trust root of validator `{name}` has no `{attribute}`", root
-
-
-def text(node: Node | None, key: str) -> str:
-    """Return the scalar at a key, "" if there is none."""
-    value = node.get(key) if node is not None else None
-    return value.text if value is not None and value.kind == "scalar" and not value.is_null else ""

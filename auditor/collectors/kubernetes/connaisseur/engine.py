@@ -14,7 +14,6 @@ from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.attestors import KeyLookup
 from auditor.collectors.kubernetes.admission.controllers import find_controller_deployment
 from auditor.collectors.kubernetes.admission.webhooks import Webhook
-from auditor.collectors.kubernetes.connaisseur.configuration import text
 from auditor.collectors.kubernetes.engines import CONNAISSEUR
 from auditor.model.place import At
 from auditor.readers.text.document import Document
@@ -170,14 +169,13 @@ def _webhook(manifests: Manifests) -> Webhook | None:
     """Return the webhook of Connaisseur's service. The chart has a second configuration with this name that exists only
     during deletion."""
     for obj in manifests.objects:
-        hook = obj.node.get("metadata", "annotations", "helm.sh/hook")
         if not obj.is_a("admissionregistration.k8s.io", "MutatingWebhookConfiguration") or (
-            hook is not None and "post-delete" in hook.text
+            "post-delete" in obj.node.raw_text_at("metadata", "annotations", "helm.sh/hook")
         ):
             continue
         for node in items(obj.node, "webhooks"):
             service = node.get("clientConfig", "service", "name")
-            if _NAME.search(service.text if service is not None else text(node, "name")):
+            if _NAME.search(service.text if service is not None else node.text_at("name")):
                 return Webhook(obj, node)
     return None
 
@@ -209,5 +207,9 @@ def _flags(
                 if secret is not None:
                     yield name, (secret.strip(), obj.at())
     for variable in items(container, "env"):
-        if deployment is not None and text(variable, "name") in FLAGS and (value := variable.get("value")) is not None:
-            yield text(variable, "name"), (value.text, deployment.at(value))
+        if (
+            deployment is not None
+            and variable.text_at("name") in FLAGS
+            and (value := variable.get("value")) is not None
+        ):
+            yield variable.text_at("name"), (value.text, deployment.at(value))

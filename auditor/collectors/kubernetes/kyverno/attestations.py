@@ -51,13 +51,12 @@ class PolicyAttestation(Struct, frozen=True):
 def policy_attestations(nodes: Iterable[Node]) -> Iterator[PolicyAttestation]:
     """Return the attestations that an ImageValidatingPolicy defines."""
     for number, node in enumerate(nodes, 1):
-        name = node.get("name")
         for form in ("intoto", "referrer"):
             type_node = node.get(form, "type")
             if type_node is not None:
                 predicate, trouble = categorize(type_node.text)
                 yield PolicyAttestation(
-                    number, name.text if name is not None else "", form, type_node.text, predicate, trouble, type_node
+                    number, node.raw_text_at("name"), form, type_node.text, predicate, trouble, type_node
                 )
                 break
 

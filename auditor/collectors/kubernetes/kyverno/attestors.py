@@ -18,7 +18,7 @@ from auditor.collectors.kubernetes.admission.attestors import (
 from auditor.collectors.kubernetes.admission.identities import identity, split_identity
 from auditor.collectors.kubernetes.admission.keys import Key
 from auditor.collectors.kubernetes.kyverno.policies import Entry, Rule
-from auditor.readers.text.yaml import Node
+from auditor.readers.text.yaml import Node, text_of
 
 _REFERENCE = re.compile(r"^(k8s|awskms|gcpkms|azurekms|hashivault|pkcs11|gitlab|https?)://")
 _VARIABLE = re.compile(r"\{\{\s{0,20}([A-Za-z0-9_]{1,63})")
@@ -84,11 +84,7 @@ def _entry_attestors(node: Node, rule: Rule, entry: Entry, lookup: KeyLookup, de
 
 
 def _logs(node: Node) -> tuple[bool, bool]:
-    def is_true(*path: str) -> bool:
-        value = node.get(*path)
-        return value is not None and value.tag == "bool" and value.text.lower() in {"true", "yes", "on"}
-
-    return is_true("rekor", "ignoreTlog"), is_true("ctlog", "ignoreSCT")
+    return node.boolean_at("rekor", "ignoreTlog") is True, node.boolean_at("ctlog", "ignoreSCT") is True
 
 
 def _keys(node: Node, rule: Rule, lookup: KeyLookup) -> list[TrustedAttestor]:
@@ -99,7 +95,7 @@ def _keys(node: Node, rule: Rule, lookup: KeyLookup) -> list[TrustedAttestor]:
     if public is not None and public.text:
         return attestors_from_text(replace(base, node=public), public.text, rule.node, lookup)
     if secret is not None and secret.kind == "map":
-        name, namespace = _text(secret, "name"), _text(secret, "namespace")
+        name, namespace = secret.text_at("name"), secret.text_at("namespace")
         return attestors_in_secret(base, namespace, name, lookup)
     if kms is not None and kms.text:
         return [replace(base, form="kms", reference=kms.text, unread=f"the key is stored in `{kms.text}`")]
@@ -128,15 +124,15 @@ def _variable(base: TrustedAttestor, text: str, rule: Node, lookup: KeyLookup) -
         return [replace(base, key_state="tenant", reference=reference)]
     match = _VARIABLE.search(text)
     for context in items(rule, "context"):
-        if match is None or _text(context, "name") != match[1]:
+        if match is None or context.text_at("name") != match[1]:
             continue
         source = context.get("configMap")
-        namespace, name = _text(source, "namespace"), _text(source, "name")
+        namespace, name = text_of(source, "namespace"), text_of(source, "name")
         if source is None or "request." in (
-            namespace + name + _text(context.get("apiCall"), "urlPath") + _text(context.get("variable"), "jmesPath")
+            namespace + name + context.text_at("apiCall", "urlPath") + context.text_at("variable", "jmesPath")
         ):
             tenant = "request." in namespace + name or (
-                source is None and "request." in _text(context.get("apiCall"), "urlPath")
+                source is None and "request." in context.text_at("apiCall", "urlPath")
             )
             return [
                 replace(
@@ -187,8 +183,3 @@ def _certificates(node: Node, rule: Rule, lookup: KeyLookup) -> list[TrustedAtte
             for t in attestors_from_text(replace(base, node=cert), cert.text, rule.node, lookup)
         ]
     return [replace(base, node=chain if chain is not None else node)]
-
-
-def _text(node: Node | None, key: str) -> str:
-    value = node.get(key) if node is not None else None
-    return value.text if value is not None and value.kind == "scalar" and not value.is_null else ""

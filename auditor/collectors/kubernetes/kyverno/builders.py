@@ -101,9 +101,9 @@ def _unite_builders(parts: list[AcceptedBuilders], block: Node) -> AcceptedBuild
 
 
 def _condition(node: Node, context: Context) -> AcceptedBuilders:
-    key, operator, value = node.get("key"), node.get("operator"), node.get("value")
-    text = key.text.strip() if key is not None and key.kind == "scalar" else ""
-    op = operator.text if operator is not None else ""
+    value = node.get("value")
+    text = node.raw_text_at("key").strip()
+    op = node.raw_text_at("operator")
     variable = _VARIABLE.match(text)
     if variable is None or "{{" in variable[1].replace("'{{", "").replace('"{{', ""):
         return _constant_condition(text, op, value, node, context) if "{{" not in text else _unsupported_result(text)

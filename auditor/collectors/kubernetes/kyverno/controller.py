@@ -181,8 +181,7 @@ def _flags(deployment: Object) -> Iterator[tuple[str, tuple[str, At]]]:
             yield VARIABLES[variable_name.text], (value.text if value is not None else OPEN, deployment.at(variable))
     words: list[Node] = []
     for key in ("command", "args"):
-        words_node = container.get(key)
-        words.extend(w for w in (words_node.children() if words_node is not None else ()) if w.kind == "scalar")
+        words.extend(w for w in container.children(key) if w.kind == "scalar")
     for index, word in enumerate(words):
         match = _FLAG.match(word.text)
         if match is None:

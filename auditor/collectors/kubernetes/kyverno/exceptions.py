@@ -19,7 +19,6 @@ from auditor.collectors.kubernetes.kyverno.match import matches_only_controlled,
 from auditor.collectors.kubernetes.kyverno.preconditions import preconditions
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.collectors.kubernetes.patterns.references import COMPLETED
-from auditor.readers.text.yaml import Node
 
 ENABLED, NAMESPACE = "enablePolicyException", "exceptionNamespace"
 # upstream: kyverno/kyverno cmd/internal/flag.go, 1.11 to 1.12
@@ -77,7 +76,7 @@ def _exempt_from_rules(
 ) -> Callable[[AdmissionRule, NamespaceView, str], Applicability]:
     spec = obj.node.get("spec")
     exceptions = [
-        (_text(e, "policyName"), [n.text for n in _list_children(e, "ruleNames")]) for e in items(spec, "exceptions")
+        (e.raw_text_at("policyName"), [n.text for n in e.children("ruleNames")]) for e in items(spec, "exceptions")
     ]
 
     def takes(rule: AdmissionRule, view: NamespaceView, operation: str) -> Applicability:
@@ -105,10 +104,12 @@ def _exempt_from_cel_policies(
     obj: Object, gvk: GroupVersionKind
 ) -> Callable[[AdmissionRule, NamespaceView, str], Applicability]:
     spec = obj.node.get("spec")
-    policies = {(_text(reference, "kind"), _text(reference, "name")) for reference in items(spec, "policyRefs")}
+    policies = {
+        (reference.raw_text_at("kind"), reference.raw_text_at("name")) for reference in items(spec, "policyRefs")
+    }
     # upstream: kyverno/kyverno pkg/cel/policies/vpol/compiler/policy.go, up to 1.19
     allows = (
-        any(_list_children(spec, key) for key in ("images", "allowedValues")) if spec is not None else False
+        any(list(spec.children(key)) for key in ("images", "allowedValues")) if spec is not None else False
     )  # only the expressions of a policy use these
 
     def takes(rule: AdmissionRule, view: NamespaceView, operation: str) -> Applicability:
@@ -124,13 +125,3 @@ def _exempt_from_cel_policies(
         )
 
     return takes
-
-
-def _text(node: Node, key: str) -> str:
-    value = node.get(key)
-    return value.text if value is not None and value.kind == "scalar" else ""
-
-
-def _list_children(node: Node, key: str) -> list[Node]:
-    value = node.get(key)
-    return list(value.children()) if value is not None else []

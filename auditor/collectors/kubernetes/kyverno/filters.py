@@ -9,7 +9,7 @@ from typing import Any
 
 import msgspec
 
-from auditor.analysis.kubernetes.objects import Object, text_of
+from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes
 from auditor.collectors.kubernetes.admission.extent import NO, SOMETIMES, YES, Applicability, none_of
@@ -221,7 +221,7 @@ def webhook_exemptions(
     copied = _copied_values(kyverno)
     for webhook in items(obj.node, "webhooks"):
         entries = {key: value for key, value in webhook.pairs() if _to_data(value) not in copied.get(key, ())}
-        name = text_of(webhook.get("name"))
+        name = webhook.text_at("name")
         part = f"{identity}#{name}"
         yield from _selector_exemptions(
             msgspec.structs.replace(webhook, entries=entries), part, "webhook", obj.at(webhook), gvk

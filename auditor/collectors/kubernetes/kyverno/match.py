@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from auditor.analysis.kubernetes.values import items
+from auditor.analysis.kubernetes.values import items, texts
 from auditor.collectors.kubernetes.admission.extent import (
     NEVER,
     NO,
@@ -77,7 +77,7 @@ def _excludes(
     node: Node, view: NamespaceView, operation: str, location_of: Place, gvk: GroupVersionKind
 ) -> Applicability:
     resources = node.get("resources")
-    kinds = _texts(resources, "kinds")
+    kinds = texts(resources, "kinds")
     if gvk is not POD and _names_only_controlled(resources, view):
         return NO
     if kinds and not any(matches_kind(kind, "", gvk) for kind in kinds):
@@ -97,7 +97,7 @@ def _excludes(
 def _names_only_controlled(resources: Node | None, view: NamespaceView) -> bool:
     """Return whether a filter only names workloads that a Canary or Rollout controls. These are allowed."""
     name = resources.get("name") if resources is not None else None
-    names = [*_texts(resources, "names"), *([name.text] if name is not None and name.text else [])]
+    names = [*texts(resources, "names"), *([name.text] if name is not None and name.text else [])]
     return bool(names) and set(names) <= view.driven
 
 
@@ -124,13 +124,13 @@ def _filter(
     at = location_of(node)
     resources = node.get("resources")
     extents: list[Applicability] = []
-    kinds = _texts(resources, "kinds")
+    kinds = texts(resources, "kinds")
     if kinds and not any(matches_kind(kind, subresource, gvk) for kind in kinds):
         return never(f"it matches {', '.join(kinds)}, not {gvk.kind}s", at, other_kind=True)
-    operations = _texts(resources, "operations")
+    operations = texts(resources, "operations")
     if operations and operation not in operations:
         return never(f"it matches {', '.join(operations)}, not {operation}", at)
-    namespaces = _texts(resources, "namespaces")
+    namespaces = texts(resources, "namespaces")
     if namespaces:
         extents.append(_match_namespace_names(namespaces, view, at))
     selector = resources.get("namespaceSelector") if resources is not None else None
@@ -175,7 +175,7 @@ def _narrowings(node: Node, resources: Node | None, location_of: Place, objects:
         if annotations is not None and annotations.entries:
             extents.append(sometimes(f"it matches only {objects} with certain annotations", location_of(annotations)))
         name = resources.get("name")
-        names = [*_texts(resources, "names"), *([name.text] if name is not None and name.text else [])]
+        names = [*texts(resources, "names"), *([name.text] if name is not None and name.text else [])]
         if names and "*" not in names:
             extents.append(sometimes(f"it matches only {objects} named {', '.join(names)}", location_of(resources)))
     for key in ("subjects", "roles", "clusterRoles"):
@@ -246,13 +246,8 @@ def selected_kind(selector: str) -> tuple[str, str, str, str]:
 def _kinds(block: Node) -> list[str]:
     kinds: list[str] = []
     for node in (block, *items(block, "any"), *items(block, "all")):
-        kinds.extend(_texts(node.get("resources"), "kinds"))
+        kinds.extend(node.texts_at("resources", "kinds"))
     return kinds
-
-
-def _texts(node: Node | None, key: str) -> list[str]:
-    value = node.get(key) if node is not None else None
-    return [item.text for item in value.children() if item.kind == "scalar"] if value is not None else []
 
 
 def _has(node: Node, key: str) -> bool:
@@ -265,8 +260,8 @@ def _describe_filter(node: Node, gvk: GroupVersionKind) -> str:
     parts: list[str] = []
     resources = node.get("resources")
     for key in ("namespaces", "names", "operations"):
-        if texts := _texts(resources, key):
-            parts.append(f"{key}: {', '.join(texts)}")
+        if listed := texts(resources, key):
+            parts.append(f"{key}: {', '.join(listed)}")
     for key, label in (
         ("selector", "labels"),
         ("namespaceSelector", "namespace labels"),

@@ -49,8 +49,8 @@ def preconditions(
 def _condition(
     node: Node, view: NamespaceView, operation: str, location_of: Callable[[Node], At], kind: str
 ) -> Applicability:
-    key, operator = node.get("key"), node.get("operator")
-    text = key.text.strip() if key is not None and key.kind == "scalar" else ""
+    operator = node.get("operator")
+    text = node.raw_text_at("key").strip()
     expected, actual, at = node.get("value"), _resolve_key(text, view, operation, kind), location_of(node)
     if (
         actual is None

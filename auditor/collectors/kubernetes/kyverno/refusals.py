@@ -42,10 +42,6 @@ def _spec(policy: Policy) -> Node:
     return policy.object.node.get("spec") or policy.object.node
 
 
-def _is_false(node: Node | None) -> bool:
-    return node is not None and node.tag == "bool" and node.text.lower() in {"false", "no", "off"}
-
-
 # upstream: kyverno/kyverno api/kyverno/v1/spec_types.go, up to 1.19
 # upstream: kyverno/kyverno pkg/validation/policy/validate.go, up to 1.19
 OF_POLICY: tuple[ValidationRule[Policy], ...] = (
@@ -53,13 +49,13 @@ OF_POLICY: tuple[ValidationRule[Policy], ...] = (
     ValidationRule(
         "admission",
         "`spec.admission` is false, although not all rules validate",
-        lambda a, p: _is_false(a) and any(deed != "validate" for r in p.rules for deed in _deeds(r)),
+        lambda a, p: a.boolean_at() is False and any(deed != "validate" for r in p.rules for deed in _deeds(r)),
         since=(1, 8),
     ),
     ValidationRule(
         "admission",
         "both `admission` and `background` are false",
-        lambda a, p: _is_false(a) and _is_false(_spec(p).get("background")),
+        lambda a, p: a.boolean_at() is False and _spec(p).boolean_at("background") is False,
         since=(1, 8),
     ),
     ValidationRule(
@@ -184,11 +180,8 @@ def _conditions(rule: Rule) -> Iterator[Node]:
 
 
 def _operation(value: Node, condition: Node) -> Node | None:
-    key = condition.get("key")
-    if (
-        key is None
-        or key.text.replace(" ", "") != "{{request.operation}}"
-        or (value.text.startswith("{{") and value.text.endswith("}}"))
+    if condition.raw_text_at("key").replace(" ", "") != "{{request.operation}}" or (
+        value.text.startswith("{{") and value.text.endswith("}}")
     ):
         return None
     return _first_node(
@@ -241,7 +234,7 @@ IN_BACKGROUND: tuple[ValidationRule[Rule], ...] = (
 
 
 def _nobody(subject: Node) -> bool:
-    kind, name, namespace = ((v.text if is_set(v := subject.get(key)) else "") for key in ("kind", "name", "namespace"))
+    kind, name, namespace = map(subject.text_at, ("kind", "name", "namespace"))
     return kind not in {"User", "Group", "ServiceAccount"} or not name or (kind == "ServiceAccount" and not namespace)
 
 
@@ -379,7 +372,7 @@ def refusals(policy: Policy, version: Version | None = None) -> list[Remark]:
         ]
         defects += (
             find_violations(IN_BACKGROUND, rule.node, rule, version)
-            if not _is_false(_spec(policy).get("background"))
+            if _spec(policy).boolean_at("background") is not False
             else []
         )
         for block in _blocks(rule):

@@ -3,20 +3,22 @@
 from __future__ import annotations
 
 from auditor.analysis.kubernetes.objects import Object
+from auditor.analysis.kubernetes.values import texts
 from auditor.collectors.kubernetes.admission.extent import never
-from auditor.collectors.kubernetes.admission.match_constraints import text_at, texts_at, validating_rule
+from auditor.collectors.kubernetes.admission.match_constraints import validating_rule
 from auditor.collectors.kubernetes.admission.requests import GroupVersionKind
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule, in_namespace
 from auditor.collectors.kubernetes.kyverno.controller import Kyverno
 from auditor.collectors.kubernetes.kyverno.kinds import NAMESPACED_VALIDATING_POLICY
 from auditor.collectors.kubernetes.kyverno.validate_rules import rejects_if_unavailable
+from auditor.readers.text.yaml import text_of
 
 
 def validating_policy_rule(obj: Object, identity: str, kyverno: Kyverno, gvk: GroupVersionKind) -> AdmissionRule:
     """Return a ValidatingPolicy as a rule. By default it rejects objects at admission."""
     spec = obj.node.get("spec")
-    actions, mode = texts_at(spec, "validationActions"), text_at(spec, "evaluation", "mode")
-    denies = [rejects_if_unavailable(text_at(spec, "failurePolicy"), kyverno, obj.at(spec))]
+    actions, mode = texts(spec, "validationActions"), text_of(spec, "evaluation", "mode")
+    denies = [rejects_if_unavailable(text_of(spec, "failurePolicy"), kyverno, obj.at(spec))]
     if actions and "Deny" not in actions:
         denies.append(
             never(
@@ -24,7 +26,7 @@ def validating_policy_rule(obj: Object, identity: str, kyverno: Kyverno, gvk: Gr
                 obj.at(obj.node.get("spec", "validationActions")),
             )
         )
-    if mode not in {"", "Kubernetes"} or text_at(spec, "evaluation", "admission", "enabled").lower() == "false":
+    if mode not in {"", "Kubernetes"} or text_of(spec, "evaluation", "admission", "enabled").lower() == "false":
         denies.append(never("it does not apply at admission", obj.at(obj.node.get("spec", "evaluation"))))
     namespace = (obj.namespace or "default") if obj.kind == NAMESPACED_VALIDATING_POLICY.kind else ""
     return validating_rule(

@@ -127,7 +127,6 @@ def rule_applies(
     """Return whether a rule applies to objects of a kind. This depends on the namespace and conditions of the policy,
     `match`, `exclude`, preconditions and earlier rules."""
     place: Callable[[Node], At] = policy.at
-    celled = rule.node.get("celPreconditions")
     parts = [
         in_namespace(policy.namespace, view, policy.at()),
         rule_matches(rule.node, view, operation, place, gvk),
@@ -135,7 +134,7 @@ def rule_applies(
         preconditions(rule.node.get("preconditions"), view, operation, place, gvk.kind),
         meets_conditions(policy.conditions, view, operation, place, "the match condition of the webhook", gvk.kind),
         meets_conditions(
-            (n for n in (celled.children() if celled is not None else ()) if n.kind == "map"),
+            (n for n in rule.node.children("celPreconditions") if n.kind == "map"),
             view,
             operation,
             place,

@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta
 
 from msgspec import UNSET, structs
 
-from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble, text_of
+from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.admission.extent import Reason
@@ -23,7 +23,7 @@ from auditor.model.facts.kubernetes import AdmissionPolicy
 from auditor.model.gap import Gap
 from auditor.model.record import Remark
 from auditor.readers.text import times
-from auditor.readers.text.yaml import Node
+from auditor.readers.text.yaml import Node, text_of
 
 SILENCE = timedelta(seconds=100)
 """Kyverno sends itself a request every 10 seconds. After this time without requests, it considers its webhooks
@@ -52,7 +52,7 @@ def problems_in_status(
     if status is None:
         return None
     state = status.get("conditionStatus") or status  # CEL policies use `conditionStatus`
-    conditions = [(text_of(condition.get("type")), condition) for condition in items(state, "conditions")]
+    conditions = [(condition.text_at("type"), condition) for condition in items(state, "conditions")]
     deciding = [
         (kind, condition.get("status"))
         for kind, condition in conditions
@@ -184,7 +184,7 @@ class ActivePolicies:
         controllers = [
             obj for obj in deployments if is_controller_of_engine(engine, obj.group, obj.kind, obj.name, obj.node)
         ]
-        homes = {text_of(webhook.node.get("clientConfig", "service", "namespace")) for webhook in asking}
+        homes = {webhook.node.text_at("clientConfig", "service", "namespace") for webhook in asking}
         counts = [
             _count_available_replicas(obj)
             for obj in controllers or [obj for obj in deployments if obj.namespace in homes]
@@ -252,8 +252,7 @@ def _in_background(obj: Object) -> bool:
     """Return whether a policy does not apply at admission."""
     evaluation = obj.node.get("spec", "evaluation")
     return evaluation is not None and (
-        text_of(evaluation.get("mode")) not in {"", "Kubernetes"}
-        or text_of(evaluation.get("admission", "enabled")) == "false"
+        evaluation.text_at("mode") not in {"", "Kubernetes"} or evaluation.text_at("admission", "enabled") == "false"
     )
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from auditor.analysis.kubernetes.objects import Manifests, Object, text_of
+from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.default_places import declared_location
 from auditor.collectors.kubernetes.admission.namespaces import labels_of
@@ -152,9 +152,9 @@ def _workload_accounts(manifests: Manifests) -> dict[str, set[tuple[str, str]]]:
         spec = pod_of(obj)
         if spec is None or _is_manual_pod(obj) or not _RUNS.isdisjoint(labels := labels_of(obj)):
             continue
-        if not any(_RUNNER.search(text_of(container.get("image"))) for container in items(spec, "containers")):
-            name = text_of(spec.get("serviceAccountName")) or text_of(spec.get("serviceAccount")) or "default"
-            release = text_of(obj.node.get("metadata", "annotations", RELEASE))
+        if not any(_RUNNER.search(container.text_at("image")) for container in items(spec, "containers")):
+            name = spec.text_at("serviceAccountName") or spec.text_at("serviceAccount") or "default"
+            release = obj.node.text_at("metadata", "annotations", RELEASE)
             parts = {
                 (obj.namespace or "default", installation)
                 for installation in (labels.get(INSTANCE), release)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble, text_of
+from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
 from auditor.analysis.kubernetes.values import items
 from auditor.analysis.rollouts.analysis_runs import PastRuns
 from auditor.collectors.kubernetes.engines import is_any_controller
@@ -16,6 +16,7 @@ from auditor.model.place import At
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.document import Document
 from auditor.readers.text.json_locations import ResponseDocument
+from auditor.readers.text.yaml import text_of
 
 _HOOKS = "validatingwebhookconfigurations"
 MAX_MAKERS = 3
@@ -152,6 +153,6 @@ def _settings_names(objects: list[Object]) -> Iterator[str]:
             names += [
                 variable.get("value")
                 for variable in items(container, "env")
-                if text_of(variable.get("name")) == "INIT_CONFIG"
+                if variable.text_at("name") == "INIT_CONFIG"
             ]
         yield from filter(None, map(text_of, names))

@@ -5,12 +5,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from auditor.analysis.kubernetes.objects import Manifests, text_of
+from auditor.analysis.kubernetes.objects import Manifests
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.requests import POD, GroupVersionKind
 from auditor.collectors.kubernetes.admission.webhooks import Webhook
 from auditor.collectors.kubernetes.engines import ENGINES, KYVERNO, KYVERNO_IMAGE_POLICIES, KYVERNO_WEBHOOKS
-from auditor.readers.text.yaml import Node
+from auditor.readers.text.yaml import Node, text_of
 
 
 def missing_webhook(engine: str, objects: str = "Pods") -> str:
@@ -26,7 +26,7 @@ def kyverno_webhooks(
     return [
         webhook
         for webhook in _webhooks(manifests)
-        if text_of(webhook.node.get("name")).startswith(KYVERNO_IMAGE_POLICIES) is image_policies
+        if webhook.node.text_at("name").startswith(KYVERNO_IMAGE_POLICIES) is image_policies
         and any(_rule_matches(rule, sort) for rule in items(webhook.node, "rules"))
     ]
 
@@ -51,8 +51,7 @@ def _webhooks(manifests: Manifests) -> Iterator[Webhook]:
 def _rule_matches(rule: Node, sort: GroupVersionKind) -> bool:
     expected = {"apiGroups": sort.group, "resources": f"{sort.kind.lower()}s", "operations": "CREATE"}
     for key, value in expected.items():
-        entries = rule.get(key)
-        values = {text_of(entry) for entry in (entries.children() if entries is not None else ())}
+        values = {text_of(entry) for entry in rule.children(key)}
         if not values & {value, "*", "*/*"}:
             return False
     return True

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.installation import CHARTS
 from auditor.analysis.kubernetes.names import nodes, possible_paths
-from auditor.analysis.kubernetes.objects import WORKLOADS, Manifests, Object, Trouble, text_of
+from auditor.analysis.kubernetes.objects import WORKLOADS, Manifests, Object, Trouble
 from auditor.collectors.kubernetes.engines import is_any_controller
 from auditor.collectors.kubernetes.manifests.changes import Change
 from auditor.collectors.kubernetes.manifests.environments import Environments
@@ -283,7 +283,7 @@ class Build(Struct, dict=True):
             document, kustomization = loaded
             yield from kustomization.listed
             yield from (
-                Object("", "", INFLATED, "", text_of(node.get("name")), node, document) for node in kustomization.charts
+                Object("", "", INFLATED, "", node.text_at("name"), node, document) for node in kustomization.charts
             )
             self._open.append(path)
             for folder in kustomization.components:
@@ -371,7 +371,7 @@ def _decisive_part(obj: Object) -> object:
         and obj.kind in WORKLOADS
         and not is_any_controller(obj.group, obj.kind, obj.name, obj.node)
     ):
-        return [(text_of(node.get("name")), image.text) for node in nodes(obj.node) if (image := node.get("image"))]
+        return [(node.text_at("name"), image.text) for node in nodes(obj.node) if (image := node.get("image"))]
     return obj.node.plain()
 
 

@@ -16,7 +16,7 @@ from msgspec.structs import replace
 from auditor.analysis.kubernetes import helm_release, helmfile
 from auditor.analysis.kubernetes.installation import CHART, CHARTS, HELM_RELEASE, is_helmfile
 from auditor.analysis.kubernetes.names import nodes
-from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble, text_of
+from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
 from auditor.analysis.kubernetes.releases import Release, releases
 from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
 from auditor.collectors.kubernetes.manifests.chart_values import Layers, Values
@@ -160,7 +160,7 @@ def objects_in_values(release: Release, values: Node) -> Iterator[Object]:
             continue
         for embedded in trees:
             for obj in read_objects(embedded, document):
-                if find_kind(obj.group, obj.kind) is not None and text_of(obj.node.get("metadata", "name")):
+                if find_kind(obj.group, obj.kind) is not None and obj.node.text_at("metadata", "name"):
                     yield _assign_release(obj, release, altered=False)
 
 

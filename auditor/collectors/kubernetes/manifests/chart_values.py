@@ -9,7 +9,7 @@ from pathlib import Path
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
-from auditor.analysis.kubernetes.releases import Layer, nested_mapping, text
+from auditor.analysis.kubernetes.releases import Layer, nested_mapping
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.manifests.kustomization import NAMES
 from auditor.evidence.context import CollectContext
@@ -74,9 +74,9 @@ class Layers:
         """Return the values that Flux reads from a ConfigMap or Secret: a complete file, or a single value for
         `targetPath`."""
         kind, name, key = (
-            text(reference, "kind"),
-            text(reference, "name"),
-            text(reference, "valuesKey") or "values.yaml",
+            reference.text_at("kind"),
+            reference.text_at("name"),
+            reference.text_at("valuesKey") or "values.yaml",
         )
         holder = self.holders.get((kind, name))
         value = next(
@@ -91,7 +91,7 @@ class Layers:
             return self._from_generator(name, key, (self.context.root / obj.document.uri).parent)
         if kind == "Secret" and holder.node.get("stringData", key) is None:
             value = build_node(_decode_base64(value.text), value)
-        target = text(reference, "targetPath")
+        target = reference.text_at("targetPath")
         values = (
             nested_mapping(build_node({"name": target, "value": value}, value))
             if target
@@ -108,7 +108,7 @@ class Layers:
             for entry in items(tree, generator):
                 for file in (entry.get("files") or entry).children():
                     key_name, _, path = file.text.rpartition("=")
-                    if text(entry, "name") == name and (key_name or posixpath.basename(path)) == key:
+                    if entry.text_at("name") == name and (key_name or posixpath.basename(path)) == key:
                         return self.file(folder / path)
         raise Unreadable("no file contains it")
 

@@ -12,7 +12,7 @@ from pathlib import Path
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
-from auditor.analysis.kubernetes.releases import deployed_sources, text
+from auditor.analysis.kubernetes.releases import deployed_sources
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.manifests.generators import expression_name, fill, generate_parameters
 from auditor.evidence.context import CollectContext
@@ -20,7 +20,7 @@ from auditor.readers.git.remotes import remote_name
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.node_builder import merge_values, with_source
-from auditor.readers.text.yaml import Node, TextError, parse
+from auditor.readers.text.yaml import Node, TextError, parse, text_of
 
 FLUX = "kustomize.toolkit.fluxcd.io"
 MARKS = (b"toolkit.fluxcd.io/", b"argoproj.io/")
@@ -75,35 +75,40 @@ def deliveries(objects: Iterable[Object], context: CollectContext, folders: Iter
 # upstream: fluxcd/pkg kustomize/kustomize_generator.go, since 1.0
 def _flux(obj: Object, objects: Iterable[Object], context: CollectContext) -> Iterator[Delivery]:
     spec = obj.node.get("spec")
-    kind, name = text(spec, "sourceRef", "kind"), text(spec, "sourceRef", "name")
+    kind, name = text_of(spec, "sourceRef", "kind"), text_of(spec, "sourceRef", "name")
     if spec is None or kind not in {"", "GitRepository"}:
         return
     url = next(
         (
-            text(source.node, "spec", "url")
+            source.node.text_at("spec", "url")
             for source in objects
             if source.kind == "GitRepository" and source.name == name
         ),
         "",
     )
-    folder = _folder(text(spec, "path"), _repository_root(url, obj, context))
+    folder = _folder(text_of(spec, "path"), _repository_root(url, obj, context))
     if folder is not None:
         fields = {to: value for key, to in _FLUX_FIELDS.items() if (value := spec.get(key)) is not None}
-        names = (obj.name, text(spec, "targetNamespace"))
+        names = (obj.name, text_of(spec, "targetNamespace"))
         yield Delivery(obj, folder, _mapping(spec, fields), names, below=True)
 
 
 def _argo(obj: Object, context: CollectContext, folders: list[str]) -> Iterator[Delivery]:
     for application, spec, source in deployed_sources(obj):
-        path, home = text(source, "path"), _repository_root(text(source, "repoURL"), obj, context)
+        path, home = source.text_at("path"), _repository_root(source.text_at("repoURL"), obj, context)
         if not path or home is None:
             continue
         for folder, filled in _matching_folders(path, home, obj, folders):
             name, namespace = (
-                filled(text(application, "metadata", "name")),
-                filled(text(spec, "destination", "namespace")),
+                filled(application.text_at("metadata", "name")),
+                filled(text_of(spec, "destination", "namespace")),
             )
-            names = (name, namespace, filled(text(spec, "destination", "name")), filled(text(source, "targetRevision")))
+            names = (
+                name,
+                namespace,
+                filled(text_of(spec, "destination", "name")),
+                filled(source.text_at("targetRevision")),
+            )
             kustomize = _with_overrides(source.get("kustomize"), folder, name, context)
             fields = {key: value for key in _ARGO_FIELDS if (value := kustomize.get(key)) is not None}
             images = [
@@ -119,8 +124,8 @@ def _argo(obj: Object, context: CollectContext, folders: list[str]) -> Iterator[
                 _mapping(source, fields),
                 names,
                 "" if "{{" in namespace else namespace,
-                text(source, "directory", "recurse") == "true",
-                _destination(filled(text(spec, "destination", "name") or text(spec, "destination", "server"))),
+                source.text_at("directory", "recurse") == "true",
+                _destination(filled(text_of(spec, "destination", "name") or text_of(spec, "destination", "server"))),
             )
 
 
@@ -216,7 +221,9 @@ def _matching_folders(
         return
     names = [expression_name(expression[1]) for expression in _EXPRESSION.finditer(path)]
     if len(names) == 1 and names[0] in _WHOLE_PATHS:
-        directories = [text(directory, "path") for node in _generators(obj) for directory in items(node, "directories")]
+        directories = [
+            directory.text_at("path") for node in _generators(obj) for directory in items(node, "directories")
+        ]
         patterns = [
             re.compile(f"({'[^/]*'.join(map(re.escape, directory.strip('/').split('*')))})")
             for directory in directories

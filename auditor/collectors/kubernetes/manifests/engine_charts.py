@@ -10,7 +10,7 @@ from typing import Any
 import msgspec
 
 from auditor.analysis.kubernetes.objects import VALUES
-from auditor.analysis.kubernetes.releases import Release, text
+from auditor.analysis.kubernetes.releases import Release
 from auditor.collectors.kubernetes.engines import CONNAISSEUR, KYVERNO, POLICY_CONTROLLER
 from auditor.readers.text.node_builder import build_node, merge_values
 from auditor.readers.text.yaml import Node
@@ -110,8 +110,8 @@ def _kyverno(release: Release, values: Node, complete: bool) -> Parts:
             arguments.append(build_node(f"--{name}={value.text}", value))
     arguments += extra.children() if extra is not None else ()  # before 1.10
     name = (
-        text(values, "config", "name")
-        or text(values, "fullnameOverride")
+        values.text_at("config", "name")
+        or values.text_at("fullnameOverride")
         or (KYVERNO if KYVERNO in release.name else f"{release.name}-{KYVERNO}")
     )
     tag = values.get("admissionController", "container", "image", "tag") or values.get("image", "tag")
@@ -129,7 +129,7 @@ def _kyverno(release: Release, values: Node, complete: bool) -> Parts:
         "spec": {"template": {"spec": {"containers": [container]}}},
     }
     data = dict(_settings(values.get("config"), release))
-    if data and text(values, "config", "create") != "false":
+    if data and values.text_at("config", "create") != "false":
         yield {"apiVersion": "v1", "kind": "ConfigMap", "metadata": _metadata(release, name), "data": data}
 
 
@@ -181,7 +181,7 @@ def _settings(config: Node | None, release: Release) -> Iterator[tuple[str, Node
 
 # upstream: sigstore/helm-charts charts/policy-controller/templates/webhook, up to 0.10
 def _policy_controller(release: Release, values: Node, complete: bool) -> Parts:
-    name = text(values, "cosign", "webhookName") or "policy.sigstore.dev"
+    name = values.text_at("cosign", "webhookName") or "policy.sigstore.dev"
     if complete:
         image = f"ghcr.io/sigstore/{POLICY_CONTROLLER}/{POLICY_CONTROLLER}"
         container = {"name": "webhook", "image": image, "args": [f"-webhook-name={name}"]}

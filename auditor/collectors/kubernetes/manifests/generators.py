@@ -8,7 +8,7 @@ from itertools import islice
 from os.path import normpath
 from pathlib import Path
 
-from auditor.analysis.kubernetes.objects import Object, text_of
+from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
 from auditor.readers.text import files
 from auditor.readers.text.yaml import Node, TextError, parse
@@ -59,7 +59,7 @@ def _generate(generator: Node, home: Path, known: Parameters) -> Iterator[Parame
     for kind in ("matrix", "merge"):
         children = list(items(generator, kind, "generators"))
         if len(children) > 1:
-            yield from _combine(children, home, known, _texts(generator.get(kind, "mergeKeys")))
+            yield from _combine(children, home, known, generator.texts_at(kind, "mergeKeys"))
 
 
 def _combine(children: list[Node], home: Path, known: Parameters, merge_keys: list[str]) -> Iterator[Parameters]:
@@ -81,7 +81,7 @@ def _combine(children: list[Node], home: Path, known: Parameters, merge_keys: li
 def _folders(git: Node, home: Path, known: Parameters) -> Iterator[Parameters]:
     """Return the parameters of each folder that matches `directories`."""
     patterns = [
-        (fill(text_of(entry.get("path")), known).strip("/"), text_of(entry.get("exclude")) == "true")
+        (fill(entry.text_at("path"), known).strip("/"), entry.text_at("exclude") == "true")
         for entry in items(git, "directories")
     ]
     excluded = {folder for pattern, exclude in patterns if exclude for folder in _glob(home, pattern)}
@@ -94,7 +94,7 @@ def _folders(git: Node, home: Path, known: Parameters) -> Iterator[Parameters]:
 def _files(git: Node, home: Path, known: Parameters) -> Iterator[Parameters]:
     """Return the content of each file that matches `files`, with the parameters of its folder."""
     for entry in items(git, "files"):
-        for file in sorted(_glob(home, fill(text_of(entry.get("path")), known).strip("/"))):
+        for file in sorted(_glob(home, fill(entry.text_at("path"), known).strip("/"))):
             if not file.is_file():
                 continue
             folder = _path_parameters(file.parent.relative_to(home).as_posix()) | {"path.filename": file.name}
@@ -135,8 +135,3 @@ def _flatten(node: Node, prefix: str = "") -> Iterator[tuple[str, str]]:
             yield from _flatten(value, f"{prefix}{key}.")
         elif value.kind == "scalar":
             yield prefix + key, value.text
-
-
-def _texts(node: Node | None) -> list[str]:
-    """Return the texts in a list."""
-    return [item.text for item in node.children() if item.kind == "scalar"] if node is not None else []

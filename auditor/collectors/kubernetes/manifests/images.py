@@ -7,9 +7,8 @@ import re
 import msgspec
 from msgspec import Struct
 
-from auditor.analysis.kubernetes.objects import text_of
 from auditor.readers.text.images import split
-from auditor.readers.text.yaml import Node
+from auditor.readers.text.yaml import Node, text_of
 
 _LITERAL = re.compile(r"[A-Za-z0-9./:@_-]+")
 _REST = r"(?::[a-zA-Z0-9_.{}-]*)?(?:@[a-zA-Z0-9]+(?:[.+_-][a-zA-Z0-9]+)*:[a-zA-Z0-9_.{}-]*)?"
@@ -23,7 +22,7 @@ class ImageReplacement(Struct, frozen=True):
 
     @property
     def name(self) -> str:
-        return text_of(self.entry.get("name"))
+        return self.entry.text_at("name")
 
     @property
     def readable(self) -> bool:

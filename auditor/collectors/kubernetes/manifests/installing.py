@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.installation import CHART, controller_dependencies, controller_of_chart, is_disabled
 from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
-from auditor.analysis.kubernetes.releases import Layer, Release, releases, text
+from auditor.analysis.kubernetes.releases import Layer, Release, releases
 from auditor.collectors.kubernetes.manifests import engine_charts
 from auditor.collectors.kubernetes.manifests.chart_objects import (
     MAX_CHARTS,
@@ -85,14 +85,14 @@ def _objects(engine: str, release: Release, values: Values) -> list[Object]:
 
 def _object(part: dict[str, object], release_object: Object, *, complete: bool) -> Object:
     node = build_node(part, release_object.node)
-    group, _, version = text(node, "apiVersion").rpartition("/")
+    group, _, version = node.text_at("apiVersion").rpartition("/")
     values = node.get("values")
     return Object(
         group,
         version,
-        text(node, "kind"),
-        text(node, "metadata", "namespace"),
-        text(node, "metadata", "name") or release_object.name,
+        node.text_at("kind"),
+        node.text_at("metadata", "namespace"),
+        node.text_at("metadata", "name") or release_object.name,
         values or node,
         release_object.document,
         generated="whole" if complete else "part",
@@ -128,7 +128,7 @@ def _dependency_charts(
                 release,
                 chart=engine,
                 path=folder.as_posix(),
-                version=text(dependency, "version"),
+                version=dependency.text_at("version"),
                 name=release.name or engine,
                 namespace=release.namespace or engine,
             )

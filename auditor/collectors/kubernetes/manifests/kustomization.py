@@ -11,7 +11,6 @@ from msgspec import Struct
 
 from auditor.analysis.kubernetes.installation import controller_of_chart
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
-from auditor.analysis.kubernetes.objects import text_of
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.manifests.changes import Change
 from auditor.collectors.kubernetes.manifests.patches import Patch, named_target
@@ -26,7 +25,7 @@ from auditor.evidence.context import CollectContext
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.node_builder import parse_embedded, with_source
-from auditor.readers.text.yaml import Node, TextError, parse
+from auditor.readers.text.yaml import Node, TextError, parse, text_of
 
 NAMES = KUSTOMIZATIONS
 _ELSEWHERE = re.compile(r"(?i)kyverno|polic|sigstore|cosign|connaisseur|admission|gatekeeper")
@@ -72,7 +71,7 @@ def read_kustomization(path: Path, document: Document, nodes: list[Node], contex
     """Return the content of a kustomization. Files outside the folder of auditor.yaml are not read."""
     kustomization = Kustomization()
     for node in nodes:
-        kustomization.component = kustomization.component or text_of(node.get("kind")) == "Component"
+        kustomization.component = kustomization.component or node.text_at("kind") == "Component"
         kustomization.listed += _local_paths(path, _entries(node, "resources", "bases"), context, kustomization)
         kustomization.components += _local_paths(
             path, _entries(node, "components"), context, kustomization, changing=True
@@ -95,25 +94,23 @@ def _record_generated(path: Path, node: Node, context: CollectContext, kustomiza
     generators = node.get("generators")
     if generators is not None:
         generated = list(read_listed_files(path, generators, context))
-        charts += [generator for generator in generated if text_of(generator.get("kind")) == INFLATED]
-        if any(
-            text_of(generator.get("kind")) != INFLATED and not _generates_settings(generator) for generator in generated
-        ):
+        charts += [generator for generator in generated if generator.text_at("kind") == INFLATED]
+        if any(generator.text_at("kind") != INFLATED and not _generates_settings(generator) for generator in generated):
             kustomization.changes.append(
                 Change("the kustomization generates objects", generators.line, adds_objects=True)
             )
     for chart in charts:
-        if any(controller_of_chart(text_of(chart.get(key))) for key in ("name", "chartName")):
+        if any(controller_of_chart(chart.text_at(key)) for key in ("name", "chartName")):
             kustomization.charts.append(chart)
         else:
-            names = [text_of(chart.get(key)) for key in ("name", "chartName", "repo", "chartRepo")]
+            names = [chart.text_at(key) for key in ("name", "chartName", "repo", "chartRepo")]
             is_first_party = not any(names[2:]) or _owner(path, context) in " ".join(names[2:]).lower()
             foreign = not is_first_party and not _ELSEWHERE.search(" ".join(names))
             kustomization.changes.append(
                 Change("the kustomization renders a chart", chart.line, adds_objects=True, unrelated=foreign)
             )
     for entry in items(node, "configMapGenerator"):
-        name = text_of(entry.get("name"))
+        name = entry.text_at("name")
         if configures_controller(name):
             kustomization.changes.append(
                 Change(f"the kustomization generates ConfigMap `{name}`", entry.line, adds_objects=True)
@@ -122,9 +119,9 @@ def _record_generated(path: Path, node: Node, context: CollectContext, kustomiza
 
 def _generates_settings(generator: Node) -> bool:
     """Return whether a generator produces only Secrets or ConfigMaps that no admission controller reads."""
-    if configures_controller(text_of(generator.get("metadata", "name"))):
+    if configures_controller(generator.text_at("metadata", "name")):
         return False
-    return _SETTINGS_GENERATOR.fullmatch(text_of(generator.get("kind"))) is not None
+    return _SETTINGS_GENERATOR.fullmatch(generator.text_at("kind")) is not None
 
 
 def _read_patch(
@@ -132,7 +129,7 @@ def _read_patch(
 ) -> Iterator[Change]:
     """Return the change of a patch, which is inline or in a file. Without `target`, it affects the object that it
     names."""
-    inline, target, name = patch.get("patch"), patch.get("target"), text_of(patch.get("path")) or patch.text
+    inline, target, name = patch.get("patch"), patch.get("target"), patch.text_at("path") or patch.text
     bodies: list[Node] = []
     with suppress(Unreadable, TextError):
         if inline is not None or "\n" in name:

@@ -14,7 +14,7 @@ from typing import Any
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.kubernetes.objects import WORKLOADS, Object, text_of
+from auditor.analysis.kubernetes.objects import WORKLOADS, Object
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.collectors.kubernetes.patterns.regexps import globs
 from auditor.readers.text.yaml import Node
@@ -75,7 +75,7 @@ class Patch(Struct, frozen=True):
         """Return the patched object, None if the patch deletes it. Raises UnknownResult."""
         if self.body is None or not self.selects(obj, places):
             raise UnknownResult
-        if self.body.items is None and text_of(self.body.get("$patch")) == "delete":
+        if self.body.items is None and self.body.text_at("$patch") == "delete":
             return None
         node = (
             _apply_operations(_with_empty_metadata(obj.node) if obj.kind in WORKLOADS else obj.node, self.body.items)
@@ -86,7 +86,7 @@ class Patch(Struct, frozen=True):
                 "" if (obj.kind in WORKLOADS and obj.group in _CORE) or obj.group == _FLUX else None,
             )
         )
-        if node is None or any(text_of(node.get(*path)) != text_of(obj.node.get(*path)) for path in _IDENTITY):
+        if node is None or any(node.text_at(*path) != obj.node.text_at(*path) for path in _IDENTITY):
             raise UnknownResult
         return replace(obj, node=node)
 
@@ -94,16 +94,16 @@ class Patch(Struct, frozen=True):
 def named_target(body: Node) -> dict[str, str]:
     """Return the target of a strategic merge patch that names its object. A patch without `kind` matches all
     objects."""
-    group, _, version = text_of(body.get("apiVersion")).rpartition("/")
-    if not text_of(body.get("kind")):
+    group, _, version = body.text_at("apiVersion").rpartition("/")
+    if not body.text_at("kind"):
         return {}
     parts = {
         "group": group,
         "version": version,
-        "kind": text_of(body.get("kind")),
-        "name": text_of(body.get("metadata", "name")),
+        "kind": body.text_at("kind"),
+        "name": body.text_at("metadata", "name"),
     }
-    return parts | {"namespace": text_of(body.get("metadata", "namespace")) or "default"}
+    return parts | {"namespace": body.text_at("metadata", "namespace") or "default"}
 
 
 @lru_cache(maxsize=20_000)
@@ -162,11 +162,11 @@ def _merge_lists(lower: Node | None, upper: Node, key: str) -> Node:
     items = list(lower.items or ()) if lower is not None else []
     added = []
     for item_patch in upper.children():
-        name = text_of(item_patch.get(key))
-        index = next((number for number, item in enumerate(items) if name and text_of(item.get(key)) == name), None)
+        name = item_patch.text_at(key)
+        index = next((number for number, item in enumerate(items) if name and item.text_at(key) == name), None)
         if not name:
             raise UnknownResult
-        if text_of(item_patch.get("$patch")) == "delete":
+        if item_patch.text_at("$patch") == "delete":
             items = [item for number, item in enumerate(items) if number != index]
         elif index is None:
             added.append(_merge_values(None, item_patch, ""))
@@ -188,7 +188,7 @@ def _with_empty_metadata(node: Node) -> Node:
 def _apply_operations(node: Node, operations: Iterable[Node]) -> Node:
     """Apply the operations of a JSON Patch. Raises UnknownResult."""
     for operation in operations:
-        kind, path, value = text_of(operation.get("op")), text_of(operation.get("path")), operation.get("value")
+        kind, path, value = operation.text_at("op"), operation.text_at("path"), operation.get("value")
         steps = [step.replace("~1", "/").replace("~0", "~") for step in path.split("/")]
         if kind not in _OPERATIONS or len(steps) < 2 or steps[0] or (value is None and kind != "remove"):
             raise UnknownResult

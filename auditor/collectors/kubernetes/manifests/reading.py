@@ -16,14 +16,7 @@ from auditor.analysis.kubernetes.installation import (
     may_install_controller,
 )
 from auditor.analysis.kubernetes.names import TEST_GROUPS, TESTS
-from auditor.analysis.kubernetes.objects import (
-    LIST_IT,
-    WORKLOADS,
-    Manifests,
-    Object,
-    Trouble,
-    text_of,
-)
+from auditor.analysis.kubernetes.objects import LIST_IT, WORKLOADS, Manifests, Object, Trouble
 from auditor.analysis.rollouts import KINDS as ROLLOUT_KINDS
 from auditor.analysis.rollouts import OBJECTS, is_supported
 from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
@@ -167,7 +160,7 @@ def _add_chart(path: Path, context: CollectContext, manifests: Manifests) -> Non
     contents = parse_file(path, context, manifests)
     if contents is not None:
         manifests.objects += [
-            Object("", "", CHART, "", text_of(node.get("name")), node, contents[0])
+            Object("", "", CHART, "", node.text_at("name"), node, contents[0])
             for node in contents[1][:1]
             if any(controller_dependencies(node)) or creates_objects(path.parent)
         ]
@@ -290,7 +283,7 @@ def _is_relevant(obj: Object) -> bool:
 
 def _reason_for_omission(obj: Object, path: Path, build: Build, reason: str) -> Trouble | None:
     """Return why a kustomization may omit an object, None if it does not."""
-    local = text_of(obj.node.get("metadata", "annotations", LOCAL))
+    local = obj.node.text_at("metadata", "annotations", LOCAL)
     if path in build.ways and local not in {"", "false"}:
         reason = f"annotation `{LOCAL}` excludes {obj.kind} `{obj.name}` in {obj.document.uri} from the kustomization"
     return Trouble(reason, obj.document.source, obj.node.line, LIST_IT, affected_facts(obj)) if reason else None

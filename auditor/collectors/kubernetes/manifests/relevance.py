@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import re
 
-from auditor.analysis.kubernetes.objects import VALUES, WORKLOADS, Object, text_of
+from auditor.analysis.kubernetes.objects import VALUES, WORKLOADS, Object
 from auditor.analysis.kubernetes.values import items
 from auditor.analysis.rollouts import KINDS, OBJECTS
 from auditor.collectors.kubernetes.engines import KYVERNO_WEBHOOKS, is_any_controller
 from auditor.collectors.kubernetes.policy_kinds import POLICY_KINDS, find_kind
+from auditor.readers.text.yaml import text_of
 
 CONTAINERS = "workload.containers"
 """The only field of a workload that matters if it is not a Deployment."""
@@ -43,7 +44,7 @@ def is_unrelated(obj: Object) -> bool:
         names = [obj.name]
         for webhook in items(obj.node, "webhooks"):
             service = webhook.get("clientConfig", "service")
-            names += [text_of(webhook.get("name")), *(text_of(value) for _, value in (service or webhook).pairs())]
+            names += [webhook.text_at("name"), *(text_of(value) for _, value in (service or webhook).pairs())]
         return not CONTROLLERS.search(" ".join(names))
     return obj.kind in _POLICIES and find_kind(obj.group, obj.kind) is None
 

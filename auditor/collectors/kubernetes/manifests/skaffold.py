@@ -11,14 +11,14 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.names import nodes
-from auditor.analysis.kubernetes.objects import WORKLOADS, Object, text_of
+from auditor.analysis.kubernetes.objects import WORKLOADS, Object
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.manifests.images import ImageReplacement
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.node_builder import build_node, with_source
-from auditor.readers.text.yaml import Node, TextError, parse
+from auditor.readers.text.yaml import Node, TextError, parse, text_of
 
 _NAMES = ("skaffold.yaml", "skaffold.yml")
 _DEFAULT = "k8s/*.yaml"
@@ -52,7 +52,7 @@ class Skaffold:
         remains."""
         if obj.kind not in WORKLOADS:
             return obj
-        written = {text_of(node.get("image")) for node in nodes(obj.node)} - {""}
+        written = {node.text_at("image") for node in nodes(obj.node)} - {""}
         names = {split(image)[0] for image in written if "@" not in image}
         for configuration in self._configurations(path) if names else ():
             for name in names & configuration.images.keys() if configuration.deploys(path, root) else ():

@@ -9,7 +9,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.names import nodes
-from auditor.analysis.kubernetes.objects import Object, text_of
+from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.rollouts import OBJECTS, is_supported
 from auditor.collectors.kubernetes.policy_kinds import find_kind
 from auditor.readers.text import scalars
@@ -44,7 +44,7 @@ class Variables(Struct, frozen=True):
 
     def affect(self, obj: Object) -> bool:
         """Return whether an object contains variables that Flux replaces."""
-        settings = (text_of(obj.node.get("metadata", part, _DISABLING)) for part in ("labels", "annotations"))
+        settings = (obj.node.text_at("metadata", part, _DISABLING) for part in ("labels", "annotations"))
         return "disabled" not in settings and any("${" in node.text for node in nodes(obj.node))
 
     def replace_in(self, obj: Object) -> Object:
@@ -89,7 +89,7 @@ def undecided_value(obj: Object) -> Node | None:
 
 def is_scaler(obj: Object) -> bool:
     """Return whether an object changes the number of Pods of a Rollout."""
-    return text_of(obj.node.get("spec", "scaleTargetRef", "kind")) == "Rollout"
+    return obj.node.text_at("spec", "scaleTargetRef", "kind") == "Rollout"
 
 
 def literals(data: Node | None, *, secret: bool) -> Iterator[tuple[str, str | None]]:

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from os.path import commonpath
 
 from auditor.analysis.kubernetes.objects import Object
-from auditor.analysis.kubernetes.releases import text
+from auditor.readers.text.yaml import text_of
 
 _FALSE = frozenset({"", "false", "no", "off", "null", "~"})
 _SKIPPED = "argocd.argoproj.io/skip-reconcile"
@@ -23,13 +23,13 @@ def find_suspension(obj: Object, objects: Iterable[Object] = ()) -> str:
 
 def _own_suspension(obj: Object) -> str:
     if obj.group.endswith(".toolkit.fluxcd.io"):
-        if text(obj.node, "spec", "suspend").lower() not in _FALSE:
+        if obj.node.text_at("spec", "suspend").lower() not in _FALSE:
             return f"{obj.kind} `{obj.name}` is suspended"
-        if text(obj.node, "metadata", "annotations", _RECONCILE) == "disabled":
+        if obj.node.text_at("metadata", "annotations", _RECONCILE) == "disabled":
             return f"{obj.kind} `{obj.name}` has the annotation `{_RECONCILE}: disabled`"
     elif obj.group == "argoproj.io":
         application = obj.node.get("spec", "template") if obj.kind == "ApplicationSet" else obj.node
-        if text(application, "metadata", "annotations", _SKIPPED).lower() not in _FALSE:
+        if text_of(application, "metadata", "annotations", _SKIPPED).lower() not in _FALSE:
             return f"{obj.kind} `{obj.name}` has the annotation `{_SKIPPED}`"
     return ""
 
@@ -40,7 +40,7 @@ def _find_source(obj: Object, objects: Iterable[Object]) -> Object | None:
     reference = obj.node.get("spec", "sourceRef") or obj.node.get("spec", "chart", "spec", "sourceRef")
     if reference is None:
         return None
-    key = (text(reference, "kind") or "GitRepository", text(reference, "name"))
+    key = (reference.text_at("kind") or "GitRepository", reference.text_at("name"))
     return max(
         (source for source in objects if (source.kind, source.name) == key),
         key=lambda source: (

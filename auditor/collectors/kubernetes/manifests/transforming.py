@@ -7,7 +7,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
-from auditor.analysis.kubernetes.objects import WORKLOADS, text_of
+from auditor.analysis.kubernetes.objects import WORKLOADS
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes import policy_kinds
 from auditor.collectors.kubernetes.manifests.changes import Change
@@ -18,7 +18,7 @@ from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.node_builder import build_node, parse_embedded, with_source
 from auditor.readers.text.word_lists import WordLists
-from auditor.readers.text.yaml import Node, TextError, parse
+from auditor.readers.text.yaml import Node, TextError, parse, text_of
 
 _LISTS = WordLists(__file__, "transforming.yaml")
 
@@ -73,7 +73,7 @@ def field_changes(path: Path, document: Document, node: Node, context: CollectCo
         affected = _transformed_kinds(path, value, context) if key == "transformers" else kinds
         if affected != frozenset():
             yield Change(f"the kustomization {reason}", value.line, affected)
-    names = {text_of(variable.get("name")) for variable in items(node, "vars")} - {""}
+    names = {variable.text_at("name") for variable in items(node, "vars")} - {""}
     if names:
         line = (node.get("vars") or node).line
         yield Change(_FIELDS, line, variables=frozenset(f"$({name})" for name in names))
@@ -85,7 +85,7 @@ def field_changes(path: Path, document: Document, node: Node, context: CollectCo
 
 def _transformed_kinds(path: Path, value: Node, context: CollectContext) -> frozenset[str] | None:
     """Return the kinds of objects for which transformers affect results, None for any kind."""
-    transformers = {text_of(transformer.get("kind")) for transformer in read_listed_files(path, value, context)}
+    transformers = {transformer.text_at("kind") for transformer in read_listed_files(path, value, context)}
     if not transformers <= _TRANSFORMED.keys():
         return None
     return frozenset(kind for transformer in transformers for kind in _TRANSFORMED[transformer])
@@ -121,9 +121,9 @@ def _configured_kinds(configurations: Iterable[Node]) -> frozenset[str] | None:
                 [specification] if specification.get("fieldSpecs") is None else items(specification, "fieldSpecs")
             )
         ]
-        if not inner or not all(text_of(field.get("kind")) for field in inner):
+        if not inner or not all(field.text_at("kind") for field in inner):
             return None
-        kinds |= {text_of(field.get("kind")) for field in inner}
+        kinds |= {field.text_at("kind") for field in inner}
     return frozenset(kinds)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from auditor.analysis.kubernetes.objects import Object, text_of
+from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
 from auditor.evidence.context import CollectContext
 from auditor.readers.text import files
@@ -29,17 +29,15 @@ def generated_objects(
                     data = dict(_values(entry, path.parent, context))
                 except (files.Unreadable, TextError):
                     continue
-                if text_of(entry.get("behavior")) in {"", "create"}:
+                if entry.text_at("behavior") in {"", "create"}:
                     node = build_node({"data": data}, entry)
-                    yield Object("", "v1", kind, "", text_of(entry.get("name")), node, document)
+                    yield Object("", "v1", kind, "", entry.text_at("name"), node, document)
 
 
 def _values(entry: Node, folder: Path, context: CollectContext) -> Iterator[tuple[str, str]]:
     """Yield the variables of a generator. Raises Unreadable and TextError."""
-    listed = {
-        key: [node.text for node in (entry.get(key) or Node(0, 0, "", "seq", items=[])).children()] for key in _KEYS
-    }
-    for name in [*listed["envs"], text_of(entry.get("env"))]:
+    listed = {key: [node.text for node in entry.children(key)] for key in _KEYS}
+    for name in [*listed["envs"], entry.text_at("env")]:
         lines = decode(context.document(folder / name).data).splitlines() if name else []
         for line in lines:
             if line.strip() and not line.lstrip().startswith("#"):

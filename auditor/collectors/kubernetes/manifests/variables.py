@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from os.path import commonpath
 from pathlib import Path
 
-from auditor.analysis.kubernetes.objects import Object, text_of
+from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.manifests.substitution import Variables, literals
 from auditor.collectors.kubernetes.manifests.variable_generators import generated_objects
@@ -37,7 +37,7 @@ class VariableSources:
         values: dict[str, str | None] = {}
         complete = True
         for reference in items(post_build, "substituteFrom"):
-            source = self._find(text_of(reference.get("kind")), text_of(reference.get("name")), kustomization)
+            source = self._find(reference.text_at("kind"), reference.text_at("name"), kustomization)
             if source is None:
                 values = dict.fromkeys(values)  # the missing object can replace them
                 complete = False

@@ -6,11 +6,11 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble, text_of
+from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.namespaces import labels_of
 from auditor.collectors.kubernetes.live.roles import CHANGE, GROUP, READ, RULE_KEYS, Grant, Roles, Rule, principal_of
-from auditor.readers.text.yaml import Node
+from auditor.readers.text.yaml import Node, text_of
 
 ANYONE = "group:?"
 """Stands for the subjects that an unknown patch can add to a binding."""
@@ -128,7 +128,7 @@ class ManifestRoles:
                     yield from self._rules(other, seen)
 
     def _add_binding(self, obj: Object, trouble: Trouble | None) -> None:
-        kind, name = (text_of(obj.node.get("roleRef", key)) for key in ("kind", "name"))
+        kind, name = (obj.node.text_at("roleRef", key) for key in ("kind", "name"))
         namespace = obj.namespace if obj.kind == "RoleBinding" else ""
         key, binding = _key(kind, namespace, name), f"{obj.kind} `{obj.name}`"
         rules = self.roles.rules(*key)
@@ -143,7 +143,7 @@ class ManifestRoles:
         if trouble is not None and is_patched:
             self.uncertain.append(UncertainGrant(ANYONE, grant, trouble))
         for subject in items(obj.node, "subjects"):
-            fields = {field: text_of(subject.get(field)) for field in ("kind", "name", "namespace")}
+            fields = {field: subject.text_at(field) for field in ("kind", "name", "namespace")}
             if not fields["name"] or fields["kind"] not in {"User", "Group", "ServiceAccount"}:
                 continue
             principal = principal_of(fields, obj.namespace)
@@ -159,8 +159,7 @@ def _key(kind: str, namespace: str, name: str) -> _Key:
 
 
 def _texts(node: Node, key: str) -> frozenset[str]:
-    values = node.get(key)
-    return frozenset(map(text_of, values.children() if values is not None else ()))
+    return frozenset(map(text_of, node.children(key)))
 
 
 def _has_variable(text: str) -> bool:
@@ -172,7 +171,7 @@ def _selector(node: Node) -> tuple[_Requirement, ...]:
     return (
         *(_Requirement(key, "In", frozenset({text_of(value)})) for key, value in (labels.pairs() if labels else ())),
         *(
-            _Requirement(text_of(entry.get("key")), text_of(entry.get("operator")), _texts(entry, "values"))
+            _Requirement(entry.text_at("key"), entry.text_at("operator"), _texts(entry, "values"))
             for entry in items(node, "matchExpressions")
         ),
     )

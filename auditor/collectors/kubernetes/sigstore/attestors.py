@@ -47,8 +47,7 @@ def _ignores_log(authority: Authority) -> bool:
     replaces the entry.
     """
     log, root = authority.node.get("ctlog"), authority.node.get("keyless", "trustRootRef")
-    stamped = authority.node.get("rfc3161timestamp", "trustRootRef")
-    if stamped is not None and stamped.text:
+    if authority.node.raw_text_at("rfc3161timestamp", "trustRootRef"):
         return False
     if log is None or log.is_null:
         return authority.form == "key" or (root is not None and bool(root.text))

@@ -184,8 +184,7 @@ def _webhook(configuration: Object | None) -> Webhook | None:
 def _webhook_name(container: Node | None) -> str:
     words: list[Node] = []
     for key in ("command", "args"):
-        words_node = container.get(key) if container is not None else None
-        words.extend(words_node.children() if words_node is not None else ())
+        words.extend(container.children(key) if container is not None else ())
     for index, word in enumerate(words):
         match = _FLAG.match(word.text) if word.kind == "scalar" else None
         if match is not None:

@@ -34,11 +34,6 @@ def _texts(node: Node, *keys: str) -> list[str]:
     return [key for key in keys if _has_value(node.get(key))]
 
 
-def _action(static: Node) -> str:
-    action = static.get("action")
-    return action.text if action is not None else ""
-
-
 def _identity_rules(attribute: str) -> Iterator[ValidationRule[Node]]:
     """Return the rules for issuer or subject. An identity must set either the text or the regular expression."""
     ways = (attribute, attribute + "RegExp")
@@ -74,7 +69,7 @@ OF_AUTHORITY: tuple[ValidationRule[Node], ...] = (
     ValidationRule(
         "static",
         "has a `static` action that is neither pass nor fail",
-        lambda s, a: keys_set(a, FORMS) == ["static"] and _action(s) not in {"pass", "fail"},
+        lambda s, a: keys_set(a, FORMS) == ["static"] and s.raw_text_at("action") not in {"pass", "fail"},
     ),
     ValidationRule(
         "",

@@ -84,12 +84,8 @@ def applies_to_pods(policy: ImagePolicy) -> Applicability:
 
 
 def _matches(policy: ImagePolicy, node: Node) -> Applicability:
-    def text(key: str) -> str:
-        value = node.get(key)
-        return value.text if value is not None and value.kind == "scalar" and not value.is_null else ""
-
-    if text("resource") != "pods" or text("version") not in {"v1", "*"} or text("group"):
-        return never(f"its `match` selects {text('resource') or 'no resource'}, not Pods", policy.at(node))
+    if node.text_at("resource") != "pods" or node.text_at("version") not in {"v1", "*"} or node.text_at("group"):
+        return never(f"its `match` selects {node.text_at('resource') or 'no resource'}, not Pods", policy.at(node))
     selector = node.get("selector")
     if selector is not None and not selector.is_null and not is_empty(selector):
         return sometimes("its `match` selects only Pods with certain labels", policy.at(selector))
@@ -145,8 +141,7 @@ def _missing_requirement(authority: Authority, demand: Demand) -> str:
 
 def full_predicate_type(attestation: Node) -> str:
     """Return the predicate type of an attestation. Short names of cosign are replaced with the full type."""
-    type_node = attestation.get("predicateType")
-    text = type_node.text if type_node is not None else ""
+    text = attestation.raw_text_at("predicateType")
     return COSIGN_TYPES.get(text, text)
 
 

@@ -49,17 +49,13 @@ def _attestor(node: Node, policy: Node, lookup: KeyLookup) -> list[TrustedAttest
     if cosign is None or cosign.kind != "map":
         return [TrustedAttestor("", node, "", "none")]
 
-    def flag(key: str) -> bool:
-        value = cosign.get("ctlog", key)
-        return value is not None and value.tag == "bool" and value.text.lower() in {"true", "yes", "on"}
-
     base = TrustedAttestor(
         "",
         cosign,
         "",
         "key",
-        ignores_transparency_log=flag("insecureIgnoreTlog"),
-        ignores_certificate_transparency=flag("insecureIgnoreSCT"),
+        ignores_transparency_log=cosign.boolean_at("ctlog", "insecureIgnoreTlog") is True,
+        ignores_certificate_transparency=cosign.boolean_at("ctlog", "insecureIgnoreSCT") is True,
     )
     forms = [
         part

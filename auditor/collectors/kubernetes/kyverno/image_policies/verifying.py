@@ -278,8 +278,7 @@ def _includes_ephemeral_containers(policy: ImagePolicy, constraints: Node, exclu
 
 def _rule(node: Node, operation: str, policy: ImagePolicy, subresource: str = "") -> Applicability:
     def texts(key: str) -> list[str]:
-        value = node.get(key)
-        return [item.text for item in (value.children() if value is not None else ())]
+        return [item.text for item in node.children(key)]
 
     at = policy.at(node)
     names = {"*/*", "pods/*", f"pods/{subresource}", f"*/{subresource}"} if subresource else {"pods", "*", "*/*"}
