@@ -8,7 +8,6 @@ import pytest
 import yaml
 
 import auditor
-from auditor.readers.text.word_lists import load_table
 
 PACKAGE = Path(auditor.__file__).parent
 USES = re.compile(r'WordLists\(__file__, "([^"]+)"\)')
@@ -37,18 +36,3 @@ def test_lists_are_sorted_explained_and_used(path):
         assert words == sorted(words), key.value
         assert [word for word, count in Counter(words).items() if count > 1] == []
         assert text.splitlines()[key.start_mark.line - 1].startswith("# "), key.value
-
-
-def test_tables_equal_those_of_pyyaml() -> None:
-    """This applies to each YAML file of the package."""
-    tables = sorted(PACKAGE.rglob("*.yaml"))
-    assert tables
-    assert [file for file in tables if load_table(file) != yaml.load(file.read_bytes(), yaml.BaseLoader)] == []
-
-
-def test_an_alias_is_an_error(tmp_path: Path) -> None:
-    """It must not shorten a list silently."""
-    file = tmp_path / "words.yaml"
-    file.write_text("first: &words [a, b]\nsecond: *words\n")
-    with pytest.raises(TypeError, match=r"words\.yaml: expected a scalar, list or mapping"):
-        load_table(file)

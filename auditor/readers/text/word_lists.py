@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Any
 
 import msgspec
 import yaml
@@ -15,22 +14,8 @@ except ImportError:  # PyYAML without libyaml
 
 
 def load_table(file: Path) -> object:
-    """Return the content of a YAML file of this package, without locations. All scalars are strings, and aliases
-    are not supported."""
-    next_event = _Loader(file.read_bytes()).get_event  # building values from events is twice as fast as `yaml.load`
-
-    def build(event: Any) -> object:
-        if isinstance(event, yaml.ScalarEvent):
-            return event.value
-        if not isinstance(event, yaml.CollectionStartEvent):
-            raise TypeError(f"{file}: expected a scalar, list or mapping, not {event}")
-        items = []
-        while not isinstance(item := next_event(), yaml.CollectionEndEvent):
-            items.append(build(item))
-        return items if isinstance(event, yaml.SequenceStartEvent) else dict(zip(items[::2], items[1::2], strict=True))
-
-    _stream_start, _document_start = next_event(), next_event()
-    return build(next_event())
+    """Return the content of a YAML file of this package, without locations. All scalars are strings."""
+    return yaml.load(file.read_bytes(), _Loader)  # noqa: S506 - this loader creates only strings, lists and mappings
 
 
 class WordLists:
