@@ -9,8 +9,7 @@ import hashlib
 from datetime import UTC, datetime
 from typing import Any
 
-from msgspec import Struct
-
+from auditor.readers.der import DerValue, InvalidDer
 from auditor.readers.oci.certificates import is_issued_by, load_certificate
 from auditor.readers.oci.strict_json import InvalidContent, UnsupportedContent
 from auditor.readers.oci.trusted_root import Authority, TrustedRoot
@@ -24,38 +23,6 @@ _HASHES = {
     bytes.fromhex(f"60864801650304020{last}"): name for last, name in enumerate(("sha256", "sha384", "sha512"), 1)
 }
 _ECDSA = {bytes.fromhex(f"2a8648ce3d04030{last}"): name for last, name in enumerate(("sha256", "sha384", "sha512"), 2)}
-_INVALID = "its timestamp is invalid"
-
-
-class _DerValue(Struct, frozen=True):
-    """A DER value. `whole` contains the tag and length, too."""
-
-    tag: int
-    content: bytes
-    whole: bytes
-
-    def children(self, *tags: int) -> list[_DerValue]:
-        """Return the values inside. Raises InvalidContent if they do not begin with these tags."""
-        values = _split_der(self.content)
-        if [value.tag for value in values[: len(tags)]] != list(tags):
-            raise InvalidContent(_INVALID)
-        return values
-
-
-def _split_der(data: bytes) -> list[_DerValue]:
-    """Split DER data into values. Raises InvalidContent."""
-    values, position = [], 0
-    while position < len(data):
-        start = position + 2
-        size = data[position + 1] if start <= len(data) else 0x80
-        if size >= 0x80:
-            start += size - 0x80
-            size = int.from_bytes(data[position + 2 : start], "big") if 0x80 < size < 0x85 else len(data)
-        if start + size > len(data):
-            raise InvalidContent(_INVALID)
-        values.append(_DerValue(data[position], data[start : start + size], data[position : start + size]))
-        position = start + size
-    return values
 
 
 def verify_timestamp(stamp: bytes, signature: bytes, root: TrustedRoot) -> datetime:
@@ -64,18 +31,25 @@ def verify_timestamp(stamp: bytes, signature: bytes, root: TrustedRoot) -> datet
     Raises InvalidContent if the timestamp belongs to other data, and UnsupportedContent if no authority in the trusted
     root created it.
     """
-    response = _DerValue(0, stamp, stamp).children(_SEQUENCE)[0].children(_SEQUENCE, _SEQUENCE)
+    try:
+        return _verify(stamp, signature, root)
+    except InvalidDer:
+        raise InvalidContent("its timestamp is invalid") from None
+
+
+def _verify(stamp: bytes, signature: bytes, root: TrustedRoot) -> datetime:
+    response = DerValue(0, stamp, stamp).children(_SEQUENCE)[0].children(_SEQUENCE, _SEQUENCE)
     kind, signed = response[1].children(_OID, _CONTEXT_0)[:2]
     if kind.content != _SIGNED_DATA:
-        raise InvalidContent(_INVALID)
+        raise InvalidDer
     parts = signed.children(_SEQUENCE)[0].children(0x02, _SET, _SEQUENCE)
     kind, wrapped = parts[2].children(_OID, _CONTEXT_0)[:2]
     content = wrapped.children(_OCTETS)[0].content
     certificates = [certificate for value in parts[3:] if value.tag == _CONTEXT_0 for certificate in value.children()]
     signers = parts[-1].children(_SEQUENCE)
     if kind.content != _TIMESTAMP_INFO or len(signers) != 1:
-        raise InvalidContent(_INVALID)
-    information = _DerValue(0, content, content).children(_SEQUENCE)[0].children(0x02, _OID, _SEQUENCE, 0x02, _TIME)
+        raise InvalidDer
+    information = DerValue(0, content, content).children(_SEQUENCE)[0].children(0x02, _OID, _SEQUENCE, 0x02, _TIME)
     algorithm, digest = information[2].children(_SEQUENCE, _OCTETS)[:2]
     if _hash(algorithm, signature) != digest.content:
         raise InvalidContent("its timestamp belongs to another signature")
@@ -89,10 +63,10 @@ def _parse_time(text: bytes) -> datetime:
     try:
         return datetime.strptime(seconds, "%Y%m%d%H%M%S").replace(tzinfo=UTC)
     except ValueError:
-        raise InvalidContent(_INVALID) from None
+        raise InvalidDer from None
 
 
-def _hash(algorithm: _DerValue, data: bytes) -> bytes:
+def _hash(algorithm: DerValue, data: bytes) -> bytes:
     name = _HASHES.get(algorithm.children(_OID)[0].content)
     if name is None:
         raise UnsupportedContent("its timestamp uses an unsupported hash algorithm")
@@ -100,15 +74,15 @@ def _hash(algorithm: _DerValue, data: bytes) -> bytes:
 
 
 def _verify_signer(
-    signer: _DerValue, content: bytes, certificates: list[bytes], moment: datetime, root: TrustedRoot
+    signer: DerValue, content: bytes, certificates: list[bytes], moment: datetime, root: TrustedRoot
 ) -> None:
     """Verify the signature of a timestamp.
 
-    Raises InvalidContent, or UnsupportedContent if no authority in the trusted root created it.
+    Raises InvalidDer, or UnsupportedContent if no authority in the trusted root created it.
     """
     parts = signer.children()[2:6]
     if [attribute.tag for attribute in parts] != [_SEQUENCE, _CONTEXT_0, _SEQUENCE, _OCTETS]:
-        raise InvalidContent(_INVALID)
+        raise InvalidDer
     algorithm, attributes, signature_algorithm, signature = parts
     attribute_values = {}
     for attribute in attributes.children():
@@ -117,7 +91,7 @@ def _verify_signer(
     if attribute_values.get(_CONTENT_TYPE) != _TIMESTAMP_INFO or attribute_values.get(_DIGEST) != _hash(
         algorithm, content
     ):
-        raise InvalidContent(_INVALID)
+        raise InvalidDer
     data = bytes([_SET]) + attributes.whole[1:]
     hash_name = (
         _ECDSA.get(signature_algorithm.children(_OID)[0].content) or _HASHES[algorithm.children(_OID)[0].content]

@@ -8,10 +8,10 @@ timestamps and verifies their signatures.
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterator
 from datetime import UTC, datetime
 from itertools import islice
 
+from auditor.readers.der import InvalidDer, split_der
 from auditor.readers.text.times import format_time
 from auditor.runs.store.objects import Objects
 
@@ -58,27 +58,15 @@ def sort_certificates(stamp: bytes) -> bytes:
     """
     try:
         content = _find_element(stamp, *_CERTIFICATES)
-        certificates = [header + body for header, body in islice(_split_elements(content), _MAX_CERTIFICATES)]
-    except IndexError:
+        certificates = [value.whole for value in islice(split_der(content), _MAX_CERTIFICATES)]
+    except (IndexError, InvalidDer):
         return stamp
     return stamp.replace(b"".join(certificates), b"".join(sorted(certificates)), 1)
 
 
 def _find_element(data: bytes, *positions: int) -> bytes:
-    """Return the content of a nested DER element, given its position on each level. Raises IndexError."""
+    """Return the content of a nested DER element, given its position on each level. Raises IndexError and
+    InvalidDer."""
     for position in positions:
-        _, data = list(islice(_split_elements(data), position + 1))[position]
+        data = list(islice(split_der(data), position + 1))[position].content
     return data
-
-
-def _split_elements(data: bytes) -> Iterator[tuple[bytes, bytes]]:
-    """Yield the header and the content of consecutive DER elements. Raises IndexError."""
-    end = 0
-    while (first := end) < len(data):
-        length, start = data[first + 1], first + 2
-        if length & 0x80:  # the other bits give the number of bytes that contain the length
-            size = length & 0x7F
-            length, start = int.from_bytes(data[start : start + size]), start + size
-        if (end := start + length) > len(data):
-            raise IndexError(end)
-        yield data[first:start], data[start:end]
