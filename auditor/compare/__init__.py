@@ -30,10 +30,9 @@ from auditor.model.report import Finding, Report, Result, needs_unconfigured_sou
 from auditor.policy import waivers
 from auditor.policy.finding_changes import changed_findings, compare_failures
 from auditor.policy.selection import matches_any
+from auditor.policy.status_changes import UNDETERMINED, status_change
 
 __all__ = ["Changes", "Sides", "compare", "exit_code"]
-
-_UNDETERMINED = frozenset({"unknown", "error"})
 
 
 class Sides(Struct, frozen=True, dict=True):
@@ -317,31 +316,22 @@ def _was_never_known(now: Result, sides: Sides) -> bool:
     """Return whether the older report has no known result for this control. A new unknown result is then no
     regression."""
     statuses = sides.earlier_statuses.get((now.control, now.aspect), set())
-    return bool(statuses - {"not_applicable"}) and statuses <= {*_UNDETERMINED, "not_applicable"}
+    return bool(statuses - {"not_applicable"}) and statuses <= {*UNDETERMINED, "not_applicable"}
 
 
 def _classify(
     was: Result | None, now: Result | None, new_findings: list[int], new_messages: list[str], sides: Sides
 ) -> tuple[Change | None, str]:
     """Return the type of change, None if there is none, and its reason."""
-    before, after = (was.status if was else None), (now.status if now else None)
-    if now is not None and after == "fail":
-        if was is None or before != "fail":
-            return "newly failing", ""
-        return compare_failures(was, now, new_findings, new_messages), ""
-    if after in _UNDETERMINED:
-        expected = (
-            was is None
-            and now is not None
-            and after == "unknown"
-            and (matches_any(now.control, sides.new.allow_unknown) or _was_never_known(now, sides))
-        )
-        return (None, "") if before in _UNDETERMINED or expected else ("newly unknown", "")
-    if after is None:
+    if now is None:
         return sides.removed_results.explain(was) if was is not None else (None, "")
-    if before == "fail":
-        return ("waived" if after == "waived" else "fixed"), ""
-    if now is not None and now.waiver is not None and before not in {"waived", *_UNDETERMINED}:
-        is_new = waivers.name(sides.new.waivers[now.waiver]) not in sides.earlier_waivers
-        return ("waived" if is_new else None), ""
-    return ("now known" if before in _UNDETERMINED else None), ""
+    before = was.status if was else None
+    if was is not None and before == now.status == "fail":
+        return compare_failures(was, now, new_findings, new_messages), ""
+    is_new_unknown = was is None and now.status == "unknown"
+    if is_new_unknown and (matches_any(now.control, sides.new.allow_unknown) or _was_never_known(now, sides)):
+        return None, ""
+    change = status_change(before, now.status)
+    if change is None and now.waiver is not None and before not in {"waived", *UNDETERMINED}:
+        return (None if waivers.name(sides.new.waivers[now.waiver]) in sides.earlier_waivers else "waived"), ""
+    return change, ""

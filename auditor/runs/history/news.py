@@ -10,10 +10,9 @@ from auditor.model.history import CHANGES, News, Turn
 from auditor.model.place import At
 from auditor.model.report import Finding, Result
 from auditor.policy.finding_changes import changed_findings, compare_failures
+from auditor.policy.status_changes import UNDETERMINED, status_change
 from auditor.runs.history.reading import Reader, StoredResult
 from auditor.runs.history.timeline import Timeline
-
-_UNDETERMINED = frozenset({"unknown", "error"})
 
 
 def compare_latest_runs(timeline: Timeline, reader: Reader) -> list[News]:
@@ -52,34 +51,21 @@ def _classify(
     never_known: Container[tuple[str, str]],
 ) -> Turn | None:
     """Return the type of change, or None if it is not relevant."""
-    before, after = (old.status if old else None), (new.status if new else None)
-    if after == "fail":
-        return "newly failing" if before != "fail" else _classify_failure(old, new)
-    if after in _UNDETERMINED:
-        return None if before in _UNDETERMINED or (old is None and key[:2] in never_known) else "newly unknown"
-    if after is None:
+    before = old.status if old else None
+    if new is None:
         is_evaluated = key[0] in timeline.controls and key[1] in timeline.controls[key[0]].assessed
-        return "no result" if is_evaluated and before in {"fail", *_UNDETERMINED} else None
-    if before == "fail":
-        return "waived" if after == "waived" else "fixed"
-    return "now known" if before in _UNDETERMINED else None
+        return "no result" if is_evaluated and before in {"fail", *UNDETERMINED} else None
+    if old is not None and before == new.status == "fail":
+        was, now = _as_result(old), _as_result(new)
+        return compare_failures(was, now, *changed_findings(was, now))
+    is_expected = old is None and new.status in UNDETERMINED and key[:2] in never_known
+    return None if is_expected else status_change(before, new.status)
 
 
-def _classify_failure(old: StoredResult | None, new: StoredResult | None) -> Turn | None:
-    """Return the change of a result that also failed before."""
-    results = [
-        Result(
-            control="",
-            aspect="design",
-            subject="",
-            container="",
-            status="fail",
-            findings=[Finding(message=finding.message, at=At(source="")) for finding in result.findings],
-        )
-        for result in (old, new)
-        if result is not None
-    ]
-    return compare_failures(results[0], results[1], *changed_findings(*results)) if len(results) == 2 else None
+def _as_result(failed: StoredResult) -> Result:
+    """Return a failed result with only its messages."""
+    findings = [Finding(message=finding.message, at=At(source="")) for finding in failed.findings]
+    return Result(control="", aspect="design", subject="", container="", status="fail", findings=findings)
 
 
 def _never_known_controls(timeline: Timeline) -> set[tuple[str, str]]:
@@ -91,4 +77,4 @@ def _never_known_controls(timeline: Timeline) -> set[tuple[str, str]]:
         before = changes[-1] if changes[-1].run < last else changes[-2] if len(changes) > 1 else None
         if before is not None and before.result is not None and before.result.status != "not_applicable":
             earlier[key[:2]].add(before.result.status)
-    return {control for control, statuses in earlier.items() if statuses <= _UNDETERMINED}
+    return {control for control, statuses in earlier.items() if statuses <= UNDETERMINED}
