@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TypeGuard
 
+from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.document import Document
 from auditor.readers.text.regex import compile_lazily
@@ -31,6 +32,12 @@ class Reader:
 
     def defect(self, message: str, node: Node) -> None:
         self.defects.append(Remark(message=message, at=self.document.at(node)))
+
+    def check_keys(self, node: Node) -> None:
+        """Add a defect for each key that occurs twice in one mapping."""
+        for key, line, column in repeated_keys(node):
+            at = At(source=self.document.source, line=line, column=column)
+            self.defects.append(Remark(message=f"the key `{key}` is duplicated", at=at))
 
     def text(self, node: Node | None, default: str = "") -> str:
         if node is None or node.is_null:

@@ -55,11 +55,6 @@ def fill_arguments(template: str, arguments: Arguments) -> str:
     )
 
 
-def argument_names(template: str) -> list[str]:
-    """Return the arguments in a text."""
-    return _ARGUMENT.findall(template)
-
-
 def build_metric(
     node: Node, arguments: Arguments, defects: Defects, *, is_dry_run: bool
 ) -> tuple[Metric, float | None]:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import difflib
 
+from auditor.readers.text.globs import matches_pieces
+
 MAX_LINES = 1500
 """Longer texts are not compared."""
 
@@ -52,21 +54,4 @@ def _count_literal_characters(value: str, image: str) -> int:
         value = value[end + 2 :] if end >= 0 else ""
     pieces.append(value.partition(" #")[0])
     pieces = [piece.strip().strip("\"'") for piece in pieces]
-    return sum(map(len, pieces)) if _matches_pieces(pieces, image) else -1
-
-
-def _matches_pieces(pieces: list[str], text: str) -> bool:
-    """Return whether the text consists of these pieces, with any text between them. A single piece must be equal to the
-    text."""
-    if len(pieces) == 1:
-        return pieces[0] == text
-    end = len(text) - len(pieces[-1])
-    position = len(pieces[0])
-    if not text.startswith(pieces[0]) or not text.endswith(pieces[-1]) or end < position:
-        return False
-    for piece in pieces[1:-1]:
-        position = text.find(piece, position, end)
-        if position < 0:
-            return False
-        position += len(piece)
-    return True
+    return sum(map(len, pieces)) if matches_pieces(pieces, image) else -1

@@ -11,6 +11,8 @@ import functools
 
 from msgspec import Struct
 
+from auditor.readers.text.globs import matches_pieces
+
 MAX_LENGTH = 4096
 """Longer patterns are rejected: systems that git supports have no longer paths."""
 
@@ -39,7 +41,7 @@ class Segment(Struct, frozen=True):
         """Return whether the segment matches a complete file or folder name."""
         if self.literal is not None:
             return self.literal == name
-        return _matches_chunks(self.chunks, name) if self.chunks else _matches_tokens(self.tokens, name)
+        return matches_pieces(self.chunks, name) if self.chunks else _matches_tokens(self.tokens, name)
 
     def cost(self, name: str) -> int:
         """Return the maximum number of steps of `matches`, in units of one fast comparison."""
@@ -49,21 +51,6 @@ class Segment(Struct, frozen=True):
 ANY_NAME = Segment(chunks=("", ""))
 ANY_DEPTH = Segment()
 """`**`: any number of folders. It is compared by identity."""
-
-
-def _matches_chunks(chunks: tuple[str, ...], name: str) -> bool:
-    """Match the first chunk at the start, the last at the end, and the others at their first occurrence in between."""
-    first, last = chunks[0], chunks[-1]
-    end = len(name) - len(last)
-    if not name.startswith(first) or not name.endswith(last) or end < len(first):
-        return False
-    position = len(first)
-    for chunk in chunks[1:-1]:
-        position = name.find(chunk, position, end)
-        if position < 0:
-            return False
-        position += len(chunk)
-    return True
 
 
 def _matches_tokens(tokens: tuple[str | int, ...], name: str) -> bool:

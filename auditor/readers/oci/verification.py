@@ -29,6 +29,7 @@ from auditor.readers.oci.timestamps import verify_timestamp
 from auditor.readers.oci.transparency_log import LogEntry, SignedData, verify_entry
 from auditor.readers.oci.trust import TrustedSigners
 from auditor.readers.oci.trusted_root import TrustedRoot
+from auditor.readers.text.times import format_time
 from auditor.words import clip
 
 SIMPLE_SIGNING = "application/vnd.dev.cosign.simplesigning.v1+json"
@@ -208,7 +209,7 @@ def _find_log_time(signed: SignedData, material: VerificationMaterial, trust: Tr
     """Return when a signature with a key was logged, or "" if this is unknown."""
     if trust.root is not None and material.log_entries:
         with suppress(InvalidContent, UnsupportedContent):
-            return _format_time(_find_signing_times(signed, material, trust.root)[0])
+            return format_time(_find_signing_times(signed, material, trust.root)[0])
     return ""
 
 
@@ -250,10 +251,6 @@ def _verify_log_entries(signed: SignedData, material: VerificationMaterial, root
     return times
 
 
-def _format_time(moment: datetime) -> str:
-    return moment.strftime("%Y-%m-%dT%H:%M:%SZ")
-
-
 def _verify_keyless(
     signatures: list[bytes],
     data: bytes,
@@ -283,7 +280,7 @@ def _verify_keyless(
     identity = identities[0]
     if identity.must_be_logged and not material.log_entries:
         return SignatureResult(False, NOT_LOGGED)
-    names, logged_at = ", ".join(identity.names), _format_time(moments[0]) if material.log_entries else ""
+    names, logged_at = ", ".join(identity.names), format_time(moments[0]) if material.log_entries else ""
     signers = [signer.signer for signer in trust.identities if identity.matches(signer)]
     if signers:
         others = sorted({*signers} - {signers[0]})

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import glob
 import os
+from collections.abc import Sequence
 from pathlib import Path
 
 
@@ -60,3 +61,18 @@ def _escape(path: str, root: Path) -> str | None:
             is_pattern = True
             pattern.append(part)
     return os.path.join(*pattern) if is_pattern else None  # noqa: PTH118 - a pattern, not a path
+
+
+def matches_pieces(pieces: Sequence[str], text: str) -> bool:
+    """Return whether a text matches a pattern that is split at its `*`."""
+    if len(pieces) == 1:
+        return pieces[0] == text
+    position, end = len(pieces[0]), len(text) - len(pieces[-1])
+    if not text.startswith(pieces[0]) or not text.endswith(pieces[-1]) or end < position:
+        return False
+    for piece in pieces[1:-1]:
+        position = text.find(piece, position, end)
+        if position < 0:
+            return False
+        position += len(piece)
+    return True

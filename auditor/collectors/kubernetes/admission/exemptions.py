@@ -8,11 +8,12 @@ from collections.abc import Callable, Iterable, Iterator
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.collectors.kubernetes.admission.extent import NO, Applicability
+from auditor.collectors.kubernetes.admission.extent import NO, Applicability, none_of
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule, Claim
-from auditor.collectors.kubernetes.admission.selectors import NamespaceView
+from auditor.collectors.kubernetes.admission.selectors import NamespaceView, match_labels
 from auditor.collectors.kubernetes.engines import KYVERNO
 from auditor.model.place import At
+from auditor.readers.text.yaml import Node
 
 Takes = Callable[[AdmissionRule, NamespaceView, str], Applicability]
 """Takes a rule, a namespace and an operation, and returns to which requests the exemption applies."""
@@ -82,3 +83,8 @@ def with_unique_ids(exemptions: list[PossibleExemption]) -> list[PossibleExempti
 
 def _applies_to_rule(rule: AdmissionRule) -> Takes:
     return lambda other, view, operation: rule.applies_to(view, operation) if other.id == rule.id else NO
+
+
+def excluded_requests(selector: Node) -> Takes:
+    """Return the exemption of the namespaces that a selector does not match."""
+    return lambda _rule, view, _operation: none_of(match_labels(selector, view), "", At(source=""))

@@ -14,8 +14,8 @@ from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes
-from auditor.collectors.kubernetes.admission.extent import NO, SOMETIMES, YES, Applicability, never, none_of
+from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes, excluded_requests
+from auditor.collectors.kubernetes.admission.extent import NO, SOMETIMES, YES, Applicability, never
 from auditor.collectors.kubernetes.admission.match_conditions import exempt_unless_met
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_labels
 from auditor.model.place import At
@@ -68,7 +68,7 @@ class Webhook(Struct, frozen=True):
                 "webhook.namespaceSelector",
                 where,
                 how,
-                _excluded_requests(excluded),
+                excluded_requests(excluded),
                 engine=engine,
             )
         objects = self.node.get("objectSelector")
@@ -103,10 +103,6 @@ def some_requests(_rule: object, _view: NamespaceView, _operation: str) -> Appli
 def requests_in_namespace(name: str) -> Takes:
     """Return an exemption for all requests in a namespace."""
     return lambda _rule, view, _operation: YES if view.name == name and not view.glob else NO
-
-
-def _excluded_requests(selector: Node) -> Takes:
-    return lambda _rule, view, _operation: none_of(match_labels(selector, view), "", At(source=""))
 
 
 def _selector_part(selector: Node | None, *, leaves_out: bool) -> Node | None:

@@ -11,12 +11,12 @@ import msgspec
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes
-from auditor.collectors.kubernetes.admission.extent import NO, SOMETIMES, YES, Applicability, none_of
+from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes, excluded_requests
+from auditor.collectors.kubernetes.admission.extent import NO, SOMETIMES, YES, Applicability
 from auditor.collectors.kubernetes.admission.match_conditions import exempt_unless_met
 from auditor.collectors.kubernetes.admission.requests import DEBUGGING, POD, GroupVersionKind
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
-from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_labels, match_names
+from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_names
 from auditor.collectors.kubernetes.engines import KYVERNO_WEBHOOKS
 from auditor.collectors.kubernetes.kyverno.controller import Kyverno, parse_json
 from auditor.collectors.kubernetes.kyverno.kinds import RULE_POLICIES
@@ -177,7 +177,7 @@ def _selector_exemptions(
             f"Kyverno does not receive {gvk.kind}s from namespaces that the `namespaceSelector` of its webhook excludes"
         )
         yield PossibleExemption(
-            f"{identity}.namespaceSelector", f"{setting}.namespaceSelector", at, how, _excluded_requests(namespaces)
+            f"{identity}.namespaceSelector", f"{setting}.namespaceSelector", at, how, excluded_requests(namespaces)
         )
     if objects is not None and not objects.is_null and not is_empty(objects):
         how = f"Kyverno does not receive {gvk.kind}s with a label that the `objectSelector` of its webhook excludes"
@@ -205,10 +205,6 @@ def _to_data(node: Node | None) -> Any:
         return node.plain() if node is not None else None
     except TextError:
         return object()
-
-
-def _excluded_requests(selector: Node) -> Takes:
-    return lambda _rule, view, _operation: none_of(match_labels(selector, view), "", At(source=""))
 
 
 def webhook_exemptions(

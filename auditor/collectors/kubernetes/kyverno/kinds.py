@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
 from auditor.collectors.kubernetes.policy_kind import LATER, AffectedFacts, PolicyKind, affects_only
@@ -87,18 +89,7 @@ CLUSTER_POLICY = PolicyKind(
     successors=_SUCCESSORS,
     mutates=_mutates,
 )
-POLICY = PolicyKind(
-    group=GROUP,
-    kind="Policy",
-    plural="policies",
-    versions=_RULE_VERSIONS,
-    namespaced=True,
-    compared_fields=_RULE_FIELDS,
-    status_fields=_RULE_STATUS,
-    affects=_affects,
-    successors=_SUCCESSORS,
-    mutates=_mutates,
-)
+POLICY = replace(CLUSTER_POLICY, kind="Policy", plural="policies", namespaced=True, recognizes_misspelling=False)
 POLICY_EXCEPTION = PolicyKind(
     group=GROUP,
     kind="PolicyException",
@@ -124,16 +115,12 @@ IMAGE_VALIDATING_POLICY = PolicyKind(
     status_fields=_CEL_STATUS,
     affects=affects_only(*ADMISSION_KINDS),
 )
-NAMESPACED_IMAGE_VALIDATING_POLICY = PolicyKind(
-    group=CEL_GROUP,
+NAMESPACED_IMAGE_VALIDATING_POLICY = replace(
+    IMAGE_VALIDATING_POLICY,
     kind="NamespacedImageValidatingPolicy",
     plural="namespacedimagevalidatingpolicies",
     versions=_NAMESPACED_CEL_VERSIONS,
     namespaced=True,
-    recognizes_misspelling=True,
-    compared_fields=_CEL_FIELDS,
-    status_fields=_CEL_STATUS,
-    affects=affects_only(*ADMISSION_KINDS),
 )
 VALIDATING_POLICY = PolicyKind(
     group=CEL_GROUP,

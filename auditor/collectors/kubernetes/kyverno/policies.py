@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
-from auditor.analysis.kubernetes.values import Reader, items, repeated_keys
+from auditor.analysis.kubernetes.values import Reader, items
 from auditor.collectors.kubernetes.kyverno.kinds import POLICY
 from auditor.model.place import At
 from auditor.model.record import Remark
@@ -106,12 +106,7 @@ def read_policy(obj: Object, identity: str) -> Policy:
         conditions=list(items(webhook, "matchConditions")),
         defects=reader.defects,
     )
-    for key, line, column in repeated_keys(obj.node):
-        reader.defects.append(
-            Remark(
-                message=f"the key `{key}` is duplicated", at=At(source=obj.document.source, line=line, column=column)
-            )
-        )
+    reader.check_keys(obj.node)
     return policy
 
 

@@ -7,7 +7,7 @@ import re
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
-from auditor.analysis.kubernetes.values import Reader, items, repeated_keys
+from auditor.analysis.kubernetes.values import Reader, items
 from auditor.collectors.kubernetes.admission.refusals import object_defects
 from auditor.collectors.kubernetes.patterns.automata import RUN, STAR, Chars, Token
 from auditor.collectors.kubernetes.sigstore.refusals import FORMS, GLOB, Settings, keys_set, refusals
@@ -75,12 +75,7 @@ def read_image_policy(obj: Object, identity: str, home: str, *, needs_authoritie
     )
     for message, node in (*object_defects(obj), *refusals(obj.node, Settings(home, needs_authorities))):
         reader.defect(message, node)
-    for key, line, column in repeated_keys(obj.node):
-        reader.defects.append(
-            Remark(
-                message=f"the key `{key}` is duplicated", at=At(source=obj.document.source, line=line, column=column)
-            )
-        )
+    reader.check_keys(obj.node)
     return result
 
 

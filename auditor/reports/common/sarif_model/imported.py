@@ -24,11 +24,7 @@ def imported_run(imported: ImportedRun) -> sarif_om.Run:
         ),
         results=[_result(finding, indices) for finding in imported.findings],
         column_kind="unicodeCodePoints",
-        original_uri_base_ids={
-            locations.ROOT: sarif_om.ArtifactLocation(
-                description=sarif_om.Message(text="The root of the audited repository.")
-            )
-        },
+        original_uri_base_ids=locations.base_uris(),
     )
 
 

@@ -19,6 +19,11 @@ ROOT = "%SRCROOT%"
 _SAFE = "/!$&'()*+,;=@~-._"
 
 
+def base_uris() -> dict[str, sarif_om.ArtifactLocation]:
+    """Return the description of `ROOT` for a run."""
+    return {ROOT: sarif_om.ArtifactLocation(description=sarif_om.Message(text="The root of the audited repository."))}
+
+
 def relative_uri(path: str) -> str:
     """Return a path as a relative URI reference."""
     return quote(encode_text(path), safe=_SAFE)

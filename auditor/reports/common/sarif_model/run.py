@@ -52,11 +52,7 @@ def run(report: Report, results: list[sarif_om.Result], *, complete: bool, left_
         results=results,
         automation_details=sarif_om.RunAutomationDetails(id=category(report)),
         column_kind="unicodeCodePoints",
-        original_uri_base_ids={
-            locations.ROOT: sarif_om.ArtifactLocation(
-                description=sarif_om.Message(text="The root of the audited repository.")
-            )
-        },
+        original_uri_base_ids=locations.base_uris(),
         invocations=[_invocation(report, complete=complete, left_out=left_out)],
         version_control_provenance=_provenance(report),
         properties=_properties(report),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
-from auditor.analysis.kubernetes.values import Reader, items, repeated_keys
+from auditor.analysis.kubernetes.values import Reader, items
 from auditor.collectors.kubernetes.admission import refusals as api_server
 from auditor.collectors.kubernetes.kyverno.attestations import PolicyAttestation, policy_attestations
 from auditor.collectors.kubernetes.kyverno.controller import PER_RULE_ACTIONS, Kyverno
@@ -108,12 +108,7 @@ def read_image_policy(obj: Object, identity: str, release: tuple[int, int] | Non
     defects.extend(
         Remark(message=message, at=obj.at(node)) for message, node in api_server.object_defects(obj, release)
     )
-    for key, line, column in repeated_keys(obj.node):
-        defects.append(
-            Remark(
-                message=f"the key `{key}` is duplicated", at=At(source=obj.document.source, line=line, column=column)
-            )
-        )
+    reader.check_keys(obj.node)
     return result
 
 
