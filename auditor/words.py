@@ -1,10 +1,11 @@
-"""Plurals, lists and shortened texts for messages.
+"""Plurals, lists, sentences and shortened texts for messages.
 
 Numbers have commas (`1,000`). `commas=False` is for messages that stored evidence and reports contain without them.
 """
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Sequence
 
 MAX_QUOTED = 80
@@ -24,6 +25,13 @@ def plural(count: int, singular: str, many: str = "", *, commas: bool = True) ->
 def capitalize(text: str) -> str:
     """Return the text with a capital first letter. The other letters do not change."""
     return text[:1].upper() + text[1:]
+
+
+def sentence(clause: str) -> str:
+    """Return the clause with a capital letter and a full stop, unless it has them. If it begins with the name of a
+    file, field or option, the spelling stays."""
+    text = capitalize(clause) if re.match(r"[a-z]+[ ,]", clause) else clause
+    return text if not text or text[-1] in ".?!…" else f"{text}."
 
 
 def join_words(words: Sequence[str], conjunction: str = "and") -> str:

@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+import pytest
+
 from auditor import words
 
 INLINE_FORMS = re.compile(
@@ -38,6 +40,22 @@ def test_shortened_texts_keep_their_limit():
     assert [words.shorten("ab cd", limit) for limit in (5, 4)] == ["ab cd", "ab…"]
     assert words.shorten("ab cd", 4, keep_space=True) == "ab …"
     assert words.clip("x" * 81) == "x" * 80
+
+
+@pytest.mark.parametrize(
+    ("clause", "expected"),
+    [
+        ("the policy has no name", "The policy has no name."),
+        ("a.yaml could not be read: permission denied", "a.yaml could not be read: permission denied."),
+        ("policy-controller rejects it", "policy-controller rejects it."),
+        ("`match` is empty", "`match` is empty."),
+        ("It is complete.", "It is complete."),
+        ("", ""),
+    ],
+)
+def test_a_clause_becomes_a_sentence(clause, expected):
+    """Names of files, tools and fields keep their spelling, and a full stop is not doubled."""
+    assert words.sentence(clause) == expected
 
 
 def test_no_module_has_its_own_form():

@@ -21,7 +21,7 @@ from auditor.model.evidence import Assumed, Evidence, Facts
 from auditor.model.gap import Gap
 from auditor.model.record import ORGANIZATION, container_finder, is_within, prefixes
 from auditor.readers.git.checkout import find_checkout
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 from auditor.workers import Workers
 
 

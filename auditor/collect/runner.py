@@ -29,7 +29,7 @@ from auditor.model.record import ORGANIZATION, Fact, prefixes
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.decode import Mismatch, decode_node, did_you_mean
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 from auditor.workers import Workers
 
 log = logging.getLogger("auditor")

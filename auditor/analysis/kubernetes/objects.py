@@ -12,8 +12,8 @@ from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.readers.text.document import Document
 from auditor.readers.text.json_locations import ResponseDocument
-from auditor.readers.text.sentence import sentence
 from auditor.readers.text.yaml import Node
+from auditor.words import sentence
 
 WORKLOADS = frozenset({"Pod", "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Job", "CronJob", "Rollout"})
 """Kinds of objects that are Pods or create Pods."""

@@ -29,8 +29,7 @@ from auditor.model.record import Remark
 from auditor.readers.git.repository import git_root
 from auditor.readers.git.tags import ShallowClone
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.sentence import sentence
-from auditor.words import and_more
+from auditor.words import and_more, sentence
 
 _HINT = "Audit a clone that contains the tags and their history (`git fetch --tags --unshallow`)."
 

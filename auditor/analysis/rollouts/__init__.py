@@ -22,8 +22,8 @@ from auditor.analysis.rollouts.values import Defects, Item, find_node, find_vers
 from auditor.model.facts.rollouts import Analysis, AnalysisTemplate, Metric
 from auditor.model.gap import Gap
 from auditor.model.record import Fact
-from auditor.readers.text.sentence import sentence
 from auditor.readers.text.yaml import Node, text_of
+from auditor.words import sentence
 
 KINDS = ("rollout", "analysis", "analysis_template")
 OBJECTS = frozenset({"Rollout", "AnalysisTemplate", "ClusterAnalysisTemplate", "Canary", "MetricTemplate"})

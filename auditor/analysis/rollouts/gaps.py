@@ -10,7 +10,7 @@ from auditor.analysis.rollouts.scaling import ScalingIndex
 from auditor.analysis.rollouts.values import Item
 from auditor.model.facts.rollouts import Rollout
 from auditor.model.gap import Gap
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 
 def mark_uncertain_fields(

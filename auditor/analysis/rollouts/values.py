@@ -10,9 +10,9 @@ from msgspec import Struct
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.sentence import sentence
 from auditor.readers.text.validation_rules import ValidationRule, describe_value, find_violations
 from auditor.readers.text.yaml import Node
+from auditor.words import sentence
 
 MAX_NUMBER = 2**31
 SERVED = {"argoproj.io": "argoproj.io/v1alpha1", "flagger.app": "flagger.app/v1beta1"}

@@ -13,7 +13,7 @@ from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.references import is_reference
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 ACTIONS = (
     "touches",

@@ -18,7 +18,7 @@ from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
 from auditor.readers.text.images import split
 from auditor.readers.text.references import split_words
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 Texts = Callable[[], Iterable[tuple[str, str, str | None]]]
 """Returns the pipelines of unsupported products as (source, name, text). The text is None if it is unreadable."""

@@ -22,7 +22,7 @@ from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import Response, StoredResponse
 from auditor.readers.text import redact
 from auditor.readers.text.json_locations import ResponseDocument
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 _REPOSITORIES = "/repos/"
 

@@ -29,7 +29,7 @@ from auditor.readers.oci import snappy
 from auditor.readers.oci.attachments import MAX_BLOB, MAX_REFERRERS
 from auditor.readers.oci.strict_json import InvalidContent, get_text, parse_object
 from auditor.readers.text import redact
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 NEEDS = "Attestations: read"
 _NOT_FOUND, _FORBIDDEN = 404, 403

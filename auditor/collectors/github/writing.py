@@ -15,7 +15,7 @@ from auditor.readers.http.client import Client, Server
 from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import StoredResponse
 from auditor.readers.text import redact
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 MAX_DELAY = 60.0
 """Maximum number of seconds to wait for a limit to end."""

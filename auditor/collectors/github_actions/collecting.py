@@ -26,7 +26,7 @@ from auditor.readers.text import globs
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Diagnostic
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 HINT = "Correct `sources.github_actions.path`, or remove the source."
 READABLE = "Make it readable for the user who runs the audit."

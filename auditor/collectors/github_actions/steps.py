@@ -33,7 +33,7 @@ from auditor.readers.github_expressions import Prefix, Status, known
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 MAX_ACTION_STEPS = 1000
 """Steps of composite actions in one variant of a job. Actions that use each other several times multiply their steps."""

@@ -24,7 +24,7 @@ from auditor.model.record import Remark, RemarkCause
 from auditor.readers.text import globs
 from auditor.readers.text.document import Document
 from auditor.readers.text.located import Diagnostic
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 REJECT_FOLDER = frozenset({"name-twice", "over-limit"})
 """Problems of a file because of which gocdnext rejects all files in the folder."""

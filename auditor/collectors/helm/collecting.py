@@ -36,8 +36,8 @@ from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import is_first_party, tag_and_digest
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.sentence import sentence
 from auditor.readers.text.yaml import TextError, parse
+from auditor.words import sentence
 
 _ROLLOUT = compile_lazily(rb"^kind: *[\"']?Rollout\b", re.MULTILINE)
 _DIGEST = compile_lazily(r"(?:^|sha256:)([0-9a-f]{64})$")

@@ -26,7 +26,7 @@ from auditor.evidence.context import CollectContext
 from auditor.model.facts.attestations import AttestationCoverage, Escape
 from auditor.model.facts.kubernetes import AdmissionCoverage, Exemption, NearMiss
 from auditor.model.gap import Gap
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 NO_IMAGES = "No production images are configured, and the manifests contain none."
 

@@ -11,7 +11,7 @@ from auditor.collectors.kubernetes.engines import CONNAISSEUR, ENGINES, KYVERNO,
 from auditor.collectors.kubernetes.installed_engines import Engines
 from auditor.collectors.kubernetes.live.resources import NOT_IN_FORCE
 from auditor.model.gap import Gap
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 _RENDER = "Add the rendered manifests of the controller and its ConfigMap to `sources.kubernetes.manifests`."
 

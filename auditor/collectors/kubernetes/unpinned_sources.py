@@ -24,8 +24,8 @@ from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.images import split
-from auditor.readers.text.sentence import sentence
 from auditor.readers.text.yaml import Node, text_of
+from auditor.words import sentence
 
 _LISTS = ("resources", "bases", "components")
 _FLUX, _ARGO = "source.toolkit.fluxcd.io", "argoproj.io"

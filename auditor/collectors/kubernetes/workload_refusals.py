@@ -32,7 +32,7 @@ from auditor.evidence.context import CollectContext
 from auditor.model.facts.rollouts import WorkloadRefusal
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, Remark
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 MAX_NEAR_MISSES = 5
 """Maximum number of reasons in a fact why policies do not reject Deployments."""

@@ -15,8 +15,8 @@ from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.readers.text.images import is_first_party, split, tag_and_digest
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.sentence import sentence
 from auditor.readers.text.yaml import Node, text_of
+from auditor.words import sentence
 
 TEMPLATES: dict[tuple[str, str], tuple[str, ...]] = {
     ("", "Pod"): ("spec",),

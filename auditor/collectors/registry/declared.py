@@ -20,8 +20,7 @@ from auditor.readers.oci.strict_json import InvalidContent
 from auditor.readers.oci.trust import TrustedSigners
 from auditor.readers.text import files, images
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.sentence import sentence
-from auditor.words import clip
+from auditor.words import clip, sentence
 
 ROOT = f"{ORGANIZATION}/image"
 HINT = "Add the image with its tag or digest to `sources.registry.images`."

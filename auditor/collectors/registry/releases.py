@@ -20,7 +20,7 @@ from auditor.model.record import Fact
 from auditor.readers.git.commits import Commits
 from auditor.readers.git.tags import list_tags
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 _RELEASE = re.compile(r"(?<!\d)\d+(?:[._]\d+){2}")
 """A version of a single release. Tags with fewer numbers, such as `v1`, move to the next release."""

@@ -32,7 +32,7 @@ from auditor.readers.folders import walk
 from auditor.readers.git.missing import EMPTY_SUBMODULE, submodules
 from auditor.readers.text import memo
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 _HINT_READABLE = "Make it readable for the user who runs the audit."
 _NOT_DEPLOYED = re.compile(

@@ -17,7 +17,7 @@ from auditor.model.record import Remark
 from auditor.readers.folders import walk
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 _HINT_READABLE = "Make the file readable for the user who runs the audit."
 

@@ -24,7 +24,7 @@ from auditor.model import At, Fact, Gap
 from auditor.model.facts.federation import FederationTrust
 from auditor.model.record import Remark
 from auditor.readers.text.hcl.trusts import suggests_federation
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 _NO_CONDITION = "There is no condition, so any token from the issuer can assume the role."
 

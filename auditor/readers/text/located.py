@@ -57,9 +57,6 @@ def sort_and_limit(diagnostics: Iterable[Diagnostic]) -> list[Diagnostic]:
         dict.fromkeys(diagnostics), key=lambda item: (item.at.line, item.at.column, item.code, item.message)
     )
     if len(unique) > MAX_DIAGNOSTICS:
-        more = len(unique) - MAX_DIAGNOSTICS
-        return [
-            *unique[:MAX_DIAGNOSTICS],
-            Diagnostic("more", and_more(more, "", commas=False), unique[MAX_DIAGNOSTICS].at),
-        ]
+        more = and_more(len(unique) - MAX_DIAGNOSTICS, "", commas=False)
+        return [*unique[:MAX_DIAGNOSTICS], Diagnostic("more", more, unique[MAX_DIAGNOSTICS].at)]
     return unique

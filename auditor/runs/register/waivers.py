@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from auditor.model.configuration import WaiverSpec
 from auditor.model.register import RegisterSettings, TestResult
 from auditor.policy import waivers
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 
 class Waivers:

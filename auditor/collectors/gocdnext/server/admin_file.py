@@ -17,8 +17,8 @@ from auditor.collectors.gocdnext.server.records import Time
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.json_locations import ResponseDocument
-from auditor.readers.text.sentence import sentence
 from auditor.readers.text.yaml import TextError, decode
+from auditor.words import sentence
 
 MAX_BYTES = 128 * 1024 * 1024
 

@@ -7,7 +7,7 @@ from typing import Generic, Literal, TypeVar
 
 from auditor.model.gap import Gap
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 T = TypeVar("T")
 

@@ -20,8 +20,8 @@ from auditor.evidence.context import CollectContext
 from auditor.readers.http.client import RETRY_HINT
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.json_locations import ResponseDocument
-from auditor.readers.text.sentence import sentence
 from auditor.readers.text.times import parse_time
+from auditor.words import sentence
 
 ADMIN_TOKEN = "GOCDNEXT_ADMIN_TOKEN"  # noqa: S105 - the name of a variable
 MAX_WAIT = timedelta(days=7)

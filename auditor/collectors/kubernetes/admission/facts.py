@@ -17,8 +17,8 @@ from auditor.model.facts.kubernetes import AdmissionPolicy, Attestor, VerifyEntr
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import Remark
-from auditor.readers.text.sentence import sentence
 from auditor.readers.text.yaml import Node
+from auditor.words import sentence
 
 
 def reaches_production_pods(extent: Applicability) -> bool | None:

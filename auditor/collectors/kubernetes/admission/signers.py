@@ -13,7 +13,7 @@ from auditor.model.facts.organization import Signer
 from auditor.model.gap import Gap
 from auditor.model.record import ORGANIZATION, Fact
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 
 def signers(context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:

@@ -46,8 +46,8 @@ from auditor.collectors.kubernetes.patterns.references import NAMED
 from auditor.model.facts.kubernetes import VerifyEntry
 from auditor.model.gap import Gap
 from auditor.model.place import At
-from auditor.readers.text.sentence import sentence
 from auditor.readers.text.yaml import Node
+from auditor.words import sentence
 
 _OWNERS = (
     ("apps", "deployments"),

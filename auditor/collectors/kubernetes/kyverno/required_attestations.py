@@ -19,8 +19,8 @@ from auditor.collectors.kubernetes.kyverno.policies import Policy, Rule
 from auditor.model.facts.attestations import RequiredAttestation
 from auditor.model.gap import Gap
 from auditor.model.record import Remark
-from auditor.readers.text.sentence import sentence
 from auditor.readers.text.yaml import Node
+from auditor.words import sentence
 
 
 def requirements(policy: Policy, rule: Rule, part: str, reaches: Applicability) -> Iterator[Yielded]:

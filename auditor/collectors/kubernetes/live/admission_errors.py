@@ -14,7 +14,7 @@ from auditor.collectors.kubernetes.engines import (
     POLICY_CONTROLLER,
 )
 from auditor.readers.text import redact
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 LONGEST = 400
 """Maximum length of a quote."""

@@ -24,7 +24,7 @@ from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import KEPT_HEADERS, StoredResponse
 from auditor.readers.text import redact, times
 from auditor.readers.text.json_locations import ResponseDocument
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 PAGE = 500
 MAX_PAGES = 200

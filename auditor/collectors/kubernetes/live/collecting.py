@@ -21,7 +21,7 @@ from auditor.collectors.kubernetes.people.facts import people_in_cluster
 from auditor.evidence.context import CollectContext
 from auditor.model.gap import Gap
 from auditor.readers.http.errors import RequestError
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 
 def collect(config: Config, context: CollectContext) -> Iterator[Yielded]:

@@ -27,7 +27,7 @@ from auditor.model.facts.accounts import Deployer
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import Fact, Remark
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 EXEC_REQUIRES_CREATE = (1, 35)
 """First version of Kubernetes in which `get` on `pods/exec` does not run commands in Pods."""

@@ -27,7 +27,7 @@ from auditor.readers.http import address
 from auditor.readers.http.authentication import basic, bearer
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text import redact
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 PATIENCE = 30.0
 """Maximum number of seconds for the login."""

@@ -12,7 +12,7 @@ from auditor.model.facts.accounts import ClusterSecret
 from auditor.model.gap import Gap
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.json_locations import ResponseDocument
-from auditor.readers.text.sentence import sentence
+from auditor.words import sentence
 
 RIGHT = "Run `auditor init --kubernetes --with-secrets` to print the required role, or remove `secrets: true`."
 

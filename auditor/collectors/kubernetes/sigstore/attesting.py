@@ -15,8 +15,8 @@ from auditor.collectors.kubernetes.sigstore.verifying import full_predicate_type
 from auditor.model.facts.attestations import RequiredAttestation
 from auditor.model.gap import Gap
 from auditor.model.record import Remark
-from auditor.readers.text.sentence import sentence
 from auditor.readers.text.yaml import Node
+from auditor.words import sentence
 
 
 def requirements(
