@@ -13,7 +13,7 @@ from auditor.cli.terminal import encode_for_stdout
 from auditor.model.assessment import Sample
 from auditor.model.register import Register
 from auditor.reports.common.register import FORMATS, render
-from auditor.reports.common.words import plural
+from auditor.words import plural
 
 
 @click.command("changes")

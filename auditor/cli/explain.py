@@ -32,8 +32,9 @@ from auditor.readers.text.files import git_root
 from auditor.reports import text
 from auditor.reports.common import services, shared
 from auditor.reports.common.baseline import mark_existing
-from auditor.reports.common.words import KNOWN, STATUS_NAMES, one_line, plural
+from auditor.reports.common.words import KNOWN, STATUS_NAMES, one_line
 from auditor.reports.text.summary import command_for
+from auditor.words import more_lines, plural
 
 MOST_SUGGESTIONS = 10
 """Maximum number of suggestions."""
@@ -294,11 +295,10 @@ def _list_subjects(report: Report, control: str, subject: str, matching: list[Re
         f"{STATUS_NAMES[result.status]:<{width}}  {command_for(result, terminal.explain_command())}"
         for result in reversed(subjects.values())
     ]
-    remaining = [f"and {len(commands) - MOST_SUGGESTIONS:,} more"] if len(commands) > MOST_SUGGESTIONS else []
     if matching:
         condition = f" that match `{subject}`" if subject else ""
         title = f"{control} has results for {plural(len(subjects), 'resource')}{condition}. Choose one:"
     else:
         title = f"{control} has no result for `{subject}`. Choose one of these resources:"
-    common.print_error(title, *commands[:MOST_SUGGESTIONS], *remaining)
+    common.print_error(title, *commands[:MOST_SUGGESTIONS], *more_lines(len(commands) - MOST_SUGGESTIONS))
     return 2

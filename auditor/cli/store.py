@@ -20,11 +20,12 @@ from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.durations import grace_period, parse_duration
 from auditor.readers.text.times import now, seconds_between
 from auditor.reports import json
-from auditor.reports.common.words import format_time, one_line, plural
+from auditor.reports.common.words import format_time, one_line
 from auditor.runs.provenance import describe_all
 from auditor.runs.register.storing import load_records
 from auditor.runs.register.verifying import add_readings
 from auditor.runs.store import Store, pruning, verifying
+from auditor.words import inflect, plural
 
 VERDICTS = ("controlled", "failed", "could not judge", "unknown", "nothing in scope")
 """Exit code -> verdict in JSON output."""
@@ -289,6 +290,6 @@ def answers(run: str, folder: Path, store: str | None) -> int:
     if chosen.left_out:
         common.print_note(
             f"{plural(chosen.left_out, 'other response')}, such as archives of repositories, "
-            f"{'is' if chosen.left_out == 1 else 'are'} not in the run store."
+            f"{inflect(chosen.left_out, 'is', 'are')} not in the run store."
         )
     return 0

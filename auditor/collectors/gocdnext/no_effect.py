@@ -13,6 +13,7 @@ from auditor.collectors.gocdnext.unresolved_references import find_unresolved_re
 from auditor.readers.text.located import Diagnostic, key_position, position_of
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 _RESERVED_PREFIX = "_compliance_"
 _VERSION_ZERO = compile_lazily(r"v?0(\.0){1,3}")
@@ -29,8 +30,7 @@ def find_in_file(root: Node) -> Iterator[Diagnostic]:
     ):
         if non_null(root.get(key)) is not None:
             yield Diagnostic("no-effect", f"`{key}` has no effect: {reason}", key_position(root, key))
-    materials = root.get("materials")
-    for node in materials.children() if materials is not None else ():
+    for node in root.children("materials"):
         kinds = [kind for kind in ("git", "upstream", "cron", "manual") if non_null(node.get(kind)) is not None]
         if len(kinds) > 1:
             yield Diagnostic(
@@ -48,7 +48,7 @@ def find_in_pipeline(pipeline: Pipeline, version: Version) -> Iterator[Diagnosti
         if stage.text in seen:
             yield Diagnostic(
                 "stage-twice",
-                f'stage "{stage.text[:80]}" is listed twice, so its position is undefined',
+                f'stage "{clip(stage.text)}" is listed twice, so its position is undefined',
                 stage.at,
             )
         seen.add(stage.text)
@@ -122,7 +122,7 @@ def _find_in_plugin(job: Job, plugin: Plugin, version: Version) -> Iterator[Diag
         for output in job.outputs.values():
             if output.env.text not in manifest.outputs:
                 problem = (
-                    f'job "{job.name}": plugin {manifest.name} has no output {output.env.text[:80] or "without a name"}, '
+                    f'job "{job.name}": plugin {manifest.name} has no output {clip(output.env.text) or "without a name"}, '
                     "so the job fails"
                 )
                 yield Diagnostic("output-not-written", problem, output.at)
@@ -145,7 +145,7 @@ def _find_unknown_inputs(plugin: Plugin) -> list[Diagnostic]:
     known_variables = set(map(variable_name, manifest.inputs))
     return [
         Diagnostic(
-            "unknown-input", f"plugin {manifest.name} has no input `{name[:80]}`, so this key is ignored", value.at
+            "unknown-input", f"plugin {manifest.name} has no input `{clip(name)}`, so this key is ignored", value.at
         )
         for name, value in plugin.written_inputs.items()
         if variable_name(name) not in known_variables
@@ -172,7 +172,7 @@ def _find_unset_variables(pipeline: Pipeline) -> list[Diagnostic]:
     return [
         Diagnostic(
             "trigger-variable",
-            f"variable `{name[:80]}` is {value.text.strip()[:80] or 'empty'}, and no other value can be given when the pipeline is started",
+            f"variable `{clip(name)}` is {clip(value.text.strip()) or 'empty'}, and no other value can be given when the pipeline is started",
             value.at,
         )
         for name, value in empty.items()
@@ -185,7 +185,7 @@ def find_apply_errors(pipeline: Pipeline, version: Version) -> Iterator[Diagnost
     if pipeline.name == "_compliance":
         yield Diagnostic("reserved-name", "the pipeline name `_compliance` is reserved", pipeline.at)
     yield from (
-        Diagnostic("reserved-name", f'stage "{stage.text[:80]}" has a name reserved for compliance policies', stage.at)
+        Diagnostic("reserved-name", f'stage "{clip(stage.text)}" has a name reserved for compliance policies', stage.at)
         for stage in pipeline.stages
         if stage.text.startswith(_RESERVED_PREFIX)
     )
@@ -196,12 +196,12 @@ def find_apply_errors(pipeline: Pipeline, version: Version) -> Iterator[Diagnost
     ]
     for name, at, plugin in plugins:
         if name.startswith(_RESERVED_PREFIX):
-            yield Diagnostic("reserved-name", f'job "{name[:80]}" has a name reserved for compliance policies', at)
+            yield Diagnostic("reserved-name", f'job "{clip(name)}" has a name reserved for compliance policies', at)
         if plugin is None or plugin.manifest is None or plugin.identity.catalogue_name != plugin.manifest.name:
             continue
         for key, value in plugin.written_inputs.items():
             if key not in plugin.manifest.inputs:
-                yield Diagnostic("unknown-input", f"plugin {plugin.name} has no input `{key[:80]}`", value.at)
+                yield Diagnostic("unknown-input", f"plugin {plugin.name} has no input `{clip(key)}`", value.at)
         for key, input_ in plugin.manifest.inputs.items():
             if input_.required and key not in plugin.written_inputs:
                 yield Diagnostic(

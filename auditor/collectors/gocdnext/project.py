@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from auditor.collectors.gocdnext.pipeline import Pipeline, PipelineFile
 from auditor.readers.text.located import Diagnostic
+from auditor.words import clip
 
 
 def check_across_files(files: list[PipelineFile], *, complete: bool = True) -> None:
@@ -83,12 +84,12 @@ def _find_unknown_upstreams(pipeline: Pipeline, pipelines: dict[str, Pipeline]) 
         if name not in pipelines:
             yield Diagnostic(
                 "upstream-unknown",
-                f'there is no pipeline "{name[:80]}", so it never starts this one',
+                f'there is no pipeline "{clip(name)}", so it never starts this one',
                 start.at,
             )
         elif stage not in {declared.text for declared in pipelines[name].stages}:
             yield Diagnostic(
                 "upstream-unknown",
-                f'pipeline "{name[:80]}" has no stage "{stage[:80]}", so it never starts this one',
+                f'pipeline "{clip(name)}" has no stage "{clip(stage)}", so it never starts this one',
                 start.at,
             )

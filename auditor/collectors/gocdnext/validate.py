@@ -12,6 +12,7 @@ from auditor.readers.text import yaml_mistakes
 from auditor.readers.text.located import Diagnostic, key_position, position, position_of
 from auditor.readers.text.scalars import resolve_tag
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 _WORDS = {
     "text": "a string",
@@ -112,7 +113,7 @@ class _Validator:
         for key, value in node.pairs():
             if key not in shape.keys:
                 correction = f"; use `{shape.corrections[key]}`" if key in shape.corrections else ""
-                message = f"unknown key `{key[:80]}`{yaml_mistakes.odd_character_hint(key)} in {_describe_value(path, job)}{correction}"
+                message = f"unknown key `{clip(key)}`{yaml_mistakes.odd_character_hint(key)} in {_describe_value(path, job)}{correction}"
                 self.refused.append(_diagnostic("unknown-key", job, message, key_position(node, key)))
             else:
                 self.value(value, shape.keys[key], f"{path}.{key}" if path else key, job)
@@ -125,7 +126,7 @@ class _Validator:
     def duplicates(self, node: Node, path: str, job: str, *, lenient: bool) -> None:
         for key, line, column in node.duplicates:
             at = position(line, column, key_position(node, key).pointer)
-            message = f"duplicate key `{key[:80]}` in {_describe_value(path, job)}"
+            message = f"duplicate key `{clip(key)}` in {_describe_value(path, job)}"
             if lenient:
                 self.ignored.append(_diagnostic("duplicate-key", job, f"{message}: only the last one is used", at))
             else:

@@ -11,6 +11,7 @@ from msgspec import Struct
 
 from auditor.model.place import At
 from auditor.readers.text.yaml import Node
+from auditor.words import and_more
 
 MAX_DIAGNOSTICS = 500
 
@@ -56,6 +57,6 @@ def sort_and_limit(diagnostics: Iterable[Diagnostic]) -> list[Diagnostic]:
         dict.fromkeys(diagnostics), key=lambda item: (item.at.line, item.at.column, item.code, item.message)
     )
     if len(unique) > MAX_DIAGNOSTICS:
-        more = len(unique) - MAX_DIAGNOSTICS
-        return [*unique[:MAX_DIAGNOSTICS], Diagnostic("more", f"and {more} more", unique[MAX_DIAGNOSTICS].at)]
+        more = and_more(len(unique) - MAX_DIAGNOSTICS, "", commas=False)
+        return [*unique[:MAX_DIAGNOSTICS], Diagnostic("more", more, unique[MAX_DIAGNOSTICS].at)]
     return unique

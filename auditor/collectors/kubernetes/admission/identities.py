@@ -14,6 +14,7 @@ from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.collectors.kubernetes.patterns.regexps import globs, is_unanchored
 from auditor.model.facts.kubernetes import Identity
 from auditor.readers.text.yaml import Node
+from auditor.words import join_words
 
 _REPOSITORY = re.compile(r"^https://(?P<host>[a-z0-9.-]{1,100})/(?P<path>[^@]*)(?:@(?P<ref>.*))?$", re.DOTALL)
 _CODE_HOST = re.compile(r"(?:^|\.)(?:git|ghe)[a-z0-9-]{0,60}\.")
@@ -33,8 +34,7 @@ def identity(node: Node) -> Identity:
     """Return the identity in a `keyless` mapping, or in an entry of `identities`."""
 
     def text(key: str) -> str:
-        value = node.get(key)
-        return value.text.strip() if value is not None and value.kind == "scalar" and not value.is_null else ""
+        return node.text_at(key).strip()
 
     return make_identity(
         text("issuer"),
@@ -110,7 +110,7 @@ def _accepted_refs(ref: str) -> str:
         kinds.remove("pull request")
     if kinds in ([], ["tag"]):
         return "runs for pull requests" if ref.startswith("refs/pull/") else ""
-    return f"runs for any {' or '.join(filter(None, (', '.join(kinds[:-1]), kinds[-1])))}"
+    return f"runs for any {join_words(kinds, 'or')}"
 
 
 def _wide_regexp(field: str, regexp: str) -> str | None:

@@ -14,8 +14,8 @@ from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes
-from auditor.collectors.kubernetes.admission.extent import NO, SOMETIMES, YES, Applicability, never, none_of
+from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes, excluded_requests
+from auditor.collectors.kubernetes.admission.extent import NO, SOMETIMES, YES, Applicability, never
 from auditor.collectors.kubernetes.admission.match_conditions import exempt_unless_met
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_labels
 from auditor.model.place import At
@@ -34,8 +34,7 @@ class Webhook(Struct, frozen=True):
     @property
     def failure_policy(self) -> Literal["Fail", "Ignore"]:
         """Return the failure policy. The default is Fail (admissionregistration.k8s.io/v1)."""
-        value = self.node.get("failurePolicy")
-        return "Ignore" if value is not None and value.text == "Ignore" else "Fail"
+        return "Ignore" if self.node.raw_text_at("failurePolicy") == "Ignore" else "Fail"
 
     @property
     def failure_at(self) -> At:
@@ -58,8 +57,7 @@ class Webhook(Struct, frozen=True):
 
     def exemptions(self, identity: str, engine: str) -> Iterator[PossibleExemption]:
         """Return what the selectors and match conditions exclude."""
-        name = self.node.get("name")
-        part = f"{identity}#{name.text if name is not None else ''}"
+        part = f"{identity}#{self.node.raw_text_at('name')}"
         at = self.object.at(self.node)
 
         def exemption(key: str, location: At, how: str, takes: Takes) -> PossibleExemption:
@@ -94,11 +92,6 @@ def label_exemption(identity: str, namespace: Object, label: str, engine: str, p
     at = namespace.at(namespace.node.get("metadata", "labels", label))
     how = f"The label `{label}` exempts the namespace from {product}"
     return PossibleExemption(f"{identity}#{label}", "namespace label", at, how, takes, engine=engine)
-
-
-def excluded_requests(selector: Node) -> Takes:
-    """Return an exemption for the requests in namespaces that a selector does not match."""
-    return lambda _rule, view, _operation: none_of(match_labels(selector, view), "", At(source=""))
 
 
 def _selector_part(selector: Node | None, *, leaves_out: bool) -> Node | None:

@@ -47,8 +47,8 @@ from auditor.collectors.kubernetes.patterns.references import NAMED
 from auditor.model.facts.kubernetes import VerifyEntry
 from auditor.model.gap import Gap
 from auditor.model.place import At
-from auditor.readers.text.sentence import sentence
 from auditor.readers.text.yaml import Node
+from auditor.words import sentence
 
 _OWNERS = (
     ("apps", "deployments"),
@@ -268,8 +268,7 @@ def _matches_resource(rules: list[Node], group: str, resource: str, operation: s
     names = {resource, "*/*", f"{kind}/*", f"*/{part}"} if part else {resource, "*", "*/*"}
 
     def texts(rule: Node, key: str) -> set[str]:
-        value = rule.get(key)
-        return {item.text for item in (value.children() if value is not None else ())}
+        return {item.text for item in rule.children(key)}
 
     return any(
         names & texts(rule, "resources")

@@ -9,15 +9,15 @@ from typing import Any
 
 import msgspec
 
-from auditor.analysis.kubernetes.objects import Object, text_of
+from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes
+from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes, excluded_requests
 from auditor.collectors.kubernetes.admission.extent import NO, SOMETIMES, YES, Applicability
 from auditor.collectors.kubernetes.admission.match_conditions import exempt_unless_met
 from auditor.collectors.kubernetes.admission.requests import DEBUGGING, POD, GroupVersionKind
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_names
-from auditor.collectors.kubernetes.admission.webhooks import excluded_requests, some_requests
+from auditor.collectors.kubernetes.admission.webhooks import some_requests
 from auditor.collectors.kubernetes.engines import KYVERNO_WEBHOOKS
 from auditor.collectors.kubernetes.kyverno.controller import Kyverno, parse_json
 from auditor.collectors.kubernetes.kyverno.kinds import RULE_POLICIES
@@ -214,7 +214,7 @@ def webhook_exemptions(
     copied = _copied_values(kyverno)
     for webhook in items(obj.node, "webhooks"):
         entries = {key: value for key, value in webhook.pairs() if _to_data(value) not in copied.get(key, ())}
-        name = text_of(webhook.get("name"))
+        name = webhook.text_at("name")
         part = f"{identity}#{name}"
         yield from _selector_exemptions(
             msgspec.structs.replace(webhook, entries=entries), part, "webhook", obj.at(webhook), gvk

@@ -16,14 +16,7 @@ from auditor.analysis.kubernetes.installation import (
     may_install_controller,
 )
 from auditor.analysis.kubernetes.names import TEST_GROUPS, TESTS
-from auditor.analysis.kubernetes.objects import (
-    LIST_IT,
-    WORKLOADS,
-    Manifests,
-    Object,
-    Trouble,
-    text_of,
-)
+from auditor.analysis.kubernetes.objects import LIST_IT, WORKLOADS, Manifests, Object, Trouble
 from auditor.analysis.rollouts import KINDS as ROLLOUT_KINDS
 from auditor.analysis.rollouts import OBJECTS, is_supported
 from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
@@ -54,6 +47,7 @@ from auditor.readers.git.missing import missing_parts
 from auditor.readers.text import files
 from auditor.readers.text.hcl.files import TERRAFORM
 from auditor.readers.text.yaml import Node, TextError
+from auditor.words import clip
 
 SUFFIXES = {".yaml", ".yml", ".json"}
 _BUILD = "Add the built manifests to `sources.kubernetes.manifests`."
@@ -166,7 +160,7 @@ def _add_chart(path: Path, context: CollectContext, manifests: Manifests) -> Non
     contents = parse_file(path, context, manifests)
     if contents is not None:
         manifests.objects += [
-            Object("", "", CHART, "", text_of(node.get("name")), node, contents[0])
+            Object("", "", CHART, "", node.text_at("name"), node, contents[0])
             for node in contents[1][:1]
             if any(controller_dependencies(node)) or creates_objects(path.parent)
         ]
@@ -250,7 +244,7 @@ def _add_undecided(obj: Object, variable: Node, manifests: Manifests) -> None:
     """Add an object that depends on an unknown variable. The images of a Rollout are evaluated nevertheless."""
     is_rollout = obj.kind in OBJECTS or is_scaler(obj)
     trouble = Trouble(
-        f"a variable sets `{variable.text[:80]}` in {obj.kind} `{obj.name}` in {obj.document.uri}",
+        f"a variable sets `{clip(variable.text)}` in {obj.kind} `{obj.name}` in {obj.document.uri}",
         variable.source or obj.document.source,
         variable.line,
         _BUILD,
@@ -289,7 +283,7 @@ def _is_relevant(obj: Object) -> bool:
 
 def _reason_for_omission(obj: Object, path: Path, build: Build, reason: str) -> Trouble | None:
     """Return why a kustomization may omit an object, None if it does not."""
-    local = text_of(obj.node.get("metadata", "annotations", LOCAL))
+    local = obj.node.text_at("metadata", "annotations", LOCAL)
     if path in build.ways and local not in {"", "false"}:
         reason = f"annotation `{LOCAL}` excludes {obj.kind} `{obj.name}` in {obj.document.uri} from the kustomization"
     return Trouble(reason, obj.document.source, obj.node.line, LIST_IT, affected_facts(obj)) if reason else None
