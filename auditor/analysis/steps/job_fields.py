@@ -121,13 +121,3 @@ def _find_unknown_publication(actions: Actions, secrets: Collection[str]) -> Rem
         return None
     effects = (effect for effect in actions.unknown_effects if effect.runs != "containers")
     return next((effect for effect in effects if effect.runs == "push" or _PUBLISHES.search(effect.command)), None)
-
-
-def remove_duplicates(actions: Actions) -> None:
-    """Keep each effect once, although several variants of the job have it."""
-    for name in ACTIONS:
-        unique: list[Any] = []
-        for action in getattr(actions, name):
-            if action not in unique:
-                unique.append(action)
-        setattr(actions, name, unique)
