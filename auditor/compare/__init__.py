@@ -26,7 +26,7 @@ from auditor.model.comparison import CHANGES, FAILING, REGRESSIONS, Change, Comp
 from auditor.model.control import SEVERITIES, Aspect, Key, Status, worst_status
 from auditor.model.pipeline_ids import rename_in_message
 from auditor.model.record import prefixes
-from auditor.model.report import Finding, Report, Result, needs_unconfigured_source
+from auditor.model.report import Report, Result, needs_unconfigured_source
 from auditor.policy import waivers
 from auditor.policy.finding_changes import changed_findings, compare_failures
 from auditor.policy.selection import matches_any
@@ -241,7 +241,7 @@ def _with_new_name(was: Result, now: Result | None, renamed: Mapping[str, str]) 
 
 def _quoted_findings(result: Result) -> tuple[tuple[str, ...], ...]:
     """Return the message and source line of each finding."""
-    return tuple(sorted((finding.message, _quoted_line(finding)) for finding in result.findings))
+    return tuple(sorted((finding.message, finding.quoted_line.strip()) for finding in result.findings))
 
 
 def _cause(result: Result, report: Report) -> tuple[tuple[str, ...], ...]:
@@ -252,12 +252,6 @@ def _cause(result: Result, report: Report) -> tuple[tuple[str, ...], ...]:
         return ()
     gaps = (report.gaps[reason.gap] for reason in result.reasons if reason.gap is not None)
     return tuple(sorted((gap.kind, gap.path, gap.reason) for gap in gaps))
-
-
-def _quoted_line(finding: Finding) -> str:
-    """Return the source line of a finding."""
-    number = finding.at.line - finding.excerpt_start
-    return finding.excerpt[number].strip() if finding.at.line and 0 <= number < len(finding.excerpt) else ""
 
 
 def _dropped_controls(old: Report, new: Report) -> dict[tuple[str, Aspect], str]:

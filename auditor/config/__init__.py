@@ -44,7 +44,7 @@ from auditor.readers.text.decode import Mismatch, decode_node, did_you_mean
 from auditor.readers.text.durations import parse_duration
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.regular_expressions import find_pattern_error
-from auditor.readers.text.yaml import Node, TextError, decode, parse, split_lines
+from auditor.readers.text.yaml import Node, decode, parse, split_lines
 
 NAME = "auditor.yaml"
 OTHER_NAME = "auditor.yml"
@@ -150,29 +150,17 @@ def load(path: Path, *, alone: bool = False) -> Configuration:
     With `alone`, read no other file, because the configuration may be untrusted. The result then has no policies and no
     baseline.
     """
-    try:
+    with baseline.located_errors(path, "Check the path."):
         data = files.read(path, limit=1024 * 1024)
         documents = parse(data)
-    except files.Unreadable as error:
-        raise ConfigurationError(f"{path}: {error.reason}", error.hint or "Check the path.") from None
-    except TextError as error:
-        raise ConfigurationError(
-            f"{path}:{error.line}:{error.column}: invalid YAML: {error.message}",
-            "Correct the file at this position.",
-        ) from None
-    if not documents or documents[0].is_null:
-        raise ConfigurationError(
-            f"{path}:1: the file is empty", "Delete it, and run `auditor init` to create a new one."
-        )
-    if len(documents) > 1:
-        raise ConfigurationError(
-            f"{path}:{documents[1].line}: the file contains more than one YAML document",
-            "Move its settings into the first document, and remove the line `---`.",
-        )
-    try:
+        if not documents or documents[0].is_null:
+            raise ConfigurationError(
+                f"{path}:1: the file is empty", "Delete it, and run `auditor init` to create a new one."
+            )
+        if len(documents) > 1:
+            hint = "Move its settings into the first document, and remove the line `---`."
+            raise Mismatch("the file contains more than one YAML document", documents[1], hint)
         return _create_configuration(path, data, documents[0], alone=alone)
-    except Mismatch as error:
-        raise ConfigurationError(f"{path}:{error.line}: {error.message}", error.hint) from None
 
 
 def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -> Configuration:

@@ -5,8 +5,11 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from datetime import date
 from pathlib import Path
+
+from msgspec.structs import asdict
 
 from auditor.errors import ConfigurationError
 from auditor.model.configuration import Known, KnownFailure
@@ -32,7 +35,7 @@ def load(path: Path) -> list[Known]:
     message starts with `FILE:LINE`."""
     if not path.exists() and not path.is_symlink():
         return []
-    try:
+    with located_errors(path, "Check the file."):
         documents = parse(files.read(path))
         if len(documents) > 1:
             raise Mismatch(
@@ -55,12 +58,16 @@ def load(path: Path) -> list[Known]:
                     location,
                     "Remove one of the two entries.",
                 )
-        return [
-            Known(**{name: getattr(entry, name) for name in entry.__struct_fields__}, line=line)
-            for entry, line in zip(entries, lines.values(), strict=True)
-        ]
+        return [Known(**asdict(entry), line=line) for entry, line in zip(entries, lines.values(), strict=True)]
+
+
+@contextmanager
+def located_errors(path: Path, hint: str) -> Iterator[None]:
+    """Raise the errors of reading a YAML file as ConfigurationError. `hint` applies if the file is unreadable."""
+    try:
+        yield
     except files.Unreadable as error:
-        raise ConfigurationError(f"{path}: {error.reason}", error.hint or "Check the file.") from None
+        raise ConfigurationError(f"{path}: {error.reason}", error.hint or hint) from None
     except TextError as error:
         raise ConfigurationError(
             f"{path}:{error.line}:{error.column}: invalid YAML: {error.message}",

@@ -1,7 +1,8 @@
 """The evidence bundle: runs from the store and their reports, in one file that an assessor can verify.
 `auditor/runs/bundle/__init__.py` describes the files in it."""
 
-from typing import Annotated, Any, Literal
+from collections.abc import Iterable
+from typing import Annotated, Any, Literal, Self
 
 from msgspec import UNSET, Meta, UnsetType
 
@@ -92,6 +93,14 @@ class Check(Record, frozen=True, kw_only=True):
     """What to do about it."""
     needs_command: bool | UnsetType = UNSET
     """`true` if `verify.html` cannot complete the check, but `auditor verify` can. Otherwise missing."""
+
+    @classmethod
+    def proven(cls, what: str, said: str, details: Iterable[str] = ()) -> Self:
+        return cls(what=what, state="proven", said=said, details=list(details))
+
+    @classmethod
+    def not_proven(cls, what: str, said: str, details: Iterable[str] = (), hint: str = "") -> Self:
+        return cls(what=what, state="not proven", said=said, details=list(details), hint=hint)
 
 
 class Verification(Record, frozen=True, kw_only=True):

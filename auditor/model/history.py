@@ -3,6 +3,7 @@
 A run shows the state at one moment. This state is assumed to last until the next run is due, but not longer.
 """
 
+from datetime import date, timedelta
 from typing import Literal, get_args
 
 from msgspec import UNSET, UnsetType
@@ -45,6 +46,11 @@ class Days(Record, frozen=True, kw_only=True):
     """First day in UTC (YYYY-MM-DD)."""
     count: int
     """Number of days."""
+
+    @property
+    def last(self) -> str:
+        """Return the last day."""
+        return (date.fromisoformat(self.first) + timedelta(days=self.count - 1)).isoformat()
 
 
 class Waived(Record, frozen=True, kw_only=True):

@@ -6,9 +6,9 @@ False). Or it is unknown: then it is None, and a `Gap` contains the reason.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from functools import cache
-from typing import Literal
+from typing import Literal, TypeVar
 
 import msgspec
 
@@ -17,6 +17,8 @@ from auditor.model.place import At
 Origin = Literal["file", "live", "history"]
 RemarkCause = Literal["syntax", "fixed_variable", "blocks_releases"] | msgspec.UnsetType
 ORGANIZATION = "organization"
+_T = TypeVar("_T")
+_K = TypeVar("_K")
 SEPARATORS = "/#@|"
 """Characters that can follow a path in the ID of a nested resource."""
 
@@ -82,3 +84,11 @@ def container_finder(containers: Collection[str]) -> Callable[[str], str]:
     a repository are equal up to `#`."""
     find = cache(lambda path: container_of(path, containers))
     return find if any("#" in name for name in containers) else lambda path: find(path.partition("#")[0] or path)
+
+
+def group_by(items: Iterable[_T], key: Callable[[_T], _K]) -> dict[_K, list[_T]]:
+    """Return the items for each key. Keys and items keep their order."""
+    groups: dict[_K, list[_T]] = {}
+    for item in items:
+        groups.setdefault(key(item), []).append(item)
+    return groups

@@ -68,6 +68,12 @@ class Finding(Record, frozen=True, kw_only=True):
         """Return `fix` with its example, "" if there is neither."""
         return with_example(self.fix, self.example) if self.fix else ""
 
+    @property
+    def quoted_line(self) -> str:
+        """Return the line that the finding points to, "" if the excerpt does not contain it."""
+        index = self.at.line - self.excerpt_start
+        return self.excerpt[index] if self.at.line > 0 and 0 <= index < len(self.excerpt) else ""
+
 
 class Reason(Record, frozen=True, kw_only=True):
     """The reason why a result is `unknown` or `error`: a gap or a text."""

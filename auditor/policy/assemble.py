@@ -13,11 +13,11 @@ from auditor import evidence as documents
 from auditor.evidence.compressed import encode
 from auditor.evidence.ledger import CONTEXT
 from auditor.model.configuration import WaiverSpec
-from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, STATUSES, Control, Status
+from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, STATUSES, Aspect, Control
 from auditor.model.evidence import Evidence
 from auditor.model.facts.services import Service
 from auditor.model.place import At, Source
-from auditor.model.record import ORGANIZATION
+from auditor.model.record import ORGANIZATION, group_by
 from auditor.model.report import (
     AskedControl,
     Finding,
@@ -213,25 +213,21 @@ def _results(evidence: Evidence, evaluation: Evaluation, controls: Mapping[str, 
         for entry, row, waiver in rows
     ]
     for identity, skipped in evaluation.skipped.items():
-        if selection.is_required(identity, skipped.values(), evidence.configuration.controls):
-            for aspect, skip in skipped.items():
-                if not any(entry.control.id == identity for entry in evaluation.results):
-                    reasons = [
-                        Reason(
-                            text=f"`controls.require` in auditor.yaml requires this control, but it was not evaluated: {skip.reason}"
-                        )
-                    ]
-                    results.append(
-                        Result(
-                            control=identity,
-                            aspect=aspect,  # type: ignore[arg-type]
-                            subject="*",
-                            container=ORGANIZATION,
-                            status="unknown",
-                            reasons=reasons,
-                        )
-                    )
+        if not selection.is_required(identity, skipped.values(), evidence.configuration.controls):
+            continue
+        if all(entry.control.id != identity for entry in evaluation.results):
+            results += [_required_result(identity, aspect, skip) for aspect, skip in skipped.items()]
     return results
+
+
+def _required_result(control: str, aspect: Aspect, skip: selection.Skip) -> Result:
+    """Return the unknown result of a required control that was not evaluated."""
+    reason = Reason(
+        text=f"`controls.require` in auditor.yaml requires this control, but it was not evaluated: {skip.reason}"
+    )
+    return Result(
+        control=control, aspect=aspect, subject="*", container=ORGANIZATION, status="unknown", reasons=[reason]
+    )
 
 
 _NONE: list[Any] = []
@@ -351,8 +347,6 @@ def excerpt(at: At, sources: Mapping[str, Source]) -> tuple[list[str], int]:
 
 def _sort_results(results: list[Result], controls: Mapping[str, AskedControl]) -> list[Result]:
     """Sort results by status, then by severity, then by name. The most severe are first."""
-    groups: dict[tuple[Status, str, str], list[Result]] = {}
-    for result in results:
-        groups.setdefault((result.status, result.control, result.aspect), []).append(result)
+    groups = group_by(results, lambda result: (result.status, result.control, result.aspect))
     order = sorted(groups, key=lambda key: (STATUSES.index(key[0]), -SEVERITIES.index(controls[key[1]].severity), key))
     return [result for key in order for result in sorted(groups[key], key=attrgetter("subject"))]

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-
 from auditor.model.facts.hosting import Approval, Change
 
 BOT = "[bot]"
@@ -12,9 +10,9 @@ BOT = "[bot]"
 def describe_change(change: Change) -> str:
     """Return `#12 Refunds, by dana, approved by ben, merged by lee on 2026-11-12`."""
     parts, authors, approvals = [title(change)], writers(change), approvers(change)
-    parts += [f"by {_join_names(authors)}"] if authors and (change.number or authors != [change.merged_by]) else []
+    parts += [f"by {' and '.join(authors)}"] if authors and (change.number or authors != [change.merged_by]) else []
     if change.number and approvals is not None:
-        parts.append(f"approved by {_join_names(approvals)}" if approvals else "not approved")
+        parts.append(f"approved by {' and '.join(approvals)}" if approvals else "not approved")
     action = "merged" if change.entered == "pull request" else "pushed"
     parts.append(f"{action} by {pusher(change)} on {change.when[:10]}")
     return ", ".join(parts)
@@ -61,7 +59,3 @@ def _approval(approval: Approval, people: list[str]) -> str:
         if applies
     ]
     return f"{approval.by} ({', '.join(marks)})" if marks else approval.by
-
-
-def _join_names(names: Iterable[str]) -> str:
-    return " and ".join(names)

@@ -24,6 +24,7 @@ from auditor.policy.lint import lint
 INPUT = frozenset({*KINDS, "as_of", "period", "scope"})
 REQUIRED_TESTS = ("test_pass_", "test_fail_", "test_unknown_")
 
+_KIND_OF = {record: kind for kind, record in KINDS.items()}
 _TESTS = re.compile(r"^(test_[a-z0-9_]+)\b", re.MULTILINE)
 
 
@@ -57,35 +58,29 @@ def _reads(control: Control, rules: Rules) -> Iterable[PolicyError]:
     policy would receive no facts of these types."""
     listed = {kind.partition(".")[0] for kind in control.kinds()}
     for kind in sorted(rules.kinds(control.id) - listed):
-        yield LintError(
-            control.path,
-            control.line,
-            0,
+        yield _finding(
+            control,
             "reads",
             f"the control or one of its libraries reads input.{kind}, but METADATA does not list `{kind}`. "
             f"Add it to `reads` if these facts belong to the resource, otherwise to `looks_up`",
         )
 
 
-def _code(source: str) -> Iterable[tuple[int, str]]:
-    """Yield the lines of a module with their numbers, without comments."""
-    for number, line in enumerate(source.splitlines(), 1):
-        if not line.lstrip().startswith("#"):
-            yield number, line
+def _finding(control: Control, code: str, message: str) -> LintError:
+    return LintError(control.path, control.line, 0, code, message)
 
 
 def notes(library: Library) -> list[PolicyError]:
     """Return the notes about policies of users, which are no errors: deprecated fields and missing tests."""
-    kinds = {record: kind for kind, record in KINDS.items()}
     user_controls = [control for control in library.controls.values() if control.path not in library.ours]
     return [note for control in user_controls for note in _tests(control, library)] + [
         LintError(
-            path, field.line, 0, "deprecated", f"`{kinds[field.record]}.{field.field}` is deprecated. Use {instead}"
+            path, field.line, 0, "deprecated", f"`{_KIND_OF[field.record]}.{field.field}` is deprecated. Use {instead}"
         )
         for path, source in sorted(library.modules.items())
         if path not in library.ours
         for field in fields.read_fields(source)
-        if field.record in kinds and (instead := deprecations(kinds[field.record]).get(field.field))
+        if field.record in _KIND_OF and (instead := deprecations(_KIND_OF[field.record]).get(field.field))
     ]
 
 
@@ -103,11 +98,10 @@ def deprecations(kind: str) -> dict[str, str]:
 def _fields(path: str, source: str) -> Iterable[PolicyError]:
     """Report fields that do not exist. In Rego, they are undefined without an error, so that the control would pass
     every resource."""
-    kinds = {record: kind for kind, record in KINDS.items()}
     for field in dict.fromkeys(fields.read_fields(source)):  # each once
         if not field.exists:
             field_names = field.record.__struct_fields__
-            record = f"`{kinds[field.record]}`" if field.record in kinds else f"a record {field.record.__name__}"
+            record = f"`{_KIND_OF[field.record]}`" if field.record in _KIND_OF else f"a record {field.record.__name__}"
             yield LintError(
                 path,
                 field.line,
@@ -120,10 +114,8 @@ def _fields(path: str, source: str) -> Iterable[PolicyError]:
 def _defaults(control: Control) -> Iterable[PolicyError]:
     for name, parameter in control.parameters.items():
         if mismatch(parameter.default, parameter.schema):
-            yield LintError(
-                control.path,
-                control.line,
-                0,
+            yield _finding(
+                control,
                 "parameters",
                 f"the default value of `{name}`, {json.dumps(parameter.default)}, does not match its schema",
             )
@@ -133,7 +125,7 @@ def _frameworks(control: Control, library: Library) -> Iterable[PolicyError]:
     """Report unknown editions and clauses in built-in controls. Controls of users can refer to other frameworks."""
     if control.path in library.ours:
         for message in unknown_references(control.frameworks):
-            yield LintError(control.path, control.line, 0, "frameworks", message)
+            yield _finding(control, "frameworks", message)
 
 
 def _tests(control: Control, library: Library) -> Iterable[PolicyError]:
@@ -141,7 +133,7 @@ def _tests(control: Control, library: Library) -> Iterable[PolicyError]:
     path = control.path.removesuffix(".rego") + "_test.rego"
     source = library.tests.get(path)
     if source is None:
-        yield LintError(control.path, control.line, 0, "tests", f"the control has no tests. Create {path}")
+        yield _finding(control, "tests", f"the control has no tests. Create {path}")
         return
     names = _TESTS.findall(source)
     for prefix in REQUIRED_TESTS:

@@ -47,7 +47,7 @@ class Evaluation(Struct, frozen=True):
     """The results of all controls."""
 
     results: list[ControlResults]
-    skipped: dict[str, dict[str, selection.Skip]]
+    skipped: dict[str, dict[Aspect, selection.Skip]]
     """Control ID -> aspect -> reason why it was not evaluated."""
     waivers: list[tuple[WaiverSpec, str, list[str]]]
     """Each waiver in auditor.yaml, with its state and the resources that it covers."""
@@ -72,7 +72,7 @@ def evaluate(
     `in_production`: IDs of the controls that evaluate only workloads in production namespaces.
     """
     chosen: list[tuple[Control, Aspect]] = []
-    skipped: dict[str, dict[str, selection.Skip]] = defaultdict(dict)
+    skipped: dict[str, dict[Aspect, selection.Skip]] = defaultdict(dict)
     for control in controls.values():
         for aspect in control.aspects:
             skip = selection.find_skip(

@@ -68,7 +68,7 @@ def coverage(modules: Mapping[str, str], data: bytes = b"{}", *, timeout: float 
 
 def _rule_lines(module: Module) -> list[int]:
     """Return the first line of each rule. The engine reports no lines for a module that was not evaluated at all."""
-    return sorted({module.finding(rule.start, "", "").line for rule in module.rules})
+    return sorted({module.line(rule.start) for rule in module.rules})
 
 
 def data_for(controls: Mapping[str, Control]) -> bytes:
@@ -84,15 +84,8 @@ def _defaults(control: Control) -> dict[str, Any]:
 
 def _outcome(policies: Policies, test: _Test, timeout: float) -> TestOutcome:
     if test.duplicate:
-        return TestOutcome(
-            test.path,
-            test.line,
-            test.name,
-            passed=False,
-            message="there is another test with this name. Rename one of them",
-        )
-    outcome = policies.evaluate(test.reference, b"{}", timeout=timeout)
-    if isinstance(outcome, QueryFailure):
+        message = "there is another test with this name. Rename one of them"
+    elif isinstance(outcome := policies.evaluate(test.reference, b"{}", timeout=timeout), QueryFailure):
         message = str(outcome.error) or type(outcome.error).__name__
     elif isinstance(outcome, NoValue):
         message = "the result is undefined, because a condition is false"
@@ -126,13 +119,5 @@ def _tests_of(module: Module) -> list[_Test]:
     for rule in module.rules:
         if rule.name.startswith("test_"):
             reference = ".".join(["data", *module.package, rule.name])
-            tests.append(
-                _Test(
-                    module.path,
-                    module.finding(rule.start, "", "").line,
-                    rule.name,
-                    reference,
-                    names.count(rule.name) > 1,
-                )
-            )
+            tests.append(_Test(module.path, module.line(rule.start), rule.name, reference, names.count(rule.name) > 1))
     return tests

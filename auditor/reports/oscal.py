@@ -11,14 +11,13 @@ from __future__ import annotations
 import json
 import re
 import uuid
-from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import chain
 from typing import Any
 from urllib.parse import quote
 
 from auditor.model.control import Aspect
-from auditor.model.record import ORGANIZATION
+from auditor.model.record import ORGANIZATION, group_by
 from auditor.model.report import Finding, Report, Result
 from auditor.reports.common import view
 from auditor.reports.common.shared import (
@@ -128,9 +127,7 @@ class _Document:
     def result(self) -> dict[str, Any]:
         """Return the result of the run."""
         report = self.report
-        groups: dict[tuple[str, Aspect], list[Result]] = defaultdict(list)
-        for result in worst_first(report):
-            groups[result.control, result.aspect].append(result)
+        groups = group_by(worst_first(report), lambda result: (result.control, result.aspect))
         open_ = [name for name, results in groups.items() if _state(results) == "unknown"]
         skipped = unevaluated_aspects(report)
         remarks = [f"{control} ({aspect}): unknown, therefore without a finding" for control, aspect in open_]

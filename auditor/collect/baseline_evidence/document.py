@@ -179,7 +179,7 @@ class _Selection:
         return kept
 
 
-def with_gaps(evidence: Evidence, reason: str, hint: str = HINT) -> Evidence:
+def with_gaps(evidence: Evidence, reason: str) -> Evidence:
     """Return the evidence with gaps in place of all facts."""
     gaps: set[Gap] = set()
     hosted_containers = {container_of(path, evidence.containers) for path in hosted_ids(evidence)}
@@ -187,18 +187,18 @@ def with_gaps(evidence: Evidence, reason: str, hint: str = HINT) -> Evidence:
     filed = written | {container_of(gap.path, evidence.containers) for gap in evidence.gaps if gap.origin == "file"}
     for container, sort in evidence.containers.items():
         live = evidence.observed.get(container, ())
-        gaps.update(Gap(kind=kind, path=container, reason=reason, hint=hint, origin="live") for kind in live)
+        gaps.update(Gap(kind=kind, path=container, reason=reason, hint=HINT, origin="live") for kind in live)
         for kind in evidence.readable:
             if is_from_github(kind):
                 if container in hosted_containers:
                     path = ORGANIZATION if kind in ORGANIZATION_KINDS else container
-                    gaps.add(Gap(kind=kind, path=path, reason=reason, hint=hint, origin="any"))
+                    gaps.add(Gap(kind=kind, path=path, reason=reason, hint=HINT, origin="any"))
             elif (
                 can_be_in_files(kind) and container in (written if kind in live else filed) and _can_contain(sort, kind)
             ):
-                gaps.add(Gap(kind=kind, path=container, reason=reason, hint=hint))
+                gaps.add(Gap(kind=kind, path=container, reason=reason, hint=HINT))
     gaps.update(
-        Gap(kind=kind, path=ORGANIZATION, reason=reason, hint=hint, origin="any")
+        Gap(kind=kind, path=ORGANIZATION, reason=reason, hint=HINT, origin="any")
         for kind in evidence.readable
         if not can_be_in_files(kind) and not is_from_github(kind)
     )

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator, Mapping
 
 import msgspec
 
+from auditor.collect.resolve.gaps import build_gap
 from auditor.model.facts.rollouts import Analysis, AnalysisTemplate
 from auditor.model.gap import Gap
 from auditor.model.record import container_of
@@ -44,13 +45,12 @@ def resolve_analyses(
                 metrics=[*analysis.metrics, *(metric for template in elsewhere for metric in template.metrics)],
             )
         if missing_names:
-            yield Gap(
-                kind="analysis.missing",
-                path=identity,
-                reason=f"No source of this audit contains {CLUSTER} `{missing_names[0]}`.",
-                hint="Add the manifest that contains it to `sources.kubernetes.manifests`.",
-                source=analysis.at.source,
-                line=analysis.at.line,
+            yield build_gap(
+                "analysis.missing",
+                identity,
+                analysis.at,
+                f"No source of this audit contains {CLUSTER} `{missing_names[0]}`.",
+                "Add the manifest that contains it to `sources.kubernetes.manifests`.",
             )
             analysis = msgspec.structs.replace(analysis, missing=None)  # noqa: PLW2901
         if elsewhere or missing_names:

@@ -10,6 +10,7 @@ from fnmatch import fnmatchcase
 import msgspec
 
 from auditor.analysis.production.declared import on_production
+from auditor.collect.resolve.gaps import build_gap
 from auditor.evidence.context import ChartDeployment
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Release
@@ -93,29 +94,13 @@ def connect_charts(
         yield identity, msgspec.structs.replace(job, releases=releases)
         unread = [release for release in releases if release.chart is None]
         for number, release in enumerate(unread):
-            reason, hint = (
-                f"Chart `{release.written}`, which the job deploys, is not among the charts that were read.",
-                ELSEWHERE if _remote_path(release.written) else HINT,
-            )
+            reason = f"Chart `{release.written}`, which the job deploys, is not among the charts that were read."
+            hint = ELSEWHERE if _remote_path(release.written) else HINT
             if not number:
-                yield Gap(
-                    kind="job.releases.chart",
-                    path=identity,
-                    reason=reason,
-                    hint=hint,
-                    source=release.at.source,
-                    line=release.at.line,
-                )
+                yield build_gap("job.releases.chart", identity, release.at, reason, hint)
             if release.written and (certain := _is_to_production(release, job, scope)) is not False:
                 reason = f"{identity} {'deploys' if certain else 'may deploy'} the chart to production, but the chart was not read."
-                yield Gap(
-                    kind="chart",
-                    path=f"{repository}/{release.written.removeprefix('./')}",
-                    reason=reason,
-                    hint=hint,
-                    source=release.at.source,
-                    line=release.at.line,
-                )
+                yield build_gap("chart", f"{repository}/{release.written.removeprefix('./')}", release.at, reason, hint)
 
 
 def _folders_of(chart: str) -> list[str]:
@@ -171,8 +156,7 @@ def _find_chart(release: Release, repository: str, known: Mapping[str, tuple[str
 
 def _remote_path(written: str) -> str:
     """Return host and path of a remote chart, "" for a path in the repository."""
-    _, separator, place = written.partition("://")
-    return place if separator else ""
+    return written.partition("://")[2]
 
 
 def _is_first_party(place: str, repository: str, scope: Scope) -> bool:

@@ -10,11 +10,13 @@ from collections.abc import Collection, Iterator, Mapping
 import msgspec
 
 from auditor.analysis.production.declared import on_production
+from auditor.collect.resolve.gaps import build_gap
 from auditor.collect.resolve.hosting import ENVIRONMENTS, Hosting
 from auditor.model.configuration import Scope
 from auditor.model.facts.hosting import Environment
 from auditor.model.facts.pipelines import Gate, Job
 from auditor.model.gap import Gap
+from auditor.model.place import At
 
 PULL_REQUEST = "#pull-request"
 """End of the ID of the gate that is the review of a pull request, after the ID of its job."""
@@ -53,23 +55,17 @@ def resolve_environment_gates(
         if unknown and not _changes_production(job, scope):
             if not protecting_gates:
                 yield _unknown_gap("job.approved", identity, job, unknown[0], hosting, unread)
-            yield (
-                identity,
-                msgspec.structs.replace(job, gates=protecting_gates, approved=False if protecting_gates else None),
-            )
+            job = msgspec.structs.replace(job, gates=protecting_gates, approved=False if protecting_gates else None)
+            yield identity, job
             continue
         if unknown and not protecting_gates:
             yield _unknown_gap("job.gates", identity, job, unknown[0], hosting, unread)
         for gate in [gate for gate in unknown if protecting_gates and gate not in gates]:
-            gates[gate] = _unread_gate(gate, job)
+            gates[gate] = _unread_gate(gate.partition(ENVIRONMENTS)[2], job.at)
             for field in ("required", "author_excluded"):
                 yield _unknown_gap(f"gate.{field}", gate, job, gate, hosting, unread)
-        yield (
-            identity,
-            msgspec.structs.replace(
-                job, gates=[*protecting_gates, *unknown] if protecting_gates or not unknown else None
-            ),
-        )
+        all_gates = [*protecting_gates, *unknown] if protecting_gates or not unknown else None
+        yield identity, msgspec.structs.replace(job, gates=all_gates)
     yield from gates.items()
 
 
@@ -80,27 +76,21 @@ def _changes_production(job: Job, scope: Scope) -> bool:
 def _build_gate(environment: Environment) -> Gate:
     """Return the approval gate of an environment. GitHub requires one approval, however many reviewers there are."""
     reviewers = [reviewer for review in environment.reviews for reviewer in review.reviewers]
-    return Gate(
-        at=environment.reviews[0].at,
-        product="GitHub Actions",
-        pipeline="",
-        name=environment.name,
+    return msgspec.structs.replace(
+        _unread_gate(environment.name, environment.reviews[0].at),
         required=1,
         approvers=[name.removeprefix("user ") for name in reviewers if name.startswith("user ")],
         groups=[name.removeprefix("team ") for name in reviewers if name.startswith("team ")],
         author_excluded=not any(review.self_review for review in environment.reviews),
-        author_exclusion="",
-        timeout="",
-        overrides=[],
     )
 
 
-def _unread_gate(identity: str, job: Job) -> Gate:
+def _unread_gate(name: str, at: At) -> Gate:
     return Gate(
-        at=job.at,
+        at=at,
         product="GitHub Actions",
         pipeline="",
-        name=identity.partition(ENVIRONMENTS)[2],
+        name=name,
         required=None,
         approvers=[],
         groups=[],
@@ -115,12 +105,4 @@ def _unknown_gap(kind: str, path: str, job: Job, gate: str, hosting: Hosting, un
     """Return the gap for a job or gate that depends on the unread environment `gate`."""
     repository, _, name = gate.partition(ENVIRONMENTS)
     reason, hint, unconfigured = hosting.explain_unread(repository, name, unread)
-    return Gap(
-        kind=kind,
-        path=path,
-        reason=reason,
-        hint=hint,
-        source=job.at.source,
-        line=job.at.line,
-        unconfigured=unconfigured,
-    )
+    return build_gap(kind, path, job.at, reason, hint, unconfigured=unconfigured)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from auditor.model.gap import Gap
 from auditor.model.place import At
+from auditor.model.record import group_by
 
 
 class GapIndex:
@@ -12,9 +13,7 @@ class GapIndex:
     def __init__(self, gaps: list[Gap]) -> None:
         self._gaps = gaps
         self._taken: set[int] = set()
-        self._by_container: dict[str, list[Gap]] = {}
-        for gap in gaps:
-            self._by_container.setdefault(gap.path.partition("#")[0], []).append(gap)
+        self._by_container = group_by(gaps, lambda gap: gap.path.partition("#")[0])
 
     def inside(self, container: str) -> list[Gap]:
         """Return the gaps whose path is `container` or starts with `container#`."""

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator, Mapping
 
 import msgspec
 
+from auditor.collect.resolve.gaps import build_gap
 from auditor.model.facts.federation import FederationTrust, Pin
 from auditor.model.facts.pipelines import Pipeline
 from auditor.model.gap import Gap
@@ -42,13 +43,8 @@ def resolve_pull_request_trusts(
             yield identity, msgspec.structs.replace(trust, pull_requests=[Remark(message=message, at=trust.at)])
         elif lost is not None:
             reason = f"It is unknown whether pipeline `{names[0]}` runs for pull requests: {lost.reason}"
-            yield Gap(
-                kind="federation_trust.pull_requests",
-                path=identity,
-                reason=reason,
-                hint="Compare `sub` instead of `ref`.",
-                source=trust.at.source,
-                line=trust.at.line,
+            yield build_gap(
+                "federation_trust.pull_requests", identity, trust.at, reason, "Compare `sub` instead of `ref`."
             )
             yield identity, msgspec.structs.replace(trust, pull_requests=None)
 

@@ -16,11 +16,12 @@ import msgspec
 
 from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import names_other_environment, names_production
+from auditor.collect.resolve.gaps import build_gap
 from auditor.collect.resolve.uncertain_scope import may_hide_targets
 from auditor.model.configuration import Scope
 from auditor.model.facts.federation import FederationTrust
 from auditor.model.gap import Gap
-from auditor.model.record import Remark, container_of, is_within
+from auditor.model.record import Remark, container_of, group_by, is_within
 from auditor.readers.text.regex import compile_lazily
 
 _KEPT = compile_lazily(r"main|master|trunk|mainline|default|stable|(?:releases?|rel)(?:[-/_].*)?|v?\d.*", re.IGNORECASE)
@@ -42,9 +43,7 @@ def resolve_unprotected_branches(
     Policies that grant the same permissions to the same identity are evaluated together.
     """
     trusts = dict(facts["federation_trust"])
-    by_permissions: dict[tuple[str, ...], list[FederationTrust]] = {}
-    for trust in trusts.values():
-        by_permissions.setdefault((trust.acts_as, *trust.grants), []).append(trust)
+    by_permissions = group_by(trusts.values(), lambda trust: (trust.acts_as, *trust.grants))
     for identity, trust in trusts.items():
         home = container_of(identity, repositories)
         together = by_permissions[trust.acts_as, *trust.grants] if trust.acts_as else [trust]
@@ -74,14 +73,7 @@ def resolve_unprotected_branches(
             at = _ref_location(trust)
             yield identity, msgspec.structs.replace(trust, unprotected=None)
             reason = f"It is unknown whether branch `{others[0]}`, which may change production, is protected."
-            yield Gap(
-                kind="federation_trust.unprotected",
-                path=identity,
-                reason=reason,
-                hint=HINT,
-                source=at.source,
-                line=at.line,
-            )
+            yield build_gap("federation_trust.unprotected", identity, at, reason, HINT)
 
 
 def _branch_names(trust: FederationTrust) -> list[str]:

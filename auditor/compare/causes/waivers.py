@@ -8,6 +8,7 @@ from typing import Any
 from auditor.compare.causes.context import Audits, RuleChange, format_names
 from auditor.compare.facts import rename_id
 from auditor.model.cause import Cause
+from auditor.model.record import group_by
 from auditor.model.report import WaiverLine
 from auditor.policy import waivers
 
@@ -68,9 +69,7 @@ def _pairs(audits: Audits) -> Iterator[tuple[WaiverLine | None, WaiverLine | Non
     ]
     old, new = audits.old.waivers, audits.new.waivers
     for key in keys:
-        earlier: dict[object, list[WaiverLine]] = {}
-        for waiver in old:
-            earlier.setdefault(key(waiver), []).append(waiver)
+        earlier = group_by(old, key)
         unmatched = []
         for waiver in new:
             if same := earlier.get(key(waiver)):

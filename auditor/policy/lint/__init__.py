@@ -26,7 +26,7 @@ from auditor.policy.lint.program import (
 )
 from auditor.policy.lint.scopes import check_scopes
 from auditor.policy.lint.text import check_text
-from auditor.policy.lint.tree import KNOWN, Module, parse, uses
+from auditor.policy.lint.tree import KNOWN, Module, literal_part, parse, uses
 
 __all__ = ["EvidencePaths", "known_names", "lint", "review_ascii"]
 
@@ -97,13 +97,12 @@ def review_ascii(modules: Mapping[str, str]) -> list[LintError]:
 def _needed_modules(packages: Mapping[str, tuple[str, ...]], modules: list[Module]) -> list[str]:
     """Return the paths in `packages` (path -> package) that can affect the findings of `modules`. Their package is
     above or below the package of such a module, or a path to which it refers."""
-    paths: set[tuple[str | None, ...]] = {module.package for module in modules}
+    paths = {module.package for module in modules}
     for module in modules:
         try:
-            references = [use.path for use in uses(module.tree) if use.root == "data"]
+            paths |= {literal_part(use.path) for use in uses(module.tree) if use.root == "data"}
         except _UNEXPECTED_TREE:  # the checks report this module
             continue
-        paths |= {path[: path.index(None)] if None in path else path for path in references}
     return [
         file
         for file, package in packages.items()

@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 
 from auditor.errors import LintError
 from auditor.policy.fold import FAILURE_KEYS, OPTIONAL_KEYS
-from auditor.policy.lint.tree import Module, Rule, split
+from auditor.policy.lint.tree import Module, Rule, literal_part, split
 from auditor.words import join_quoted
 
 EXPORTED = frozenset({"subjects", "failures"})
@@ -81,14 +81,8 @@ def check_evidence(module: Module, evidence: EvidencePaths) -> Iterator[LintErro
     if module.test:
         return
     for use in module.references:
-        if use.root == "input":
-            fixed: list[str] = []
-            for step in use.path:
-                if step is None:
-                    break
-                fixed.append(step)
-            if message := evidence(tuple(fixed)):
-                yield module.finding(use.start, "evidence", message)
+        if use.root == "input" and (message := evidence(literal_part(use.path))):
+            yield module.finding(use.start, "evidence", message)
 
 
 def check_parameters(modules: Collection[Module], declared: Mapping[str, Collection[str]]) -> Iterator[LintError]:

@@ -9,7 +9,7 @@ from functools import cached_property
 from auditor.errors import LintError
 from auditor.policy.engine.builtins import TAKEN
 from auditor.policy.lint.scopes import NOT_IMPORT, import_name
-from auditor.policy.lint.tree import Module, Rule, uses, walk
+from auditor.policy.lint.tree import Module, Rule, literal_part, uses, walk
 
 Path = tuple[str, ...]
 RESERVED = frozenset({"parameters", "system", "input", "data"})
@@ -122,11 +122,9 @@ def check_references(program: Program, module: Module) -> Iterator[LintError]:
     would be missing."""
     roots = {path[0] for path in program.rules} | OWN_ROOTS
     for use in (*uses({**module.tree, "rules": []}), *module.references):
-        if use.root != "data" or use.arguments is not None:
+        if use.root != "data" or use.arguments is not None or use.path[:1] == ("parameters",):
             continue
-        if use.path[:1] == ("parameters",):
-            continue
-        fixed = use.path[: use.path.index(None)] if None in use.path else use.path
+        fixed = literal_part(use.path)
         if not fixed:
             yield module.finding(
                 use.start, "S13", "a reference to all of `data` evaluates every rule. Specify the rule"

@@ -33,6 +33,10 @@ class Token:
     column: int
 
 
+_Problem = tuple[Token, str, str]
+"""A token, the rule that it violates, and a message."""
+
+
 def tokens(source: str) -> Iterator[Token]:
     """Yield all tokens with their location, without spaces and comments. A string without an end has the kind
     `other`."""
@@ -58,9 +62,10 @@ def check_text(path: str, source: str) -> tuple[list[LintError], bool]:
         len(line.encode("utf-8", "replace").replace(b"\t", b"    ")) <= SAFE_COLUMNS for line in source.split("\n")
     )
     all_tokens = list(tokens(source))
-    depth_findings = _depth(path, all_tokens)
-    findings += depth_findings + _syntax(path, all_tokens) + _numbers(path, all_tokens) + _imports(path, all_tokens)
-    return findings, has_safe_lines and not depth_findings
+    too_deep = list(_depth(all_tokens))
+    problems = [*too_deep, *_syntax(all_tokens), *_numbers(all_tokens), *_imports(all_tokens)]
+    findings += [LintError(path, token.line, token.column, rule, message) for token, rule, message in problems]
+    return findings, has_safe_lines and not too_deep
 
 
 def _long_lines(source: str) -> Iterator[tuple[int, int]]:
@@ -73,10 +78,9 @@ def _long_lines(source: str) -> Iterator[tuple[int, int]]:
             yield number, width
 
 
-def _depth(path: str, all_tokens: list[Token]) -> list[LintError]:
+def _depth(all_tokens: list[Token]) -> Iterator[_Problem]:
     """Report brackets that are nested too deeply, once where the limit is exceeded. The braces of a rule body are not a
     literal."""
-    findings: list[LintError] = []
     stack: list[str] = []
     literals = parentheses = 0
     previous = ""
@@ -87,79 +91,40 @@ def _depth(path: str, all_tokens: list[Token]) -> list[LintError]:
             literals += bracket == "["
             parentheses += bracket != "["
             if bracket == "[" and literals == MAX_LITERALS + 1:
-                findings.append(
-                    LintError(
-                        path,
-                        token.line,
-                        token.column,
-                        "S19",
-                        f"more than {MAX_LITERALS} nested brackets. Assign the inner value to a variable",
-                    )
-                )
+                yield token, "S19", f"more than {MAX_LITERALS} nested brackets. Assign the inner value to a variable"
             elif bracket != "[" and parentheses == MAX_PARENTHESES + 1:
-                findings.append(
-                    LintError(path, token.line, token.column, "S19", f"more than {MAX_PARENTHESES} nested parentheses")
-                )
+                yield token, "S19", f"more than {MAX_PARENTHESES} nested parentheses"
         elif token.kind == "close" and stack:
             bracket = stack.pop()
             literals -= bracket == "["
             parentheses -= bracket != "["
         previous = token.text
-    return findings
 
 
-def _syntax(path: str, all_tokens: list[Token]) -> list[LintError]:
-    findings = []
+def _syntax(all_tokens: list[Token]) -> Iterator[_Problem]:
     for token, following in zip(all_tokens, [*all_tokens[1:], Token("end", "", 0, 0)], strict=False):
         if token.text == "$" and following.kind in {"string", "raw"}:
-            findings.append(
-                LintError(
-                    path,
-                    token.line,
-                    token.column,
-                    "S20",
-                    "template strings are not supported. Use `sprintf`",
-                )
-            )
+            yield token, "S20", "template strings are not supported. Use `sprintf`"
         elif token.kind == "other" and token.text in {'"', "`"}:
-            findings.append(LintError(path, token.line, token.column, "S20", "the string does not end on this line"))
+            yield token, "S20", "the string does not end on this line"
         elif token.text == "not" and following.text == "{":
-            findings.append(
-                LintError(
-                    path,
-                    token.line,
-                    token.column,
-                    "S3",
-                    "a block after `not` is not supported. Move it to a rule, and use `not _name`",
-                )
-            )
-    return findings
+            yield token, "S3", "a block after `not` is not supported. Move it to a rule, and use `not _name`"
 
 
-def _numbers(path: str, all_tokens: list[Token]) -> list[LintError]:
-    findings = []
+def _numbers(all_tokens: list[Token]) -> Iterator[_Problem]:
     for token in all_tokens:
         if token.kind == "number" and (not token.text.isdigit() or len(token.text) > 16 or int(token.text) > 2**53):
-            findings.append(
-                LintError(
-                    path, token.line, token.column, "S6", "numbers must be integers below 2^53, such as whole seconds"
-                )
-            )
-    return findings
+            yield token, "S6", "numbers must be integers below 2^53, such as whole seconds"
 
 
-def _imports(path: str, all_tokens: list[Token]) -> list[LintError]:
+def _imports(all_tokens: list[Token]) -> Iterator[_Problem]:
     """Report imports below the first rule."""
-    findings = []
     depth = line = 0
     has_rules = False
     for token in all_tokens:
         if depth == 0 and token.line != line and token.column == 1:
             if token.text == "import" and has_rules:
-                findings.append(
-                    LintError(path, token.line, token.column, "S20", "the import must be directly below the package")
-                )
+                yield token, "S20", "the import must be directly below the package"
             has_rules = has_rules or token.text not in {"package", "import"}
         depth += (token.kind == "open") - (token.kind == "close")
         line = token.line
-    return findings

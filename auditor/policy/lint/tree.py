@@ -6,10 +6,11 @@ has no version number, so all supported kinds are listed here. Other kinds cause
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Any
+from itertools import takewhile
+from typing import Any, cast
 
 from auditor.errors import LintError
 
@@ -87,11 +88,15 @@ class Module:
         """Return kind and fields of all nodes in the rules, depth first."""
         return list(walk(self.tree["rules"]))
 
+    def line(self, start: int) -> int:
+        """Return the line of a position in bytes."""
+        return self.source.count(b"\n", 0, start) + 1
+
     def finding(self, start: int, rule: str, message: str) -> LintError:
         """Return a finding at a position in bytes."""
         before = self.source[:start]
         column = len(before[before.rfind(b"\n") + 1 :].decode("utf-8", "replace")) + 1
-        return LintError(self.path, before.count(b"\n") + 1, column, rule, message)
+        return LintError(self.path, self.line(start), column, rule, message)
 
     def text(self, span: Node) -> str:
         return self.source[span["start"] : span["end"]].decode("utf-8", "replace")
@@ -114,13 +119,13 @@ def _rule(node: Node) -> Rule:
         parameters = head.get("args", [])
     else:
         raise ValueError(kind)
-    path: list[str] = []
     root, steps = _steps(head["refr"])
-    for step in steps:
-        if step is None:
-            break
-        path.append(step)
-    return Rule(tuple(path), shape, node, root["span"]["start"], parameters)
+    return Rule(literal_part(steps), shape, node, root["span"]["start"], parameters)
+
+
+def literal_part(path: Iterable[str | None]) -> tuple[str, ...]:
+    """Return the parts of a path before the first computed one."""
+    return tuple(cast("Iterator[str]", takewhile(lambda step: step is not None, path)))
 
 
 def split(node: Node) -> tuple[str, Any]:

@@ -15,6 +15,7 @@ from pathlib import Path, PurePosixPath
 
 from msgspec import Struct
 
+from auditor.model.record import group_by
 from auditor.readers.git.commits import FILE, LINK, SUBMODULE, Commits, Entry, Files
 from auditor.readers.text.files import MAX_BYTES, MAX_ENTRIES, PRUNED, Unreadable
 
@@ -133,7 +134,7 @@ def _copy_file(source: str, target: str, folder: Path) -> Entry | None:
         if stat.S_ISLNK(state.st_mode):
             data = os.fsencode(Path(source).readlink())
             _write_entry(Path(target), LINK, data, folder)
-            return Entry(LINK, _hash_blob(data))
+            return Entry(LINK, hash_blob(data))
         if not stat.S_ISREG(state.st_mode):
             return None
         if state.st_size > MAX_BYTES:
@@ -152,7 +153,7 @@ def _copy_file(source: str, target: str, folder: Path) -> Entry | None:
         size = os.write(new, data)
     if size != len(data):
         raise Unreadable("the disk for temporary files is full")
-    return Entry(FILE, _hash_blob(data))
+    return Entry(FILE, hash_blob(data))
 
 
 @contextmanager
@@ -165,7 +166,7 @@ def _open_descriptor(path: str, flags: int) -> Iterator[int]:
         os.close(descriptor)
 
 
-def _hash_blob(data: bytes) -> str:
+def hash_blob(data: bytes) -> str:
     return hashlib.sha1(b"blob %d\0" % len(data) + data, usedforsecurity=False).hexdigest()
 
 
@@ -267,9 +268,7 @@ def find_renames(before: Tree, after: Tree) -> dict[str, str]:
     deleted = sorted(path for path, entry in before.files.items() if path not in after.files and entry.kind == FILE)
     added = sorted(path for path, entry in after.files.items() if path not in before.files and entry.kind == FILE)
     renames: dict[str, str] = {}
-    added_by_content: dict[str, list[str]] = {}
-    for path in added:
-        added_by_content.setdefault(after.files[path].id, []).append(path)
+    added_by_content = group_by(added, lambda path: after.files[path].id)
     for path in deleted:
         if names := added_by_content.get(before.files[path].id):
             base = PurePosixPath(path).name

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Iterable
 from contextlib import closing
 from pathlib import Path
 
 from auditor.readers.git.commits import Commits
+from auditor.readers.git.trees import hash_blob
 from auditor.readers.text.files import PRUNED, Unreadable, git_root
 
 
@@ -37,7 +37,4 @@ def has_uncommitted_files(folder: Path, commit: str, paths: Iterable[Path]) -> b
 
 def _matches_blob(data: bytes, identity: str) -> bool:
     """Return whether a file has the content of a Git blob. Git can convert line endings during a checkout."""
-    return any(
-        hashlib.sha1(b"blob %d\0" % len(content) + content, usedforsecurity=False).hexdigest() == identity
-        for content in (data, data.replace(b"\r\n", b"\n"))
-    )
+    return any(hash_blob(content) == identity for content in (data, data.replace(b"\r\n", b"\n")))

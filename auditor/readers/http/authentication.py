@@ -65,9 +65,9 @@ def bearer(token: str, name: str = "") -> FixedHeader:
     return FixedHeader(f"Bearer {token}", name)
 
 
-def basic(user: str, password: str, name: str = "") -> FixedHeader:
+def basic(user: str, password: str) -> FixedHeader:
     """Return the authentication for a user name and password (RFC 7617)."""
-    return FixedHeader(f"Basic {base64.b64encode(f'{user}:{password}'.encode()).decode()}", name)
+    return FixedHeader(f"Basic {base64.b64encode(f'{user}:{password}'.encode()).decode()}")
 
 
 def read_secret(name: str) -> str:

@@ -4,6 +4,7 @@ process substitution."""
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 
 from auditor.readers.shell.bash import parse_array, parse_test
 from auditor.readers.shell.spacing import keyword_at, skip_blank, skip_separators, take_redirect
@@ -35,10 +36,9 @@ _NOTHING: frozenset[str] = frozenset()
 def _parse(text: str) -> tuple[Item, ...]:
     cursor = Cursor(text.replace("\r\n", "\n"), parse_items)
     try:
-        script_items = parse_items(cursor, _NOTHING)
+        return tuple(parse_items(cursor, _NOTHING))
     except RecursionError:
         raise ShellError("the script is nested too deeply", cursor.line()) from None
-    return tuple(script_items)
 
 
 parse = cache_short_texts(_parse, entries=256, length=2048)
@@ -133,15 +133,13 @@ def _parse_compound(cursor: Cursor) -> Node | None:
         return SimpleCommand((), (Word((Piece("text", "(("),), "((", at),), at)
     if cursor.peek() == "(" or keyword == "{":
         cursor.pos += 1
-        body = parse_items(cursor, frozenset({")" if keyword != "{" else "}"}))
-        _expect(cursor, ")" if keyword != "{" else "}")
-        return Group(tuple(body), subshell=keyword != "{")
+        return Group(_parse_block(cursor, "}" if keyword == "{" else ")"), subshell=keyword != "{")
     if keyword in _CLOSING:
         raise cursor.fail(f"unexpected `{keyword}`")
     readers: dict[str, Callable[[Cursor], Node]] = {
         "if": _parse_if,
         "while": _parse_while,
-        "until": _parse_until,
+        "until": partial(_parse_while, until=True),
         "for": _parse_for,
         "select": _parse_for,
         "case": _parse_case,
@@ -162,22 +160,26 @@ def _expect(cursor: Cursor, keyword: str) -> None:
     cursor.pos += len(keyword)
 
 
+def _parse_block(cursor: Cursor, close: str) -> tuple[Item, ...]:
+    """Parse commands, and the keyword or bracket that ends them."""
+    body = parse_items(cursor, frozenset({close}))
+    _expect(cursor, close)
+    return tuple(body)
+
+
 def _parse_if(cursor: Cursor) -> If:
     branches = []
     while True:
-        condition = parse_items(cursor, frozenset({"then"}))
-        _expect(cursor, "then")
+        condition = _parse_block(cursor, "then")
         body = parse_items(cursor, frozenset({"elif", "else", "fi"}))
-        branches.append((tuple(condition), tuple(body)))
+        branches.append((condition, tuple(body)))
         keyword = keyword_at(cursor)
         if keyword not in {"elif", "else"}:
             _expect(cursor, "fi")
             return If(tuple(branches), ())
         cursor.pos += len(keyword)
         if keyword == "else":
-            otherwise = parse_items(cursor, frozenset({"fi"}))
-            _expect(cursor, "fi")
-            return If(tuple(branches), tuple(otherwise))
+            return If(tuple(branches), _parse_block(cursor, "fi"))
 
 
 def _parse_while(cursor: Cursor, *, until: bool = False) -> Loop:
@@ -185,17 +187,11 @@ def _parse_while(cursor: Cursor, *, until: bool = False) -> Loop:
     return Loop("", (), tuple(condition), _parse_loop_body(cursor), until)
 
 
-def _parse_until(cursor: Cursor) -> Loop:
-    return _parse_while(cursor, until=True)
-
-
 def _parse_loop_body(cursor: Cursor) -> tuple[Item, ...]:
     skip_separators(cursor)
     close = "}" if keyword_at(cursor) == "{" else "done"
     _expect(cursor, "{" if close == "}" else "do")
-    body = parse_items(cursor, frozenset({close}))
-    _expect(cursor, close)
-    return tuple(body)
+    return _parse_block(cursor, close)
 
 
 def _parse_for(cursor: Cursor) -> Loop:

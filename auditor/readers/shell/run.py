@@ -38,20 +38,16 @@ def run(text: str, state: State) -> None:
         raise ShellError("the script is nested too deeply", 0) from None
     outcome.mark_script_end(state)
     for command in state.commands if state.hides_failures else []:
-        command.fails, command.stops, command.why = (
-            False,
-            False,
-            command.why or "a trap always ends the script successfully",
-        )
+        command.fails = command.stops = False
+        command.why = command.why or "a trap always ends the script successfully"
 
 
 def run_nested(tree: tuple[Item, ...], state: State, context: Context) -> str:
     """Evaluate a part of a script, or another script, and return its output. Raises ShellError if scripts are nested
     too deeply."""
-    state.level += 1
-    if state.level > MAX_LEVEL:
-        state.level -= 1
+    if state.level >= MAX_LEVEL:
         raise ShellError(f"more than {MAX_LEVEL} levels of scripts that call scripts", 0)
+    state.level += 1
     try:
         return _run_items(tree, context, state)
     finally:
@@ -269,15 +265,7 @@ def _run_case(node: Case, context: Context, state: State) -> str:
     ):
         tested = replace(context, strict=False, status=True)
         for pattern in expand_word(passing[0][0], state, substitute):
-            simple.run_command(
-                ["[", subject[0], "=", pattern, "]"],
-                SimpleCommand((), (node.word,), node.word.line),
-                {},
-                [],
-                "",
-                tested,
-                state,
-            )
+            simple.run_command(["[", subject[0], "=", pattern, "]"], simple.Invocation(node.word.line), tested, state)
     return "\n".join([_run_items(arm, context.as_conditional(), state) for arm in node.arms])
 
 
@@ -380,12 +368,12 @@ def _run_simple(
         if redirect.operator in {">", ">>"}
         for file in expand_word(redirect.target, state, substitute)
     ]
-    printed = ""
+    printed, call = "", simple.Invocation(node.line, prefix, [file for _, file in files], stdin)
     for words in expand_arguments(node.words, state, substitute):
         state.mentioned_variables = outcome.find_variables([word.raw for word in node.words if "$" in word.raw])
         branches.note_words(node.words, state)
         if words:
-            printed = simple.run_command(words, node, prefix, [file for _, file in files], stdin, context, state)
+            printed = simple.run_command(words, call, context, state)
     for append, file in files:
         state.write(file, printed, append=append)
     return "" if files else printed

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
+from typing import NamedTuple
 
 from msgspec.structs import replace
 
@@ -18,7 +19,7 @@ from auditor.readers.shell.parse import parse
 from auditor.readers.shell.positional import restore_variables, set_arguments, shift_arguments
 from auditor.readers.shell.printed import find_output
 from auditor.readers.shell.state import MAX_VALUES, Command, Context, Script, State
-from auditor.readers.shell.tree import ShellError, SimpleCommand
+from auditor.readers.shell.tree import ShellError
 from auditor.words import clip
 
 SHELLS = frozenset({"sh", "bash", "dash", "ash", "zsh", "ksh"})
@@ -44,24 +45,27 @@ _XARGS = frozenset({"-n", "-I", "-P", "-L", "-d", "-a", "-E", "-s", "--max-args"
 _ONE_WORD_FIRST = frozenset({"timeout", "flock"})
 
 
-def run_command(
-    words: list[str],
-    node: SimpleCommand,
-    prefix: Mapping[str, str],
-    files: list[str],
-    stdin: str,
-    context: Context,
-    state: State,
-) -> str:
+class Invocation(NamedTuple):
+    """What a command has in addition to its words."""
+
+    line: int
+    prefix: Mapping[str, str] = {}
+    """Variables that are set for this command only."""
+    files: Sequence[str] = ()
+    """Files that receive its output."""
+    stdin: str = ""
+
+
+def run_command(words: list[str], call: Invocation, context: Context, state: State) -> str:
     """Evaluate a command and return its output."""
-    at = state.locate(node.line)
+    at, stdin = state.locate(call.line), call.stdin
     _record_started_program(words, stdin, at, state)
-    words, prefix = unwrap(words, dict(prefix))
+    words, prefix = unwrap(words, dict(call.prefix))
     if words and words[0] in state.aliases:
         words, prefix = unwrap([*state.aliases[words[0]].split(), *words[1:]], prefix)
     if not words:
         return ""
-    name = words[0].rsplit("/", 1)[-1]
+    name, call = words[0].rsplit("/", 1)[-1], call._replace(prefix=prefix)
     if name == "cd":
         _change_folder(words[1:], state)
     if name in {".", "source", "eval", "getopts"}:
@@ -87,13 +91,13 @@ def run_command(
     elif name == "trap":
         _record_trap(words[1:], at, context, state)
     elif name == "xargs":
-        return _run_xargs(words, node, prefix, files, stdin, context, state)
+        return _run_xargs(words, call, context, state)
     elif (
         prefix
         and (words[0] in state.functions or name in SHELLS or "/" in words[0])
         and not _is_unknown_program(words, state)
     ):
-        return _run_with_variables(prefix, words, node, files, stdin, context, state)
+        return _run_with_variables(words, call, context, state)
     elif words[0] in state.functions:
         return _call_function(words, context, state)
     elif name in SHELLS:
@@ -104,13 +108,13 @@ def run_command(
     elif name == "eval":
         return _run_eval(" ".join(words[1:]), at, context, state)
     elif name in {"make", "gmake"} and (recipes := read_recipes(words, partial(_find_makefile, state))) is not None:
-        _record_command(words, prefix, files, stdin, at, context, state)
+        _record_command(words, call, at, context, state)
         state.commands[-1].is_expanded = True
         return _run_script_file(recipes, words[:1], at, context, state)
     elif "/" in words[0] and "$" not in words[0] and (script := _find_script(state, words[0])) is not None:
         return _run_script_file(script, words, at, context, state)
     else:
-        return _record_command(words, prefix, files, stdin, at, context, state)
+        return _record_command(words, call, at, context, state)
     return ""
 
 
@@ -133,20 +137,12 @@ def _is_unknown_program(words: list[str], state: State) -> bool:
     return not is_shell_code and ("$" in words[0] or state.find_script(words[0]) is None)
 
 
-def _run_with_variables(
-    prefix: Mapping[str, str],
-    words: list[str],
-    node: SimpleCommand,
-    files: list[str],
-    stdin: str,
-    context: Context,
-    state: State,
-) -> str:
+def _run_with_variables(words: list[str], call: Invocation, context: Context, state: State) -> str:
     """Evaluate `NAME=value SCRIPT`. Only the script can read the variable."""
-    before = {name: state.variables.get(name) for name in prefix}
-    for name, value in prefix.items():
+    before = {name: state.variables.get(name) for name in call.prefix}
+    for name, value in call.prefix.items():
         state.set(name, (value,), maybe=False)
-    printed = run_command(words, node, {}, files, stdin, context, state)
+    printed = run_command(words, call._replace(prefix={}), context, state)
     restore_variables(before, state)
     return printed
 
@@ -235,17 +231,9 @@ def _run_eval(text: str, at: At, context: Context, state: State) -> str:
     return ""
 
 
-def _run_xargs(
-    words: list[str],
-    node: SimpleCommand,
-    prefix: Mapping[str, str],
-    files: list[str],
-    stdin: str,
-    context: Context,
-    state: State,
-) -> str:
+def _run_xargs(words: list[str], call: Invocation, context: Context, state: State) -> str:
     """Evaluate `xargs COMMAND`: once for each known line of input, otherwise once with a reference."""
-    placeholder, remaining = "", words[1:]
+    placeholder, remaining, stdin = "", words[1:], call.stdin
     while remaining and remaining[0].startswith("-"):
         option, value = remaining[0], remaining[1] if len(remaining) > 1 else ""
         if option[:2] == "-I":
@@ -261,7 +249,7 @@ def _run_xargs(
             else [*remaining, *item.split()]
         )
         if arguments:
-            run_command(arguments, node, prefix, files, "", context, state)
+            run_command(arguments, call._replace(stdin=""), context, state)
     return ""
 
 
@@ -364,13 +352,11 @@ def _run_text(text: str, context: Context, state: State, locate: Callable[[int],
         state.locate = before
 
 
-def _record_command(
-    words: list[str], prefix: Mapping[str, str], files: list[str], stdin: str, at: At, context: Context, state: State
-) -> str:
+def _record_command(words: list[str], call: Invocation, at: At, context: Context, state: State) -> str:
     """Add a program to the commands of the script. Returns its output."""
     fails = context.fails_job(state)
     state.share()
-    printed = find_output(words, stdin, state)
+    printed = find_output(words, call.stdin, state)
     recorded = Command(
         words=words,
         at=at,
@@ -380,10 +366,10 @@ def _record_command(
         conditional=context.conditional or state.may_end,
         variables=state.variables,
         files=state.files,
-        prefix=prefix,
-        stdin=stdin,
+        prefix=call.prefix,
+        stdin=call.stdin,
         output=printed,
-        writes=list(files),
+        writes=list(call.files),
         nested=context.nested,
         locate=state.locate,
     )

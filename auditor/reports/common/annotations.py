@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Literal
 
+from msgspec.structs import replace
+
 from auditor.model.comparison import FAILING, REGRESSIONS, Comparison, Difference, FewerPeople, SettingChange
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.place import At
@@ -89,14 +91,7 @@ def _join(group: list[Annotation]) -> Annotation:
         risk, message, *rest = annotation.text.split("\n")
         texts.append("\n".join([f"{annotation.title}: {risk}", *([] if message in messages else [message]), *rest]))
         messages.add(message)
-    return Annotation(
-        level=worst.level,
-        path=worst.path,
-        line=worst.line,
-        column=worst.column,
-        title=title,
-        text="\n\n".join(texts),
-    )
+    return replace(worst, title=title, text="\n\n".join(texts))
 
 
 def _locate(locator: FileLocator, difference: Difference, result: Result | None) -> FileLocation | None:

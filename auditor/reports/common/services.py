@@ -7,8 +7,9 @@ from collections import Counter
 from msgspec import Struct
 
 from auditor.model.comparison import FewerPeople
-from auditor.model.control import PEOPLE_CONTROL, Status
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import MOST_PEOPLE, UNREAD_FILES, ProductionPath, ProvenFix, Service
+from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.reports.common.shared import FAILED, Cause, evidence_location
 from auditor.reports.common.words import one_line
@@ -72,10 +73,7 @@ def rows(report: Report) -> list[Row]:
 
 def groups(found: list[Row]) -> list[list[Row]]:
     """Return the rows in groups with the same number and status, in their order."""
-    grouped: dict[tuple[str, Status], list[Row]] = {}
-    for row in found:
-        grouped.setdefault((row.number, row.result.status), []).append(row)
-    return list(grouped.values())
+    return list(group_by(found, lambda row: (row.number, row.result.status)).values())
 
 
 def overview(report: Report) -> list[Row]:

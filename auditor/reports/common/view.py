@@ -13,7 +13,7 @@ from operator import attrgetter
 import msgspec
 
 from auditor.model.control import FAMILIES, SEVERITIES, Aspect, Status, family_order
-from auditor.model.record import ORGANIZATION, Record
+from auditor.model.record import ORGANIZATION, Record, group_by
 from auditor.model.report import INCONCLUSIVE, AskedControl, Finding, Report, Result, needs_unconfigured_source
 from auditor.readers.text.times import days_before
 from auditor.reports.common import shared
@@ -108,9 +108,7 @@ def sections(report: Report) -> list[Section]:
 
 
 def _sections(report: Report, outcomes: _Outcomes) -> list[Section]:
-    members: dict[str, list[str]] = {}
-    for name, control in report.controls.items():
-        members.setdefault(section_of(report, control), []).append(name)
+    members = group_by(report.controls, lambda name: section_of(report, report.controls[name]))
     missing = report.no_production
     incomplete = {key for key, names in members.items() if missing and not set(missing.controls).isdisjoint(names)}
     all_sections = [
@@ -152,9 +150,7 @@ def family_title(family: str) -> str:
 def evaluated_controls(report: Report) -> list[EvaluatedControl]:
     """Return every control with a result, worst first. Enforced controls come before advice. They are then sorted by
     status, severity, section and ID."""
-    by_control: dict[str, list[Result]] = {}
-    for result in report.results:
-        by_control.setdefault(result.control, []).append(result)
+    by_control = group_by(report.results, attrgetter("control"))
     outcomes = _count_outcomes(report)
     order = {section.key: number for number, section in enumerate(_sections(report, outcomes))}
     evaluated = []

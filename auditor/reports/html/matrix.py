@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Mapping
 
 from auditor.model.control import SEVERITIES, Status, worst_status
-from auditor.model.record import ORGANIZATION, Record
+from auditor.model.record import ORGANIZATION, Record, group_by
 from auditor.model.report import AskedControl, Report, Result
 from auditor.reports.common import shared, view
 from auditor.reports.common.words import one_line
@@ -85,9 +85,8 @@ def _cell(control: str, results: list[Result]) -> Cell:
 def by_control(report: Report, titles: Mapping[str, str]) -> Matrix:
     """Return all controls in the order of the sections, including those that were not evaluated. `titles` contains the
     risk or title of each evaluated control."""
-    results: dict[tuple[str, str], list[Result]] = {}
-    for result in sorted(report.results, key=lambda result: shared.rank(report, result)):
-        results.setdefault((result.control, result.container), []).append(result)
+    ranked = sorted(report.results, key=lambda result: shared.rank(report, result))
+    results = group_by(ranked, lambda result: (result.control, result.container))
     columns = [
         name for name in container_index(report) if name != ORGANIZATION or any(c == ORGANIZATION for _, c in results)
     ]
@@ -109,18 +108,14 @@ def by_control(report: Report, titles: Mapping[str, str]) -> Matrix:
 
 def by_container(report: Report) -> Containers:
     """Return the containers, worst first: by findings of each severity, then by unknown results."""
-    results: dict[str, list[Result]] = {}
-    for result in report.results:
-        results.setdefault(result.container, []).append(result)
+    results = group_by(report.results, lambda result: result.container)
     sections = [section for section in view.sections(report) if section.controls]
     lines, clean = [], []
     order: dict[str, tuple[int, ...]] = {}
     for name, number in container_index(report).items():
         container_results = results.get(name, [])
         if any(r.status not in LISTED_BY_NAME for r in container_results):
-            by_section: dict[str, list[Result]] = {}
-            for result in container_results:
-                by_section.setdefault(view.section_of(report, report.controls[result.control]), []).append(result)
+            by_section = group_by(container_results, lambda r: view.section_of(report, report.controls[r.control]))
             failed = Counter(
                 report.controls[r.control].severity
                 for r in container_results

@@ -12,6 +12,7 @@ from itertools import groupby
 from textwrap import indent
 
 from auditor.model.control import Status
+from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.reports.common import changes, first_steps, no_production, repeated, view
 from auditor.reports.common.presentations import Presentation
@@ -184,12 +185,9 @@ def _family_row(section: view.Section) -> list[str]:
 def _failures(report: Report, *, enforced: bool) -> list[str]:
     """Return the failed results, grouped by control. The first entry of each control also contains the risk and the
     general fix."""
-    groups: dict[str, list[Result]] = {}
-    for result in worst_first(report, {"fail"}):
-        if result.enforced == enforced:
-            groups.setdefault(result.control, []).append(result)
+    failed = [result for result in worst_first(report, {"fail"}) if result.enforced == enforced]
     entries: list[str] = []
-    for name, of_control in groups.items():
+    for name, of_control in group_by(failed, lambda result: result.control).items():
         merged = view.merge_duplicates(of_control)
         repeats = repeated.group(report, merged)
         results = [same[0] for same in repeats]
@@ -287,21 +285,12 @@ def _accepted_entry(report: Report, same: list[Result], description: str) -> str
 
 def _imported_entries(report: Report) -> list[str]:
     """Return the findings of other tools."""
-    return [
-        " ".join(
-            filter(
-                None,
-                [
-                    f"- {text(run.tool)}, {finding.level}:",
-                    code(finding.rule),
-                    code(finding.location),
-                    text(shorten(finding.message, LONGEST)),
-                ],
-            )
-        )
-        for run in report.imported
-        for finding in run.findings
-    ]
+    entries = []
+    for run in report.imported:
+        for finding in run.findings:
+            parts = [code(finding.rule), code(finding.location), text(shorten(finding.message, LONGEST))]
+            entries.append(" ".join([f"- {text(run.tool)}, {finding.level}:", *filter(None, parts)]))
+    return entries
 
 
 def _not_evaluated_entries(report: Report) -> list[str]:

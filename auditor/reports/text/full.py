@@ -9,6 +9,7 @@ import msgspec
 from rich.text import Text
 
 from auditor.model.control import SEVERITIES, Aspect, Status
+from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.reports.common import repeated, shared, view
 from auditor.reports.common.words import ASPECT_NAMES, KNOWN, one_line, tally
@@ -147,23 +148,20 @@ def _list_resources(report: Report, results: list[Result]) -> str:
     return repeated.examples(names) if repeated.is_widespread(report, results) else ", ".join(map(one_line, names))
 
 
+def _entry(label: str, style: str, control: str, resources: str, note: str) -> Line:
+    """Return the line of an existing finding or a waiver."""
+    return Line(Text.assemble((f"{label:<12}", style), (control, "bold"), f"  {resources}   ", (note, "dim")), 0, 12)
+
+
 def _existing_lines(report: Report) -> Iterator[Line]:
     """Yield the existing findings, one line for each control and date, and the number of fixed findings in the
     baseline."""
-    groups: dict[tuple[str, str], list[Result]] = {}
-    for result in report.results:
-        if result.status == KNOWN:
-            groups.setdefault((result.control, "; ".join(shared.reasons(report, result)).lower()), []).append(result)
+    existing = [result for result in report.results if result.status == KNOWN]
+    groups = group_by(existing, lambda result: (result.control, "; ".join(shared.reasons(report, result)).lower()))
     if groups:
         yield EMPTY
     for (control, since), results in groups.items():
-        parts = (
-            ("○ existing  ", "magenta"),
-            (control, "bold"),
-            f"  {_list_resources(report, results)}   ",
-            (since.removeprefix("known "), "dim"),
-        )
-        yield Line(Text.assemble(*parts), 0, 12)
+        yield _entry("○ existing", "magenta", control, _list_resources(report, results), since.removeprefix("known "))
     if mended := sum(entry.state == "mended" for entry in report.known):
         yield EMPTY
         subject = plural(mended, "finding of the baseline is fixed", "findings of the baseline are fixed")
@@ -184,30 +182,12 @@ def _waived_lines(report: Report) -> Iterator[Line]:
         terms = (
             f"expires {one_line(waiver.expires)}, approved by {one_line(waiver.approved_by)} according to auditor.yaml"
         )
-        yield Line(
-            Text.assemble(
-                ("◇ waived    ", "magenta"),
-                (control, "bold"),
-                f"  {_list_resources(report, results)}   ",
-                (terms, "dim"),
-            ),
-            0,
-            12,
-        )
+        yield _entry("◇ waived", "magenta", control, _list_resources(report, results), terms)
     used = {result.waiver for result in waived}
     for index, waiver in enumerate(report.waivers):
         if index not in used:
-            resources = shared.waived_resources(waiver)
-            yield Line(
-                Text.assemble(
-                    ("  waiver    ", "dim"),
-                    (one_line(waiver.control), "bold"),
-                    f"  {resources}   ",
-                    (f"{one_line(waiver.state)}, covers no finding", "dim"),
-                ),
-                0,
-                12,
-            )
+            note = f"{one_line(waiver.state)}, covers no finding"
+            yield _entry("  waiver", "dim", one_line(waiver.control), shared.waived_resources(waiver), note)
 
 
 def _passed_lines(report: Report, controls: list[view.EvaluatedControl]) -> Iterator[Line]:

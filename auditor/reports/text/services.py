@@ -11,6 +11,7 @@ from auditor.model.comparison import Comparison
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import ProductionPath, Service
 from auditor.model.place import At
+from auditor.model.record import group_by
 from auditor.model.report import Report
 from auditor.reports.common import services, shared
 from auditor.reports.common.words import SIGNS, one_line
@@ -106,9 +107,7 @@ def all_paths(report: Report, row: services.Row) -> Iterator[Line]:
 
 def _possible_paths(report: Report, paths: list[ProductionPath]) -> Iterator[Line]:
     """Yield paths that are not proven, without their steps. Paths through the same job share one location."""
-    by_job: dict[tuple[str, At], list[ProductionPath]] = {}
-    for path in paths:
-        by_job.setdefault((path.name, path.at), []).append(path)
+    by_job = group_by(paths, lambda path: (path.name, path.at))
     if paths:
         yield EMPTY
         yield Line(Text("Other paths, which depend on evidence that could not be read:", "bold"), 0, 2)

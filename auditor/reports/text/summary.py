@@ -47,7 +47,7 @@ def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
         *other_results.lines(report),
         *_deferred_control_lines(report),
         *imported.lines(report, imported.FEW),
-        *_next_command_lines(report, [*worst, *high, *others], explain),
+        *_next_command_lines([*worst, *high, *others], explain),
         *heading.totals(report, width),
     ]
     room = LENGTH - _length([*top, *bottom], width)
@@ -81,7 +81,7 @@ def _deferred_control_lines(report: Report) -> Iterator[Line]:
         yield Line(Text.assemble(("LATER: ", "bold"), f"{summary} To show them, add --all."), 0, 2)
 
 
-def _next_command_lines(report: Report, failed: list[view.EvaluatedControl], explain: str) -> Iterator[Line]:
+def _next_command_lines(failed: list[view.EvaluatedControl], explain: str) -> Iterator[Line]:
     """Yield the command that shows all details, and an example of the command for one finding."""
     yield EMPTY
     hint = " For one finding and its fix, run for example:" if failed else ""

@@ -10,6 +10,7 @@ from auditor.model.assessment import RuleChange
 from auditor.model.cause import RULE_KINDS, Cause, CauseKind
 from auditor.model.control import Key
 from auditor.model.history import Redefined
+from auditor.model.record import group_by
 from auditor.runs.history.timeline import Timeline
 from auditor.runs.history.wording import describe_change
 from auditor.runs.store import Store
@@ -37,9 +38,7 @@ class StoredCauses:
         self._timeline = timeline
         self._explaining: dict[tuple[int, Key], list[Cause]] = {}
         self._rules: list[list[Cause]] = []
-        self._redefined: dict[int, list[Redefined]] = {}
-        for change in timeline.redefined:
-            self._redefined.setdefault(change.run.run, []).append(change)
+        self._redefined = group_by(timeline.redefined, lambda change: change.run.run)
         for index, entry in enumerate(timeline.runs):
             self._rules.append([])
             for stored in store.causes(entry.run):

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from datetime import date, timedelta
+from datetime import date
 from itertools import groupby
 from typing import Literal
 
 from msgspec import Struct
 
 from auditor.model.assessment import Assessment, ControlEvidence
-from auditor.model.history import Days, State
+from auditor.model.history import State
 from auditor.model.run import RunOrigin
 from auditor.reports.common.words import format_time, one_line
 from auditor.runs.register import intervals
@@ -55,13 +55,13 @@ def unobserved(assessment: Assessment) -> list[Unobserved]:
     """Return the parts of the period with missing or doubtful evidence, those that affect all controls first."""
     if not assessment.runs:
         return [Unobserved(assessment.first, assessment.last, "no run")] if assessment.first else []
-    parts = [Unobserved(*_dates(days), "no run") for days in assessment.unobserved]
-    parts += [Unobserved(*_dates(days), "run not written at its date") for days in assessment.late]
+    parts = [Unobserved(days.first, days.last, "no run") for days in assessment.unobserved]
+    parts += [Unobserved(days.first, days.last, "run not written at its date") for days in assessment.late]
     affected: dict[tuple[str, str, Reason], dict[str, None]] = {}
     for name, control in assessment.controls.items():
         for days in control.days if control.runs else ():
             if reason := _BY_STATE.get(days.state):
-                affected.setdefault((*_dates(days), reason), {})[name] = None
+                affected.setdefault((days.first, days.last, reason), {})[name] = None
         for first, last in _other_unknown_dates(control):
             affected.setdefault((first, last, "unknown"), {})[name] = None
     deleted = [run.as_of[:10] for run in assessment.runs if run.run in assessment.bare]
@@ -74,15 +74,13 @@ def unobserved(assessment: Assessment) -> list[Unobserved]:
     ]
 
 
-def _dates(days: Days) -> tuple[str, str]:
-    return days.first, (date.fromisoformat(days.first) + timedelta(days=days.count - 1)).isoformat()
-
-
 def _other_unknown_dates(control: ControlEvidence) -> Iterator[tuple[str, str]]:
     """Yield the first and last day of each time with unknown results that the state of the days does not show, such as
     days that also have a finding."""
     dates = {(part.first.as_of[:10], part.last.as_of[:10]) for test in control.tests for part in test.undetermined}
-    listed = [_dates(days) for days in control.days if days.state in _BY_STATE or days.state == "not observed"]
+    listed = [
+        (days.first, days.last) for days in control.days if days.state in _BY_STATE or days.state == "not observed"
+    ]
     remaining = sorted(_day_numbers(dates) - _day_numbers(listed))
     for _, group in groupby(enumerate(remaining), key=lambda entry: entry[1] - entry[0]):
         days = [date.fromordinal(number).isoformat() for _, number in group]

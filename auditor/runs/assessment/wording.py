@@ -196,10 +196,7 @@ def format_runs(first: Seen, last: Seen) -> str:
 
 def format_days(days: Days) -> str:
     """Return days as text, such as `2026-11-14` or `2026-11-06 to 2026-11-09`."""
-    from datetime import date, timedelta
-
-    last = date.fromisoformat(days.first) + timedelta(days=days.count - 1)
-    return days.first if days.count == 1 else f"{days.first} to {last.isoformat()}"
+    return days.first if days.count == 1 else f"{days.first} to {days.last}"
 
 
 def describe_days(assessment: Assessment, control: ControlEvidence) -> str:

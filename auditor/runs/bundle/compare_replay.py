@@ -113,12 +113,10 @@ def check(
 def _nothing_to_compare(later: int) -> Check:
     """Return the check for runs without responses. `later` is the number of runs from later versions."""
     if later:
-        return Check(
-            what=WHAT,
-            state="not proven",
-            said="The responses were not compared, because the runs are from a later version of `auditor`.",
+        return Check.not_proven(
+            WHAT, "The responses were not compared, because the runs are from a later version of `auditor`."
         )
-    return Check(what=WHAT, state="proven", said="All evidence comes from files. There are no responses to compare.")
+    return Check.proven(WHAT, "All evidence comes from files. There are no responses to compare.")
 
 
 def _summarize(results: Mapping[int, ReplayResult], same: int, left: int, without: int, later: int) -> Check:
@@ -142,9 +140,9 @@ def _summarize(results: Mapping[int, ReplayResult], same: int, left: int, withou
         said = f"{message} {' '.join(reasons)} {NOT_CHECKED_HERE}."
         return Check(what=WHAT, state="not checked", said=said, details=shorten_lines(details), needs_command=True)
     if not details:
-        return Check(what=WHAT, state="proven", said=message)
+        return Check.proven(WHAT, message)
     hint = _HINT if differing else ""
-    return Check(what=WHAT, state="not proven", said=message, details=shorten_lines(details), hint=hint)
+    return Check.not_proven(WHAT, message, details=shorten_lines(details), hint=hint)
 
 
 def _explain_unproven(result: ReplayResult) -> Iterator[str]:

@@ -30,7 +30,7 @@ def check(period: Period, all_runs: Sequence[Run], complete: Sequence[Run]) -> C
     time."""
     runs = sorted(period.select_runs(all_runs), key=lambda run: run.as_of)
     if not runs:
-        return Check(what=WHAT, state="not proven", said="There is no run in the period.")
+        return Check.not_proven(WHAT, "There is no run in the period.")
     included = {run.number for run in complete}
     gaps = [
         *_gaps_at_start(period, runs[0]),
@@ -46,16 +46,15 @@ def check(period: Period, all_runs: Sequence[Run], complete: Sequence[Run]) -> C
     if interval > MAX_INTERVAL_DAYS * _DAY and days < total:
         gaps.append(f"The schedule in the records allows {_format_interval(interval)} between two runs.")
     if gaps or bare:
-        return Check(
-            what=WHAT,
-            state="not proven",
-            said=said,
+        return Check.not_proven(
+            WHAT,
+            said,
             details=[*shorten_lines(gaps), *shorten_lines(bare)],
             hint="Ask the organization why this evidence is missing. Compare the runs with the log of its scheduler.",
         )
     if interval:
         said += f" No scheduled run is missing. The schedule allows {_format_interval(interval)} between two runs."
-    return Check(what=WHAT, state="proven", said=said)
+    return Check.proven(WHAT, said)
 
 
 def _format_interval(seconds: int) -> str:

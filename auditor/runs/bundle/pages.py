@@ -90,7 +90,7 @@ def check(archive: BundleArchive, inputs: ExportInputs, derived: Mapping[str, by
         )
     if not differences:
         said = f"All {len(derived):,} pages, tables and workbooks were derived again, and match those in the bundle."
-        return Check(what=WHAT, state="proven", said=said, details=list(_declarations(inputs)))
+        return Check.proven(WHAT, said, details=list(_declarations(inputs)))
     if is_this_build(inputs):
         raise InvalidBundle(
             f"{plural(len(differences), 'file does', 'files do')} not follow from the runs and the register.",

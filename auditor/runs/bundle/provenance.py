@@ -6,11 +6,11 @@ that a run existed at its date.
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
 
 from auditor.model.bundle import Check
+from auditor.model.record import group_by
 from auditor.model.run import Run, RunOrigin
 from auditor.readers.text.times import parse_time
 from auditor.runs.bundle import timestamp
@@ -41,7 +41,7 @@ def check(
     `authorities` contains the trusted certificates in PEM format.
     """
     if not runs:
-        return Check(what=WHAT, state="not proven", said="There is no run whose origin could be shown.")
+        return Check.not_proven(WHAT, "There is no run whose origin could be shown.")
     last = len(store.record_paths())  # a bundle also contains the first record after the period
     stamps = _read_timestamps(store, last, authorities, timestamps)
     origins = describe_all(store, runs)
@@ -53,20 +53,18 @@ def check(
         *_describe_origins(origins),
     ]
     if problems:
-        return Check(
-            what=WHAT,
-            state="not proven",
-            said=" ".join(summary for summary, _ in problems),
+        return Check.not_proven(
+            WHAT,
+            " ".join(summary for summary, _ in problems),
             details=details,
             hint=_choose_hint(origins, existed, pseudonyms=pseudonyms),
         )
     said = f"Each run existed within {_LIMIT} of its date, according to an independent timestamp."
     if authorities:
-        return Check(what=WHAT, state="proven", said=said, details=details)
-    return Check(
-        what=WHAT,
-        state="not proven",
-        said=f"{said} The authority is not verified, so anyone could have issued these timestamps.",
+        return Check.proven(WHAT, said, details=details)
+    return Check.not_proven(
+        WHAT,
+        f"{said} The authority is not verified, so anyone could have issued these timestamps.",
         details=details,
         hint="Specify the root certificate of the authority with --timestamp-ca.",
     )
@@ -205,9 +203,7 @@ def _describe_origins(origins: Sequence[RunOrigin]) -> Iterator[str]:
 
 def _group(origins: Sequence[RunOrigin], label: str, value: Callable[[RunOrigin], str]) -> Iterator[str]:
     """Yield each value with its runs. Of many values, only the first ones and the last one are listed."""
-    groups: dict[str, list[RunOrigin]] = defaultdict(list)
-    for origin in origins:
-        groups[value(origin)].append(origin)
+    groups = group_by(origins, value)
     lines = [f"{label}: {name} ({_format_numbers(members)})" for name, members in groups.items()]
     if len(lines) > SHOWN:
         lines[SHOWN - 2 : -1] = [f"{label}: {len(lines) - SHOWN + 1:,} others, see the records in store/runs/"]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import functools
 import random
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
 from itertools import groupby
 from typing import Any
@@ -210,6 +210,13 @@ def _load_library(store: Store, run: Run) -> Library:
 def _changed_policies(modules: Mapping[str, str]) -> list[str]:
     """Return the built-in policies that differ from this build."""
     return [path for path, text in _builtin_library().modules.items() if modules.get(path) != text]
+
+
+def check_contents(existing: Iterable[str], referenced: set[str], owner: str) -> None:
+    """Raise InvalidBundle unless exactly the referenced paths exist. `owner` is `run` or `reading`."""
+    if paths := sorted(set(existing) ^ referenced)[:SHOWN]:
+        details = [f"{path} is missing" if path in referenced else f"{path} belongs to no {owner}" for path in paths]
+        raise InvalidBundle(f"The contents of the run store do not match the {owner}s.", details)
 
 
 def load_documents(store: Store, run: Run, sizes: Mapping[str, int]) -> tuple[Evidence, Report]:

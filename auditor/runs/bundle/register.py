@@ -20,7 +20,7 @@ from auditor.reports.json import encode_value
 from auditor.runs.assessment.period import Period
 from auditor.runs.bundle import STORE
 from auditor.runs.bundle.archive import MAX_FILE, BundleArchive, InvalidBundle
-from auditor.runs.bundle.reevaluate import MALFORMED, SHOWN, parse_version
+from auditor.runs.bundle.reevaluate import MALFORMED, SHOWN, check_contents, parse_version
 from auditor.runs.register import build_register, load_readings
 from auditor.runs.register.storing import list_names, load_records, reading_path
 from auditor.runs.store import Store, references
@@ -126,7 +126,7 @@ def check(
             else ["Another build of `auditor` wrote the register. Its texts differ, but not its results."]
         ),
     ]
-    return Check(what=WHAT, state="proven", said=said, details=details), derived
+    return Check.proven(WHAT, said, details=details), derived
 
 
 def _load_readings(archive: BundleArchive, manifest: Manifest, sizes: Mapping[str, int]) -> list[Reading]:
@@ -139,15 +139,7 @@ def _load_readings(archive: BundleArchive, manifest: Manifest, sizes: Mapping[st
         raise InvalidBundle("The bundle contains a register of changes, but no readings.")
     if sum(sizes.get(name, 0) for name in {name for record in records for name in list_names(record)}) > MAX_FILE:
         raise InvalidBundle(f"The readings are larger than {MAX_FILE >> 20} MiB.")
-    referenced = set(_object_paths(store, records))
-    if differences := set(archive.names(REGISTER)) ^ referenced:
-        raise InvalidBundle(
-            "The contents of the run store do not match the readings.",
-            [
-                f"{path} {'is missing' if path in referenced else 'belongs to no reading'}"
-                for path in sorted(differences)[:SHOWN]
-            ],
-        )
+    check_contents(archive.names(REGISTER), set(_object_paths(store, records)), "reading")
     return load_readings(store)
 
 

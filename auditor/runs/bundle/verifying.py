@@ -18,6 +18,7 @@ from msgspec.structs import replace
 
 from auditor import __version__
 from auditor.errors import BundleError, StoreError
+from auditor.evidence.chunks import hash_pieces
 from auditor.model.bundle import BUNDLE_VERSION, Check, ExportInputs, Manifest, Verification
 from auditor.model.register import Register
 from auditor.model.run import Run
@@ -50,6 +51,7 @@ from auditor.runs.bundle.archive import (
 from auditor.runs.bundle.conclusion import conclude
 from auditor.runs.bundle.inputs import check_selection, read_inputs
 from auditor.runs.bundle.primitives import Primitives
+from auditor.runs.bundle.reevaluate import SHOWN
 from auditor.runs.bundle.writing import checksum_file
 from auditor.runs.store import Store
 from auditor.runs.store.contents import CONTENTS, REGISTER, content_folder
@@ -63,8 +65,6 @@ PROGRESS_BYTES = 1 << 25
 """Bytes that are hashed between two progress messages."""
 PROGRESS_FILES = 2000
 """Files that are hashed between two progress messages."""
-SHOWN = 5
-"""Maximum number of entries in a list."""
 CHECKS = (
     "file",
     "contents",
@@ -228,9 +228,7 @@ class _BundleChecks:
             raise BundleError(
                 f"not an evidence bundle: there is no {MANIFEST}", "Specify a ZIP file that `auditor export` wrote."
             )
-        return Check(
-            what="file", state="proven", said=f"The ZIP file is valid and contains {len(self._zip.files):,} files."
-        )
+        return Check.proven("file", f"The ZIP file is valid and contains {len(self._zip.files):,} files.")
 
     def contents(self) -> Check:
         """Check whether all files match the manifest."""
@@ -251,7 +249,7 @@ class _BundleChecks:
                 self._progress(f"file {number:,} of {len(self._zip.files):,}")
             if path not in CLOSING and self._hash_file(path) != manifest.files[path]:
                 raise InvalidBundle(f"{path} was changed: its hash does not match {MANIFEST}.")
-        return Check(what="contents", state="proven", said=f"The hashes of all files match {MANIFEST}.")
+        return Check.proven("contents", f"The hashes of all files match {MANIFEST}.")
 
     def _read_manifest(self) -> tuple[bytes, Manifest]:
         """Return the manifest as bytes and as a record. Raises BundleError if its format is from a later version."""
@@ -272,13 +270,10 @@ class _BundleChecks:
 
     def _hash_file(self, path: str) -> str:
         """Return the SHA-256 of a file. Contents of the run store must also match their names after decompression."""
-        digest = hashlib.sha256()
         if not path.startswith((f"{STORE}{CONTENTS}/", f"{STORE}{content_folder(REGISTER)}/")):
-            for chunk in self._zip.pieces(path):
-                digest.update(chunk)
-            return digest.hexdigest()
+            return hash_pieces(self._zip.pieces(path))
         compressed = self._zip.content(path)
-        size = 0
+        digest, size = hashlib.sha256(), 0
         for chunk in decompress(path, compressed):
             digest.update(chunk)
             size += len(chunk)
@@ -298,10 +293,9 @@ class _BundleChecks:
                     f"The bundle is not signed, but {option} requires a signature.",
                     hint="Ask the sender whether the signature was removed.",
                 )
-            return Check(
-                what="signature",
-                state="not proven",
-                said="The bundle is not signed. Anyone who had access to it could have changed the files and their hashes.",
+            return Check.not_proven(
+                "signature",
+                "The bundle is not signed. Anyone who had access to it could have changed the files and their hashes.",
                 hint="To sign a bundle, use `auditor export --sign-key KEY`.",
             )
         signature = self._zip.content(SIGNATURE)
@@ -311,13 +305,10 @@ class _BundleChecks:
             raise InvalidBundle("The bundle was signed with a key, but --identity requires a keyless signature.")
         fingerprint = signing.verify_signature(signature, self._manifest, key, self._primitives.keys)
         if key is not None:
-            return Check(
-                what="signature", state="proven", said=f"The bundle was signed with the specified key, {fingerprint}."
-            )
-        return Check(
-            what="signature",
-            state="not proven",
-            said=f"The bundle was signed with the key {fingerprint}. Its owner is not verified.",
+            return Check.proven("signature", f"The bundle was signed with the specified key, {fingerprint}.")
+        return Check.not_proven(
+            "signature",
+            f"The bundle was signed with the key {fingerprint}. Its owner is not verified.",
             hint="Get the public key from the organization through a separate channel, and specify it with --key.",
         )
 
@@ -330,17 +321,12 @@ class _BundleChecks:
         except BundleError as error:
             if expected.name:
                 raise
-            return Check(
-                what="signature", state="not proven", said=f"The signature was not verified: {error}", hint=error.hint
-            )
+            return Check.not_proven("signature", f"The signature was not verified: {error}", hint=error.hint)
         if expected.name:
-            return Check(
-                what="signature", state="proven", said=f"The bundle was signed by {signer}, according to Sigstore."
-            )
-        return Check(
-            what="signature",
-            state="not proven",
-            said=f"The bundle was signed by {signer}, according to Sigstore. It is not known whether this is the expected signer.",
+            return Check.proven("signature", f"The bundle was signed by {signer}, according to Sigstore.")
+        return Check.not_proven(
+            "signature",
+            f"The bundle was signed by {signer}, according to Sigstore. It is not known whether this is the expected signer.",
             hint="Ask the organization for the identity of its signer, and specify it with --identity.",
         )
 
@@ -350,10 +336,9 @@ class _BundleChecks:
         if STAMP not in self._zip.files:
             if authorities and not any(self._zip.names(TIMESTAMPS)):
                 raise InvalidBundle("The bundle has no timestamp, but --timestamp-ca requires one.")
-            return Check(
-                what=name,
-                state="not proven",
-                said="The bundle has no timestamp. Only the bundle itself shows when it was written.",
+            return Check.not_proven(
+                name,
+                "The bundle has no timestamp. Only the bundle itself shows when it was written.",
                 hint="To add a timestamp, use `auditor export --timestamp-url URL`.",
             )
         stamped_file = SIGNATURE if SIGNATURE in self._zip.files else MANIFEST
@@ -364,15 +349,12 @@ class _BundleChecks:
         except BundleError as error:
             if authorities:
                 raise
-            return Check(
-                what=name, state="not proven", said=f"The timestamp was not verified: {error}", hint=error.hint
-            )
+            return Check.not_proven(name, f"The timestamp was not verified: {error}", hint=error.hint)
         if authorities:
-            return Check(what=name, state="proven", said=f"The bundle existed at {moment}, according to {authority}.")
-        return Check(
-            what=name,
-            state="not proven",
-            said=f"The bundle existed at {moment}, according to {authority}. This authority is not verified.",
+            return Check.proven(name, f"The bundle existed at {moment}, according to {authority}.")
+        return Check.not_proven(
+            name,
+            f"The bundle existed at {moment}, according to {authority}. This authority is not verified.",
             hint="Specify the root certificate of this authority with --timestamp-ca.",
         )
 
@@ -397,20 +379,13 @@ class _BundleChecks:
             raise InvalidBundle(f"The run store does not belong to {self.manifest.organization}.")
         if self._inputs.build:
             check_selection(self._inputs, all_runs, self._runs)
-        if differences := set(self._zip.names(CONTENTS)) ^ referenced:
-            raise InvalidBundle(
-                "The contents of the run store do not match the runs.",
-                [
-                    f"{path} {'is missing' if path in referenced else 'belongs to no run'}"
-                    for path in sorted(differences)[:SHOWN]
-                ],
-            )
+        reevaluate.check_contents(self._zip.names(CONTENTS), referenced, "run")
         if not all_runs:
-            return Check(what="runs", state="not proven", said="The bundle contains no runs.")
+            return Check.not_proven("runs", "The bundle contains no runs.")
         first, last = all_runs[0], all_runs[-1]
         span = f"{first.as_of} to {last.as_of}. Each refers to the previous one" if last.number > 1 else first.as_of
         said = f"The bundle contains {_format_runs(1, last.number)}, {span}."
-        return Check(what="runs", state="proven", said=said, details=list(self._describe_records()))
+        return Check.proven("runs", said, details=list(self._describe_records()))
 
     def _describe_records(self) -> Iterator[str]:
         """Yield the runs without contents, and what the records cannot show."""
@@ -447,7 +422,7 @@ class _BundleChecks:
         """Evaluate the runs again, and compare the results with the reports."""
         name = "judgement"
         if not self._runs:
-            return Check(what=name, state="not proven", said="There is no run to evaluate.")
+            return Check.not_proven(name, "There is no run to evaluate.")
         reevaluation = reevaluate.check(
             self._store, self._runs, self._sizes, self._most, self._progress, self._primitives.workers
         )
@@ -479,7 +454,7 @@ class _BundleChecks:
         if reevaluation.not_selected:
             selected = f"selected at random: {', '.join(map(str, reevaluation.evaluated))}"
             hint = "To evaluate all runs, remove --most."
-            return Check(what=name, state="not proven", said=said, details=[selected, *details], hint=hint)
+            return Check.not_proven(name, said, details=[selected, *details], hint=hint)
         if unchanged := len(self._runs) - evaluated:
             said += f" The data of {plural(unchanged, 'other run')} did not change."
         if reworded or reevaluation.changed_policies:
@@ -488,15 +463,13 @@ class _BundleChecks:
                 "messages from edited ones. Ask the organization which commit of `auditor` evaluated the runs. Install "
                 "it from a source that you trust, and verify the bundle with it."
             )
-            return Check(what=name, state="not proven", said=said, details=details, hint=hint)
-        return Check(what=name, state="proven", said=said, details=details)
+            return Check.not_proven(name, said, details=details, hint=hint)
+        return Check.proven(name, said, details=details)
 
     def answers(self) -> Check:
         """Compare the evidence with the recorded API responses."""
         if not self._runs:
-            return Check(
-                what=compare_replay.WHAT, state="not proven", said="There is no run with responses to compare."
-            )
+            return Check.not_proven(compare_replay.WHAT, "There is no run with responses to compare.")
         return compare_replay.check(
             self._store,
             self._runs,

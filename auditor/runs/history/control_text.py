@@ -8,6 +8,7 @@ from rich.text import Text
 
 from auditor.model.cause import Cause
 from auditor.model.history import IN_FORCE, History, Stretch, SubjectHistory
+from auditor.model.record import group_by
 from auditor.reports.common.words import ASPECT_NAMES, one_line
 from auditor.reports.text.lines import EMPTY, Line
 from auditor.runs.history import sparkline
@@ -43,9 +44,7 @@ def lines(history: History, name: str, width: int, *, verbose: bool = False) -> 
     ]
     limit = 10_000 if verbose else MAX_ENTRIES
     yield from dated_lines("Changes of this control", changes, limit)
-    groups: dict[object, list[SubjectHistory]] = {}
-    for subject in control.subjects:
-        groups.setdefault((subject.aspect, *map(_group_key, subject.stretches)), []).append(subject)
+    groups = group_by(control.subjects, lambda subject: (subject.aspect, *map(_group_key, subject.stretches)))
     aspects = len({change.aspect for change in control.subjects}) > 1
     latest_groups = sorted(
         groups.values(), key=lambda group: -max(period.last.run for period in _periods_with_findings(group[0]))

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from auditor.model.cause import Cause
 from auditor.model.history import History, Irregular, Redefined, RunCause, Seen
+from auditor.model.record import group_by
 from auditor.reports.common import causes
 from auditor.reports.common.words import one_line
 from auditor.words import inflect, plural
@@ -99,9 +100,7 @@ def describe_changes(history: History, few: int = 3) -> Iterator[tuple[Redefined
     One sentence covers all changed policies of a run, more than `few` controls that were added or removed, and a
     repository that may have been renamed.
     """
-    by_run: dict[tuple[str, int], list[Redefined]] = {}
-    for change in history.redefined:
-        by_run.setdefault((change.what, change.run.run), []).append(change)
+    by_run = group_by(history.redefined, lambda change: (change.what, change.run.run))
     for (change_type, _), changes in by_run.items():
         if change_type == "asked":
             yield from _describe_evaluated_controls(changes, few)
@@ -122,10 +121,7 @@ def describe_changes(history: History, few: int = 3) -> Iterator[tuple[Redefined
 
 def _describe_evaluated_controls(changes: list[Redefined], few: int) -> Iterator[tuple[Redefined, str]]:
     """Yield the added and removed controls of a run. A new or removed source can change many of them at once."""
-    groups: dict[str, list[Redefined]] = {}
-    for change in changes:
-        groups.setdefault(_describe_aspects(change), []).append(change)
-    for description, group in groups.items():
+    for description, group in group_by(changes, _describe_aspects).items():
         if len(group) > few:
             yield group[0], f"{len(group)} controls: {description} (to list them, add -v)"
         else:

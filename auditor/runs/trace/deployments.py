@@ -10,7 +10,7 @@ from auditor.model.facts.deployments import Deployment
 from auditor.model.record import is_within
 from auditor.policy import deployment_text
 from auditor.runs.trace.images import PROVENANCE_HINT
-from auditor.runs.trace.page import Statement
+from auditor.runs.trace.page import Statement, unknown
 
 _DECISIVE = ("deployment.approvals", "deployment.bypass", "deployment.started_by")
 """The fields on which the result of a deployment depends."""
@@ -26,10 +26,8 @@ def describe_deployments(
     - `repositories`: OWNER/NAME of the repositories of these runs, in lower case.
     """
     if "deployment" not in evidence.readable or "hosted_repository" not in evidence.readable:
-        yield Statement(
-            text="Its deployments are unknown",
-            state="unknown",
-            fix="Add a `github` source to auditor.yaml, and collect the evidence again.",
+        yield unknown(
+            "Its deployments are unknown", "Add a `github` source to auditor.yaml, and collect the evidence again."
         )
         return
     deployments = sorted(
@@ -52,7 +50,7 @@ def describe_deployments(
         if gap.kind == "deployment" and any(is_within(gap.path.lower(), name) for name in repositories)
     ]
     for gap in gaps:
-        yield Statement(text=f"Deployments may be missing: {gap.reason}", state="unknown", fix=gap.hint)
+        yield unknown(f"Deployments may be missing: {gap.reason}", gap.hint)
     if not (own or later or gaps):
         yield _describe_absence(evidence, repositories, has_commit=bool(commits))
 
@@ -87,20 +85,16 @@ def _state(deployment: Deployment) -> Literal["", "pass", "fail", "unknown"]:
 
 def _describe_absence(evidence: Evidence, repositories: Collection[str], *, has_commit: bool) -> Statement:
     if not has_commit:
-        return Statement(
-            text="Its deployments are unknown, because its commit is unknown", state="unknown", fix=PROVENANCE_HINT
-        )
+        return unknown("Its deployments are unknown, because its commit is unknown", PROVENANCE_HINT)
     read = {name.lower() for name in evidence.hosted_repository}
     if missing := sorted(set(repositories) - read):
-        return Statement(
-            text=f"The deployments of {', '.join(missing)} are unknown",
-            state="unknown",
-            fix="Add the repository to `sources.github.repositories` in auditor.yaml.",
+        return unknown(
+            f"The deployments of {', '.join(missing)} are unknown",
+            "Add the repository to `sources.github.repositories` in auditor.yaml.",
         )
     period = evidence.period
     dates = f" ({period.start[:10]} to {period.end[:10]})" if period is not None else ""
-    return Statement(
-        text=f"GitHub has no record of a production deployment of its commit in the audit period{dates}",
-        state="unknown",
-        fix="To include earlier deployments, change `since` of the `github` source in auditor.yaml.",
+    return unknown(
+        f"GitHub has no record of a production deployment of its commit in the audit period{dates}",
+        "To include earlier deployments, change `since` of the `github` source in auditor.yaml.",
     )

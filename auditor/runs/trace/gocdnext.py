@@ -10,7 +10,7 @@ from auditor.model.facts.deployments import Deployment, DeploymentApproval
 from auditor.model.facts.images import Image
 from auditor.model.record import is_within
 from auditor.policy import deployment_text
-from auditor.runs.trace.page import Page, Section, Statement
+from auditor.runs.trace.page import Page, Section, Statement, unknown
 
 
 def describe_gocdnext_deployments(
@@ -35,10 +35,9 @@ def describe_gocdnext_deployments(
     gaps = _missing_deployments(evidence, read)
     yield from gaps
     if read and not (own or later or gaps):
-        yield Statement(
-            text="gocdnext has no record of a production deployment of its digest, tag or commit in the audit period",
-            state="unknown",
-            fix="To include earlier deployments, change `since` of the `gocdnext` source in auditor.yaml.",
+        yield unknown(
+            "gocdnext has no record of a production deployment of its digest, tag or commit in the audit period",
+            "To include earlier deployments, change `since` of the `gocdnext` source in auditor.yaml.",
         )
 
 
@@ -61,10 +60,9 @@ def match_versions(versions: Collection[str], wanted: str) -> list[str]:
 def trace_version(evidence: Evidence, version: str) -> Page:
     """Return the trace of a deployed version whose image is not in the evidence."""
     own = [item for item in _deployments(evidence) if item[1].version == version]
-    image = Statement(
-        text="The image of this version and its signatures are unknown",
-        state="unknown",
-        fix="Add the image to `sources.registry.images` in auditor.yaml.",
+    image = unknown(
+        "The image of this version and its signatures are unknown",
+        "Add the image to `sources.registry.images` in auditor.yaml.",
     )
     deployed = [statement for item in own for statement in _describe(evidence, *item)]
     deployed += _missing_deployments(evidence, {_repository(identity) for identity, _ in own})
@@ -81,7 +79,7 @@ def _deployments(evidence: Evidence) -> list[tuple[str, Deployment]]:
 def _missing_deployments(evidence: Evidence, repositories: Collection[str]) -> list[Statement]:
     """Return why the lists of deployments of these repositories may be incomplete."""
     return [
-        Statement(text=f"Deployments may be missing: {gap.reason}", state="unknown", fix=gap.hint)
+        unknown(f"Deployments may be missing: {gap.reason}", gap.hint)
         for gap in evidence.gaps
         if gap.kind == "deployment" and _repository(gap.path) in repositories
     ]
@@ -125,7 +123,7 @@ def _describe(evidence: Evidence, identity: str, deployment: Deployment) -> Iter
     yield from (Statement(text=text, state="fail") for text in problems)
     for gap in gaps.values():
         text = f"A part of this deployment is unknown: {gap.reason.removesuffix('.')}"
-        yield Statement(text=text, state="unknown", fix=gap.hint)
+        yield unknown(text, gap.hint)
 
 
 def _describe_approval(deployment: Deployment, approval: DeploymentApproval) -> Statement:

@@ -22,7 +22,7 @@ from auditor.readers.text.images import split
 from auditor.runs.trace.deployments import describe_deployments
 from auditor.runs.trace.gocdnext import describe_gocdnext_deployments
 from auditor.runs.trace.images import PROVENANCE_HINT, short_name
-from auditor.runs.trace.page import Page, Section, Statement
+from auditor.runs.trace.page import Page, Section, Statement, unknown
 from auditor.words import plural
 
 REGISTRY_HINT = "Add a `registry` source to auditor.yaml."
@@ -120,11 +120,7 @@ class _ImageTrace(Struct, frozen=True, dict=True):
         elif self.image.used_by and all(map(self._reads_cluster, self.image.used_by)):
             yield Statement(text="No Pod runs it")
         else:
-            yield Statement(
-                text="It is unknown whether it is running",
-                state="unknown",
-                fix=CLUSTER_HINT,
-            )
+            yield unknown("It is unknown whether it is running", CLUSTER_HINT)
 
     def _reads_cluster(self, user: str) -> bool:
         """Return whether the running images of the workload were read from a cluster."""
@@ -153,11 +149,7 @@ class _ImageTrace(Struct, frozen=True, dict=True):
         for run in self._signing_runs:
             yield Statement(text=f"signed in run {run}", page=run if run.startswith("https://") else "")
         if not self._commits:
-            yield Statement(
-                text="The commit that it was built from is unknown",
-                state="unknown",
-                fix=PROVENANCE_HINT,
-            )
+            yield unknown("The commit that it was built from is unknown", PROVENANCE_HINT)
 
     def changes(self) -> Iterator[Statement]:
         """Yield the approvals of the commits."""
@@ -167,9 +159,7 @@ class _ImageTrace(Struct, frozen=True, dict=True):
             )
             yield self._describe_approval(change) if change is not None else self._unknown_approval(commit)
         if not self._commits:
-            yield Statement(
-                text="Its approvals are unknown, because its commit is unknown", state="unknown", fix=PROVENANCE_HINT
-            )
+            yield unknown("Its approvals are unknown, because its commit is unknown", PROVENANCE_HINT)
 
     def _describe_approval(self, change: Change) -> Statement:
         is_approved = change.entered == "pull request" and any(
@@ -192,7 +182,7 @@ class _ImageTrace(Struct, frozen=True, dict=True):
                 f"The audit period is {period.start[:10]} to {period.end[:10]}. To include the merge of this commit, "
                 "change `since` of the `github` source in auditor.yaml."
             )
-        return Statement(text=f"The approvals of commit {commit[:12]} are unknown", state="unknown", fix=fix)
+        return unknown(f"The approvals of commit {commit[:12]} are unknown", fix)
 
     def pipelines(self) -> Iterator[Statement]:
         """Yield the pipelines that publish the image with their jobs, and the production deployments from their
@@ -212,7 +202,7 @@ class _ImageTrace(Struct, frozen=True, dict=True):
             if identity.partition("#")[0] in repositories and (targets := self._production_targets(job)):
                 yield self._describe_deployment(identity, job, targets)
         if not publishing:
-            yield Statement(text="The pipeline that released it is unknown", state="unknown", fix=PIPELINE_HINT)
+            yield unknown("The pipeline that released it is unknown", PIPELINE_HINT)
 
     def deployments(self) -> Iterator[Statement]:
         """Yield the recorded deployments of the image, with their approvers."""
@@ -374,10 +364,10 @@ class _ImageTrace(Struct, frozen=True, dict=True):
         """Yield a statement for each reason why something is unknown."""
         gaps = {gap.reason: gap for gap in self._gaps(kind)} if self.was_read else {}
         for gap in gaps.values():
-            yield Statement(text=f"{text}: {gap.reason}", state="unknown", fix=gap.hint)
+            yield unknown(f"{text}: {gap.reason}", gap.hint)
         if not gaps:
             fix = IMAGE_HINT if "image" in self.evidence.readable else REGISTRY_HINT
-            yield Statement(text=f"{text}, because it was not read from a registry", state="unknown", fix=fix)
+            yield unknown(f"{text}, because it was not read from a registry", fix)
 
     def _location(self, at: At) -> str:
         return format_location(self.evidence, at)

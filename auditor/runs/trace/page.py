@@ -23,6 +23,11 @@ class Statement(Struct, frozen=True, kw_only=True):
     """URL for people."""
 
 
+def unknown(text: str, fix: str) -> Statement:
+    """Return the statement for a gap."""
+    return Statement(text=text, state="unknown", fix=fix)
+
+
 class Section(Struct, frozen=True):
     """A section with its title."""
 

@@ -4,6 +4,7 @@ traces of its first-party images."""
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import Literal
 
 from msgspec import Struct
 
@@ -14,10 +15,11 @@ from auditor.model.facts.images import Image
 from auditor.model.facts.kubernetes import Workload, WorkloadContainer
 from auditor.model.facts.rollouts import Rollout
 from auditor.model.gap import Gap
+from auditor.model.place import At
 from auditor.model.record import ORGANIZATION, is_within
 from auditor.readers.text.images import NotAnImage, parse
 from auditor.runs.trace.image_page import CLUSTER_HINT, format_location, trace_image
-from auditor.runs.trace.page import Page, Section, Statement
+from auditor.runs.trace.page import Page, Section, Statement, unknown
 from auditor.runs.trace.workloads import find_cluster
 
 _ROLES = {"container": "", "init": " (init container)", "ephemeral": " (ephemeral container)"}
@@ -70,11 +72,14 @@ class _WorkloadTrace(Struct, frozen=True):
     def cluster(self) -> str:
         return find_cluster(self.identity, self.workload)
 
+    def _at(self, at: At, text: str, state: Literal["", "pass"] = "") -> Statement:
+        """Return a statement with its location."""
+        return Statement(text=text, state=state, place=format_location(self.evidence, at))
+
     def workload_details(self) -> Iterator[Statement]:
         workload = self.workload
-        yield Statement(
-            text=f"{workload.kind} {workload.name} in namespace {workload.namespace} of cluster {self.cluster}",
-            place=format_location(self.evidence, workload.at),
+        yield self._at(
+            workload.at, f"{workload.kind} {workload.name} in namespace {workload.namespace} of cluster {self.cluster}"
         )
         if self.live is None and self._was_read and not self._find_gap("workload"):
             yield Statement(text="It exists in manifests, but not in the cluster")
@@ -93,10 +98,7 @@ class _WorkloadTrace(Struct, frozen=True):
             if any((obj.kind, obj.name) == (self.workload.kind, self.workload.name) for obj in chart.objects or ())
         ]
         for identity, chart in charts:
-            yield Statement(
-                text=f"The chart {identity} contains this {self.workload.kind}",
-                place=format_location(self.evidence, chart.at),
-            )
+            yield self._at(chart.at, f"The chart {identity} contains this {self.workload.kind}")
         if not charts and "kubernetes" in self.evidence.assessable["design"]:
             yield Statement(text="No available manifest contains it")
 
@@ -111,11 +113,11 @@ class _WorkloadTrace(Struct, frozen=True):
             ):
                 kind = "Canary" if rollout.engine == "flagger" else "Rollout"
                 text = f"The {kind} {rollout.name} updates it {_STRATEGIES[rollout.strategy]}"
-                return Statement(text=text, place=format_location(self.evidence, rollout.at))
+                return self._at(rollout.at, text)
         if workload.rolled_out == "stepwise":
             return Statement(text="A Rollout or a Canary updates it")
         if gap := self._find_gap("rollout"):
-            return Statement(text=f"It is unknown how it is updated: {gap.reason}", state="unknown", fix=gap.hint)
+            return unknown(f"It is unknown how it is updated: {gap.reason}", gap.hint)
         text = "No Rollout or Canary updates it"
         if workload.rolled_out != "at_once":
             return Statement(text=text)
@@ -133,8 +135,7 @@ class _WorkloadTrace(Struct, frozen=True):
     def containers(self) -> Iterator[Statement]:
         """Yield the containers. For third-party images, only the name is included."""
         for container in self.workload.containers:
-            location = format_location(self.evidence, container.at)
-            yield Statement(text=f"{container.name}{_ROLES[container.role]}: {container.image}", place=location)
+            yield self._at(container.at, f"{container.name}{_ROLES[container.role]}: {container.image}")
             if container.own:
                 yield from self._running_images(container)
                 yield from self._compare_manifest(container)
@@ -156,7 +157,7 @@ class _WorkloadTrace(Struct, frozen=True):
             reason = f": {gap.reason}" if gap is not None else ""
             if gap is not None or not self._was_read:
                 text = f"The digest that {container.name} runs is unknown{reason}"
-                yield Statement(text=text, state="unknown", fix=CLUSTER_HINT if gap is None else gap.hint)
+                yield unknown(text, CLUSTER_HINT if gap is None else gap.hint)
         elif not container.running:
             yield Statement(text=f"No Pod runs {container.name}")
 
@@ -166,21 +167,11 @@ class _WorkloadTrace(Struct, frozen=True):
             return
         declared = next((candidate for candidate in self.manifest.containers if candidate.name == container.name), None)
         if declared is None:
-            yield Statement(
-                text=f"Its manifest has no container {container.name}",
-                place=format_location(self.evidence, self.manifest.at),
-            )
+            yield self._at(self.manifest.at, f"Its manifest has no container {container.name}")
         elif declared.image == container.image:
-            yield Statement(
-                text="Its manifest specifies the same image",
-                state="pass",
-                place=format_location(self.evidence, declared.at),
-            )
+            yield self._at(declared.at, "Its manifest specifies the same image", "pass")
         else:
-            yield Statement(
-                text=f"Its manifest specifies another image: {declared.image}",
-                place=format_location(self.evidence, declared.at),
-            )
+            yield self._at(declared.at, f"Its manifest specifies another image: {declared.image}")
 
     def images(self, container: WorkloadContainer) -> Iterator[tuple[str, Image]]:
         """Yield the ID and image of each running or declared image of a container. Images that were not read from a

@@ -71,6 +71,10 @@ class Accounts:
         """Return whether a group contains a machine account or App that no person lists."""
         return not self._unheld.isdisjoint(group.accounts)
 
+    def unknown(self, name: str, system: str, unread: Unread, at: At) -> Group:
+        """Return a group whose members were not read."""
+        return replace(self.group(name, system, [], at), unread=unread)
+
     def group(self, name: str, system: str, members: Iterable[str], at: At) -> Group:
         """Return a group with these logins or addresses."""
         key = (system, *members)

@@ -134,8 +134,8 @@ class Branches:
         gaps = self._audit.gaps(identity, "bypass")
         of_workflows = tuple(gap for gap in gaps if _WORKFLOW_PERMISSIONS in self._audit.repositories.uri(gap.source))
         if unread := tuple(gap for gap in gaps if gap not in of_workflows):
-            group = self._accounts.group("an account on a bypass list", GITHUB, [], branch.at)
-            bypasses.append(Bypass(group=replace(group, unread=unread), requirements=_REQUIREMENTS, at=branch.at))
+            group = self._accounts.unknown("an account on a bypass list", GITHUB, unread, branch.at)
+            bypasses.append(Bypass(group=group, requirements=_REQUIREMENTS, at=branch.at))
         return replace(branch, bypasses=tuple(bypasses), workflows_unread=of_workflows)
 
     def _list_possible_bypasses(self, branch: Branch, fact: hosting.Branch) -> Iterator[Bypass]:

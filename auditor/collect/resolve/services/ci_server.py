@@ -92,7 +92,7 @@ class CiServer:
         unread = audit.gaps_around(identity, "server_group", "ci_server") if self.is_configured else ()
         reason = "The users and groups on the gocdnext server were not read."
         unread = unread or self._unread or doubt(reason, _HINT, unconfigured=not self.is_configured)
-        return replace(self._accounts.group(name, GOCDNEXT, [], at), unread=unread)
+        return self._accounts.unknown(name, GOCDNEXT, unread, at)
 
     def _list_enforced_gates(self, pipelines: Collection[str]) -> Iterator[Gate]:
         audit, name, at = self._audit, self._repository.name, self._repository.at
@@ -113,7 +113,7 @@ class CiServer:
                 at=gate.at,
             )
         if unread := audit.gaps(name, "server_gate", "server_gate.enforced"):
-            approvers = replace(self._accounts.group("an approver", GOCDNEXT, [], at), unread=unread)
+            approvers = self._accounts.unknown("an approver", GOCDNEXT, unread, at)
             yield Gate(
                 name="a compliance policy", required=1, approvers=approvers, kept_by_server=True, unread=unread, at=at
             )

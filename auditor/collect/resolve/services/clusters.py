@@ -61,7 +61,7 @@ class Clusters:
         known = self._known(frozenset(named or namespaces))
         if not self._unread:
             return known
-        group = replace(self._accounts.group("a person with access", CLUSTER, [], at), unread=self._unread)
+        group = self._accounts.unknown("a person with access", CLUSTER, self._unread, at)
         return [*known, _build_access(self._unread[0].path.partition("/")[0], group)]
 
     def _find_known(self, namespaces: frozenset[str]) -> list[DirectAccess]:

@@ -42,7 +42,7 @@ class RepositoryOwners:
         if unread or file is None or not file.content:
             hint = f"Add a checkout of {name} to `sources.repository`, or set `files: true` in `sources.github`."
             unread = unread or doubt(f"The code owners of {name} were not read.", hint, unconfigured=True)
-            return FileOwners((self._unknown("a code owner", unread, writers.at),), unread)
+            return FileOwners((self._accounts.unknown("a code owner", GITHUB, unread, writers.at),), unread)
         in_folder = [entry for entry in file.pipelines or () if f"/{folder}/" in f"/{entry.example}"] if folder else []
         invalid = set((hosted and hosted.invalid_lines) or ())
         kinds = ("hosted_code_owners", "hosted_repository", "hosted_repository.code_owners_enforced")
@@ -73,7 +73,5 @@ class RepositoryOwners:
             if owner.lower() in map(str.lower, names):
                 return self._accounts.group(f"`{owner}`", GITHUB, names, at)
         reason = f"It is unknown which account on GitHub the code owner {owner} has."
-        return self._unknown(f"`{owner}`", doubt(reason, "List the address and the login in `scope.people`.", at), at)
-
-    def _unknown(self, name: str, unread: Unread, at: At) -> Group:
-        return replace(self._accounts.group(name, GITHUB, [], at), unread=unread)
+        unread = doubt(reason, "List the address and the login in `scope.people`.", at)
+        return self._accounts.unknown(f"`{owner}`", GITHUB, unread, at)

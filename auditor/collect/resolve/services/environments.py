@@ -44,7 +44,7 @@ class Environments:
 
     def unread_gate(self, name: str, unread: Unread, at: At, *, kept_by_server: bool) -> Gate:
         """Return a gate that may exist."""
-        reviewers = replace(self._accounts.group("a reviewer", GITHUB, [], at), unread=unread)
+        reviewers = self._accounts.unknown("a reviewer", GITHUB, unread, at)
         return Gate(name=name, required=1, approvers=reviewers, kept_by_server=kept_by_server, unread=unread, at=at)
 
     def _read(self, name: str) -> Protection:
@@ -82,7 +82,7 @@ class Environments:
             reason = f"It is unknown whether administrators can bypass the reviewers of environment `{fact.name}`."
             unread = self._audit.gaps_around(identity, "environment.administrators_bypass")
             unread = unread or doubt(reason, "Add it to `scope.production.environments`.", fact.at)
-            bypass = replace(accounts.group("an administrator", GITHUB, [], fact.at), unread=unread)
+            bypass = accounts.unknown("an administrator", GITHUB, unread, fact.at)
         return [
             Gate(
                 name=fact.name,

@@ -99,7 +99,7 @@ def _list_deployments(fact: DeployedBranch, repository: Repository) -> Iterator[
     if not fact.automatic:
         reason = f"It is unknown who can sync `{fact.name}`, because the permissions in Argo CD are not read."
         unread = doubt(reason, "Review these permissions manually.", fact.at, unconfigured=True)
-        starters = replace(repository.accounts.group("a person who can sync", "argocd", [], fact.at), unread=unread)
+        starters = repository.accounts.unknown("a person who can sync", "argocd", unread, fact.at)
     for branch in repository.branches.resolve(fact.ref or repository.branches.default_ref):
         trigger = ON_PUSH if fact.automatic else MANUALLY
         job = Job(name=f"{fact.name} ({fact.tool})", source=branch, trigger=trigger, starters=starters, at=fact.at)

@@ -77,14 +77,13 @@ class Cursor:
 
     def name(self) -> str:
         """Read a name. Return "" if there is none."""
-        match = _NAME.match(self.text, self.pos)
-        if match is None:
-            return ""
-        self.pos = match.end()
-        return match[0]
+        return self._take(_NAME)
 
     def digits(self) -> str:
-        match = _DIGITS.match(self.text, self.pos)
+        return self._take(_DIGITS)
+
+    def _take(self, pattern: re.Pattern[str]) -> str:
+        match = pattern.match(self.text, self.pos)
         if match is None:
             return ""
         self.pos = match.end()

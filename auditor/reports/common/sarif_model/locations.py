@@ -51,19 +51,12 @@ def below_root(path: str, at: At, finding: Finding | None = None) -> sarif_om.Ph
     )
 
 
-def quoted_line(finding: Finding) -> str:
-    """Return the text of the line that a finding points to. Returns an empty string if the excerpt does not contain
-    it."""
-    index = finding.at.line - finding.excerpt_start
-    return finding.excerpt[index] if finding.at.line > 0 and 0 <= index < len(finding.excerpt) else ""
-
-
 def region(at: At, finding: Finding | None = None) -> sarif_om.Region:
     """Return one line, from the column of the finding to its end. If the excerpt does not contain the line, the region
     has one character."""
     start = max(at.line, 1)
     column = max(at.column, 1) if at.line > 0 else 1
-    quoted = quoted_line(finding).rstrip() if finding else ""
+    quoted = finding.quoted_line.rstrip() if finding else ""
     end = len(quoted) + 1 if MARK not in quoted else 0
     return sarif_om.Region(start_line=start, start_column=column, end_line=start, end_column=max(end, column + 1))
 
