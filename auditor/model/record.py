@@ -71,6 +71,11 @@ def prefixes(path: str) -> Iterator[str]:
         end = find_last("/", 0, end)
 
 
+def parent_folders(path: str) -> list[str]:
+    """Return the folders that contain a path, the outermost first."""
+    return [path[:position] for position, character in enumerate(path) if character == "/"]
+
+
 def container_of(path: str, containers: Collection[str]) -> str:
     """Return the innermost container of a resource, "" if it is in none of them."""
     for prefix in prefixes(path):

@@ -12,6 +12,7 @@ import msgspec
 from auditor.errors import UsageError
 from auditor.model.control import FAMILIES, Aspect, Control, family_order
 from auditor.model.listed_control import ListedControl
+from auditor.model.record import group_by
 from auditor.policy.frameworks import edition, frameworks, normalize
 from auditor.policy.parameters import with_defaults
 from auditor.readers.text.decode import did_you_mean
@@ -110,14 +111,8 @@ def explain(control: Control) -> str:
     if detail:
         lines += ["", "How it is evaluated", *_list(detail)]
     if control.examples:
-        lines += [
-            "",
-            "Passes",
-            *_indent_lines(control.examples.passes),
-            "",
-            "Fails",
-            *_indent_lines(control.examples.fails),
-        ]
+        lines += ["", "Passes", *_indent_lines(control.examples.passes)]
+        lines += ["", "Fails", *_indent_lines(control.examples.fails)]
     lines += ["", "How to fix it", *_wrap_paragraphs(control.fix, "  "), *_misconfigurations(control)]
     if control.parameters:
         lines += ["", "Parameters (set them under controls.parameters in auditor.yaml)"]
@@ -220,16 +215,10 @@ def docs(controls: Mapping[str, Control], vocabulary: str) -> str:
         vocabulary.strip(),
         "",
     ]
-    families = list(dict.fromkeys(control.family for control in chosen))
-    for family in families:
-        lines += [
-            f"## {family}: {FAMILIES.get(family, family)}",
-            "",
-            markdown([c for c in chosen if c.family == family], None),
-        ]
-        for control in chosen:
-            if control.family == family:
-                lines += _section(control)
+    for family, members in group_by(chosen, lambda control: control.family).items():
+        lines += [f"## {family}: {FAMILIES.get(family, family)}", "", markdown(members, None)]
+        for control in members:
+            lines += _section(control)
     return "\n".join(lines).rstrip() + "\n"
 
 

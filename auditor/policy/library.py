@@ -149,24 +149,19 @@ def _text(path: str, file: Path, root: Path | None) -> str:
 def _add_control(control: Control, built_in: bool, controls: dict[str, Control]) -> None:
     """Add a control to `controls`. Raises AnnotationError if its file has the wrong name, or if its ID or family
     already exists."""
-    path = control.path
-    expected = f"{control.id.replace('.', '/')}.rego"
-    if not path.endswith("/" + expected):
-        raise AnnotationError(
-            path, control.line, 0, "package", f"the package controls.{control.id} must be in a file {expected}"
-        )
-    existing = controls.get(control.id)
-    if existing is not None:
-        raise AnnotationError(
-            path, control.line, 0, "package", f"the control {control.id} already exists in {existing.path}"
-        )
-    if not built_in and any(
+    expected, existing = f"{control.id.replace('.', '/')}.rego", controls.get(control.id)
+    if not control.path.endswith("/" + expected):
+        problem = f"the package controls.{control.id} must be in a file {expected}"
+    elif existing is not None:
+        problem = f"the control {control.id} already exists in {existing.path}"
+    elif not built_in and any(
         known.family == control.family and known.path.startswith("policies/") for known in controls.values()
     ):
-        raise AnnotationError(
-            path, control.line, 0, "package", f"the control family `{control.family}` is built in. Use another name"
-        )
-    controls[control.id] = control
+        problem = f"the control family `{control.family}` is built in. Use another name"
+    else:
+        controls[control.id] = control
+        return
+    raise AnnotationError(control.path, control.line, 0, "package", problem)
 
 
 def aliases(controls: Mapping[str, Control]) -> dict[str, str]:

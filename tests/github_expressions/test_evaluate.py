@@ -185,14 +185,6 @@ def test_values():
     assert len(known(float("nan"), float("nan")).options) == 1
     assert known(*map(str, range(64))) != UNKNOWN
     assert known(*map(str, range(65))) == known("a", ANYTHING) == known() == UNKNOWN
-    assert (known("a").single, known("a", "b").single, UNKNOWN.single, known(Prefix("a")).single) == (
-        "a",
-        None,
-        None,
-        None,
-    )
-    assert known([ANYTHING]).single is None
-    assert known({"a": [1.0]}).single == {"a": [1.0]}
     assert known(None, True, 1.0, "x").texts == ("", "true", "1", "x")
     assert known("a", Prefix("b")).texts is known([]).texts is UNKNOWN.texts is None
     assert [(values.can_be(True), values.can_be(False)) for values in (known(""), known("false"), known("", "a"), UNKNOWN)] == [

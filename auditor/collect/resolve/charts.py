@@ -17,7 +17,7 @@ from auditor.model.facts.actions import Release
 from auditor.model.facts.charts import Chart
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
-from auditor.model.record import ORGANIZATION, is_within, prefixes
+from auditor.model.record import ORGANIZATION, is_within, parent_folders, prefixes
 
 UNREAD = "a pipeline that may deploy the chart to production could not be read"
 _REFERENCE = re.compile(r"\$\{\{.*?\}\}|\$\{[^{}]*\}|\$\([^()]*\)|\$\w+")
@@ -49,7 +49,7 @@ def deployments_of(
     def find_deployments(chart: str) -> list[ChartDeployment]:
         names = {chart: (posixpath.basename(chart), "")}
         chart_deployments = []
-        for number in sorted(number for folder in _folders_of(chart) for number in numbers.get(folder, ())):
+        for number in sorted(number for folder in parent_folders(chart) for number in numbers.get(folder, ())):
             job, release, certain = releases[number]
             repository = job.partition("#")[0]
             is_this_chart = _find_chart(release, repository, names, scope) == chart
@@ -81,7 +81,7 @@ def connect_charts(
     """
     names: dict[str, dict[str, tuple[str, str]]] = {}  # folder -> the charts in it, which its jobs can deploy
     for identity, chart in known.items():
-        for folder in (identity, *_folders_of(identity)):
+        for folder in (identity, *parent_folders(identity)):
             names.setdefault(folder, {})[identity] = (chart.name, chart.version)
     for identity, job in list(jobs.items()):
         if not job.releases:
@@ -101,11 +101,6 @@ def connect_charts(
             if release.written and (certain := _is_to_production(release, job, scope)) is not False:
                 reason = f"{identity} {'deploys' if certain else 'may deploy'} the chart to production, but the chart was not read."
                 yield build_gap("chart", f"{repository}/{release.written.removeprefix('./')}", release.at, reason, hint)
-
-
-def _folders_of(chart: str) -> list[str]:
-    """Return the IDs of all folders that contain a chart. Each one can be a repository."""
-    return [chart[:index] for index, letter in enumerate(chart) if letter == "/"]
 
 
 def _is_to_production(release: Release, job: Job, scope: Scope) -> bool | None:

@@ -6,14 +6,19 @@ import os
 from pathlib import Path
 
 from auditor.model.evidence import Checkout
-from auditor.readers.git.repository import find_common_folder, find_git_folder, git_info, git_root, read_text
+from auditor.readers.git.repository import (
+    find_common_folder,
+    find_git_folder,
+    git_info,
+    git_root,
+    read_packed_refs,
+    read_text,
+)
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
 _HASH = compile_lazily(r"[0-9a-f]{40}(?:[0-9a-f]{24})?")
 _REF = compile_lazily(r"ref: (refs/[A-Za-z0-9._/+@-]{1,250})")
-_MAX_PACKED_REFS = 8 * 1024 * 1024
-"""Maximum size of `packed-refs` in bytes."""
 
 
 def find_checkout(folder: Path) -> Checkout | None:
@@ -56,12 +61,7 @@ def _resolve_reference(common: Path, name: str) -> str:
     if (common / name).is_file():
         commit_id = read_text(common / name, 4096).strip()
         return commit_id if _HASH.fullmatch(commit_id) else ""
-    if (common / "packed-refs").is_file():
-        for line in read_text(common / "packed-refs", _MAX_PACKED_REFS).split("\n"):
-            commit, _, ref = line.partition(" ")
-            if ref == name and _HASH.fullmatch(commit):
-                return commit
-    return ""
+    return next((commit for commit, ref in read_packed_refs(common) if ref == name and _HASH.fullmatch(commit)), "")
 
 
 def find_default_branch(root: Path) -> tuple[str, str]:

@@ -16,7 +16,13 @@ from typing import TYPE_CHECKING, Any
 from msgspec import Struct
 
 from auditor.readers import inputs
-from auditor.readers.git.repository import check_format, find_common_folder, find_git_folder, parse_config, read_text
+from auditor.readers.git.repository import (
+    find_common_folder,
+    find_git_folder,
+    read_packed_refs,
+    read_settings,
+    read_text,
+)
 from auditor.readers.text.files import MAX_ENTRIES, PRUNED, Unreadable
 from auditor.readers.text.regex import compile_lazily
 
@@ -56,10 +62,7 @@ class Commits:
         """Whether this is a partial clone, in which objects are missing."""
         self.single_branch = False
         """Whether only one branch was cloned. The clone then reports this branch as the default branch."""
-        config = self.common_folder / "config"
-        settings = parse_config(read_text(config, _MAX_CONFIG)) if config.is_file() else []
-        check_format(settings)
-        for section, key, value in settings:
+        for section, key, value in read_settings(self.common_folder):
             self.partial |= key in {"promisor", "partialclonefilter"}
             self.single_branch |= section == "remote.origin" and key == "fetch" and "*" not in value
         self._store = DiskObjectStore(self.common_folder / "objects")
@@ -109,12 +112,8 @@ class Commits:
                     return self._read_reference(text.removeprefix("ref:").strip(), depth + 1)
                 value = text.partition("\t")[0]  # FETCH_HEAD contains more columns
                 return value if _HASH.fullmatch(value) else ""
-        if (self.common_folder / "packed-refs").is_file():
-            for line in read_text(self.common_folder / "packed-refs", _MAX_PACKED_REFS).split("\n"):
-                commit, _, packed = line.partition(" ")
-                if packed == ref and _HASH.fullmatch(commit):
-                    return commit
-        return ""
+        packed = read_packed_refs(self.common_folder)
+        return next((commit for commit, name in packed if name == ref and _HASH.fullmatch(commit)), "")
 
     def _peel_tag(self, identity: str) -> str:
         from dulwich.objects import Commit, Tag

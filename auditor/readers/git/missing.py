@@ -7,6 +7,7 @@ import os
 from collections.abc import Iterator
 from pathlib import Path
 
+from auditor.model.record import parent_folders
 from auditor.readers import inputs
 from auditor.readers.git.remotes import remote_name
 from auditor.readers.git.repository import find_common_folder, find_git_folder, git_info, parse_config, read_text
@@ -129,13 +130,8 @@ def _outermost(root: Path, paths: tuple[str, ...]) -> Iterator[str]:
     """Yield the missing paths. A folder stands for its files if it is missing, too."""
     seen: set[str] = set()
     for path in (path.strip("/") for path in paths):
-        parents = _parents(path)
+        parents = parent_folders(path)
         if seen.isdisjoint(parents):
             first = next((parent for parent in parents if not os.path.lexists(root / parent)), path)
             seen.add(first)
             yield first
-
-
-def _parents(path: str) -> list[str]:
-    """Return the folders that contain a path, the outermost first."""
-    return [path[:position] for position, character in enumerate(path) if character == "/"]

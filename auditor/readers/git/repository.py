@@ -5,6 +5,7 @@ Programs and included files that the configuration names are ignored.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from pathlib import Path
 
 from msgspec import Struct
@@ -30,13 +31,15 @@ REFTABLE = "the repository uses the reftable format, which is not supported"
 REFTABLE_HINT = "Run `git refs migrate --ref-format=files` in this clone (git 2.46 or later)."
 
 
-def check_format(settings: list[tuple[str, str, str]]) -> None:
-    """Raise Unreadable if the repository uses a storage format that is not supported."""
+def read_settings(common: Path) -> list[tuple[str, str, str]]:
+    """Return the configuration of a repository. Raises Unreadable, also if its storage format is not supported."""
+    settings = parse_config(read_text(common / "config", _MAX_CONFIG)) if (common / "config").is_file() else []
     for section, key, value in settings:
         if section == "extensions" and key == "refstorage" and value != "files":
             raise Unreadable(REFTABLE, REFTABLE_HINT)
         if section == "extensions" and key == "objectformat" and value != "sha1":
             raise Unreadable(f"the repository uses the object format {value}, which is not supported", UNKNOWN_HINT)
+    return settings
 
 
 class GitInfo(Struct, frozen=True):
@@ -230,10 +233,16 @@ def _find_branches(shared_folder: Path, names: list[str]) -> set[str]:
     prefixes = ("refs/remotes/origin/", "refs/heads/")
     valid_names = [name for name in names if name.isprintable() and ".." not in name and not name.startswith("/")]
     branches = {name for name in valid_names for prefix in prefixes if (shared_folder / prefix / name).is_file()}
-    if (shared_folder / "packed-refs").is_file():
-        for line in read_text(shared_folder / "packed-refs", _MAX_PACKED_REFS).split("\n"):
-            name = line.partition(" ")[2].strip()
-            for prefix in prefixes:
-                if name.startswith(prefix) and not line.startswith("#"):
-                    branches.add(name.removeprefix(prefix))
+    for commit, ref in read_packed_refs(shared_folder):
+        name = ref.strip()
+        if not commit.startswith("#"):
+            branches |= {name.removeprefix(prefix) for prefix in prefixes if name.startswith(prefix)}
     return branches
+
+
+def read_packed_refs(common: Path) -> Iterator[tuple[str, str]]:
+    """Yield (commit, reference) for each line of `packed-refs`, without validating them. Raises Unreadable."""
+    if (common / "packed-refs").is_file():
+        for line in read_text(common / "packed-refs", _MAX_PACKED_REFS).split("\n"):
+            commit, _, ref = line.partition(" ")
+            yield commit, ref

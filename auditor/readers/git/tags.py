@@ -5,12 +5,17 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-from auditor.readers.git.repository import check_format, find_common_folder, find_git_folder, parse_config, read_text
+from auditor.readers.git.repository import (
+    find_common_folder,
+    find_git_folder,
+    read_packed_refs,
+    read_settings,
+    read_text,
+)
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
 MAX_TAGS = 100_000
-_MAX_CONFIG, _MAX_PACKED_REFS = 1024 * 1024, 8 * 1024 * 1024
 _HASH = compile_lazily(r"[0-9a-f]{40}")
 
 
@@ -26,8 +31,7 @@ def list_tags(root: Path) -> tuple[Path, dict[str, str]]:
     """
     git_folder = find_git_folder(root)
     common = find_common_folder(git_folder)
-    settings = parse_config(read_text(common / "config", _MAX_CONFIG)) if (common / "config").is_file() else []
-    check_format(settings)
+    settings = read_settings(common)
     if (common / "shallow").exists():
         raise ShallowClone(
             "this is a shallow clone or a copy of one commit, so tags can be missing",
@@ -43,11 +47,9 @@ def list_tags(root: Path) -> tuple[Path, dict[str, str]]:
 
 def _read_packed_tags(common: Path) -> dict[str, str]:
     tags: dict[str, str] = {}
-    if (common / "packed-refs").is_file():
-        for line in read_text(common / "packed-refs", _MAX_PACKED_REFS).split("\n"):
-            commit, _, name = line.partition(" ")
-            if name.startswith("refs/tags/") and _HASH.fullmatch(commit):
-                tags[name.removeprefix("refs/tags/")] = commit
+    for commit, name in read_packed_refs(common):
+        if name.startswith("refs/tags/") and _HASH.fullmatch(commit):
+            tags[name.removeprefix("refs/tags/")] = commit
     return _check_number(tags)
 
 

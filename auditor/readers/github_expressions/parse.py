@@ -124,8 +124,7 @@ class _Operator(Struct):
 def parse(text: str) -> Expression:
     """Parse the text between `${{` and `}}`. Raises ExpressionError."""
     if len(text) > MAX_LENGTH:
-        message = f"The expression is longer than {MAX_LENGTH:,} characters"
-        raise ExpressionError(message, MAX_LENGTH)
+        raise ExpressionError(f"The expression is longer than {MAX_LENGTH:,} characters", MAX_LENGTH)
     return _Parser().parse(text)
 
 
@@ -196,8 +195,7 @@ class _Parser:
             self._reduce()
         bracket = self.operators[-1] if self.operators else None
         if not bracket or (bracket.symbol == "[") != (symbol == "]") or (symbol == "," and not bracket.function):
-            message = f"Unexpected `{symbol}`"
-            raise ExpressionError(message, offset)
+            raise ExpressionError(f"Unexpected `{symbol}`", offset)
         if symbol == ",":
             return
         self.operators.pop()
@@ -211,8 +209,7 @@ class _Parser:
             arguments = self.operands[bracket.first_argument :]
             del self.operands[bracket.first_argument :]
             if len(arguments) < _MIN_ARGUMENTS.get(bracket.function, 0):
-                message = f"`{bracket.function}` has too few arguments"
-                raise ExpressionError(message, bracket.offset)
+                raise ExpressionError(f"`{bracket.function}` has too few arguments", bracket.offset)
             self._push(Call(bracket.function, tuple(node for node, _ in arguments)), arguments)
 
     def _access(self, key: str | Expression | None, height: int) -> None:
@@ -246,8 +243,7 @@ class _Parser:
     def _push(self, node: Expression, parts: Iterable[tuple[Expression, int]] = ()) -> None:
         height = 1 + max((height for _, height in parts), default=0)
         if height > MAX_DEPTH:
-            message = f"The expression has more than {MAX_DEPTH} levels"
-            raise ExpressionError(message, 0)
+            raise ExpressionError(f"The expression has more than {MAX_DEPTH} levels", 0)
         self.operands.append((node, height))
 
 
@@ -267,8 +263,7 @@ def _read_value(match: re.Match[str]) -> Expression:
         return Literal(_CONSTANTS[name]) if name in _CONSTANTS else Access(name)
     number = to_number(match["number"])
     if math.isnan(number):
-        message = f"`{match['number']}` is not a number"
-        raise ExpressionError(message, match.start("number"))
+        raise ExpressionError(f"`{match['number']}` is not a number", match.start("number"))
     return Literal(number)
 
 

@@ -33,11 +33,6 @@ class Values(Struct, frozen=True):
     """At most 64 different values. `(ANYTHING,)` if there are more, or if the value is unknown."""
 
     @property
-    def single(self) -> Value:
-        """Return the only possible value. None if there are several, if it is not fully known, and for `null`."""
-        return self.options[0] if len(self.options) == 1 and is_known(self.options[0]) else None
-
-    @property
     def texts(self) -> tuple[str, ...] | None:
         """Return all values as GitHub prints them. None if any value is not fully known, or is no scalar."""
         texts = [to_text(option) for option in self.options if not isinstance(option, (list, dict))]

@@ -12,8 +12,6 @@ def parse_test(cursor: Cursor) -> SimpleCommand:
     words = [Word((Piece("text", "[["),), "[[", line)]
     while True:
         skip_separators(cursor)
-        if cursor.pos >= len(cursor.text):
-            raise cursor.fail("unclosed `[[`")
         if _closes_test(cursor):
             cursor.pos += 2
             return SimpleCommand((), tuple(words), line)
@@ -32,8 +30,7 @@ def parse_array(cursor: Cursor) -> Word:
     cursor.pos += 1
     while True:
         skip_separators(cursor)
-        if cursor.peek() == ")":
-            cursor.pos += 1
+        if cursor.skip(")"):
             return Word(tuple(pieces), cursor.text[start : cursor.pos], line)
         element = parse_word(cursor)
         if element is None:

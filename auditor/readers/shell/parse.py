@@ -76,7 +76,6 @@ def _find_closing(cursor: Cursor) -> str:
 
 def _parse_item(cursor: Cursor) -> Item:
     pipes, operators = [_parse_pipe(cursor)], []
-    background = False
     while True:
         skip_blank(cursor)
         if cursor.peek(2) in {"&&", "||"}:
@@ -85,10 +84,8 @@ def _parse_item(cursor: Cursor) -> Item:
             skip_separators(cursor)
             pipes.append(_parse_pipe(cursor))
             continue
-        if cursor.peek() == "&":
-            background = True
-            cursor.pos += 1
-        elif cursor.peek() not in {"", "\n", ";", ")"}:
+        background = cursor.skip("&")
+        if not background and cursor.peek() not in {"", "\n", ";", ")"}:
             raise cursor.fail(f"unexpected `{cursor.peek()}`")
         return Item(tuple(pipes), tuple(operators), background)
 
@@ -241,15 +238,12 @@ def _parse_case(cursor: Cursor) -> Case:
 
 def _parse_pattern(cursor: Cursor) -> tuple[Word, ...]:
     patterns = list[Word]()
-    if cursor.peek() == "(":
-        cursor.pos += 1
+    cursor.skip("(")
     while True:
         skip_blank(cursor)
-        if cursor.peek() == ")":
-            cursor.pos += 1
+        if cursor.skip(")"):
             return tuple(patterns)
-        if cursor.peek() == "|":
-            cursor.pos += 1
+        if cursor.skip("|"):
             continue
         pattern = parse_word(cursor)
         if pattern is None:
@@ -261,8 +255,7 @@ def _parse_function(cursor: Cursor) -> Function:
     skip_blank(cursor)
     name = parse_word(cursor)
     skip_blank(cursor)
-    if cursor.peek() == "(":
-        cursor.pos += 1
+    if cursor.skip("("):
         _expect(cursor, ")")
     return _parse_function_body(cursor, name.raw if name is not None else "")
 
@@ -302,8 +295,7 @@ def _parse_simple(cursor: Cursor, redirects: list[Redirect]) -> Node:
         skip_blank(cursor)
         if take_redirect(cursor, redirects):
             continue
-        if len(words) == 1 and not assigns and cursor.peek() == "(":
-            cursor.pos += 1
+        if len(words) == 1 and not assigns and cursor.skip("("):
             _expect(cursor, ")")
             return _parse_function_body(cursor, words[0].raw)
         assign = None if words else _ASSIGN.match(cursor.text, cursor.pos)

@@ -75,10 +75,8 @@ def take_redirect(cursor: Cursor, redirects: list[Redirect]) -> bool:
     operator = match[2]
     if operator in {"<<", "<<-"}:
         redirect = Redirect("<<", target)
-        delimiter = "".join(piece.text for piece in target.pieces)
-        cursor.pending.append(
-            HereDocument(redirect, delimiter, operator == "<<-", any(piece.quoted for piece in target.pieces))
-        )
+        is_literal = any(piece.quoted for piece in target.pieces)
+        cursor.pending.append(HereDocument(redirect, target.raw_text(), operator == "<<-", is_literal))
         redirects.append(redirect)
     elif operator not in {"<&", ">&", "<>"} and match[1] in {"", "0", "1"}:
         redirects.append(Redirect(operator.replace("&", "").replace("|", ""), target))

@@ -57,6 +57,13 @@ class Cursor(Struct):
     def peek(self, length: int = 1) -> str:
         return self.text[self.pos : self.pos + length]
 
+    def skip(self, text: str) -> bool:
+        """Move behind the text if it is next, and return whether it is."""
+        is_next = self.text.startswith(text, self.pos)
+        if is_next:
+            self.pos += len(text)
+        return is_next
+
     def fail(self, reason: str) -> ShellError:
         return ShellError(reason, self.line())
 
@@ -184,8 +191,7 @@ def parse_dollar(cursor: Cursor, *, quoted: bool) -> Piece | None:
     if cursor.peek(3) == "$((" and (end := _find_arithmetic_end(cursor.text, start + 3)) >= 0:
         cursor.pos = end
         return Piece("other", cursor.text[start:end], quoted)
-    if cursor.peek(2) == "$(":
-        cursor.pos += 2
+    if cursor.skip("$("):
         return _parse_substitution(cursor, start, quoted=quoted)
     if cursor.peek(2) == "${":
         return _parse_parameter(cursor, quoted)
@@ -212,9 +218,8 @@ def _find_arithmetic_end(text: str, start: int) -> int:
 
 def _parse_substitution(cursor: Cursor, start: int, *, quoted: bool) -> Piece:
     body = cursor.parse_items(cursor, frozenset({")"}))
-    if cursor.peek() != ")":
+    if not cursor.skip(")"):
         raise cursor.fail("unclosed substitution")
-    cursor.pos += 1
     return Piece("command", cursor.text[start : cursor.pos], quoted, body=tuple(body))
 
 
@@ -259,13 +264,9 @@ def _parse_parameter(cursor: Cursor, quoted: bool) -> Piece:
     words = Word(tuple(argument), "", line) if modifier else None
     if not modifier and argument:
         raise cursor.fail("unclosed `${`")
-    return Piece(
-        "variable" if operator != "length" else "other",
-        name[0] if operator != "length" else cursor.text[start : cursor.pos],
-        quoted,
-        operator or modifier,
-        words,
-    )
+    if operator == "length":
+        return Piece("other", cursor.text[start : cursor.pos], quoted, operator, words)
+    return Piece("variable", name[0], quoted, operator or modifier, words)
 
 
 def _parse_ansi_string(cursor: Cursor) -> Piece:

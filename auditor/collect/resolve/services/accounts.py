@@ -7,7 +7,7 @@ from functools import cache
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Account, Group, People
+from auditor.analysis.people.permissions import Account, Group, People, Unread
 from auditor.analysis.people.words import join_alternatives
 from auditor.analysis.production.declared import matches_any
 from auditor.collect.resolve.services.audit import Audit, doubt

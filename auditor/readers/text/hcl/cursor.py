@@ -45,10 +45,16 @@ class Cursor:
     def peek(self, length: int = 1) -> str:
         return self.text[self.pos : self.pos + length]
 
+    def skip(self, text: str) -> bool:
+        """Move behind the text if it is next, and return whether it is."""
+        is_next = self.text.startswith(text, self.pos)
+        if is_next:
+            self.pos += len(text)
+        return is_next
+
     def expect(self, text: str) -> None:
-        if not self.text.startswith(text, self.pos):
+        if not self.skip(text):
             raise self.fail(f"missing `{text}`")
-        self.pos += len(text)
 
     def enter(self) -> None:
         self.depth += 1
@@ -61,9 +67,7 @@ class Cursor:
     def space(self, *, lines: bool = False) -> None:
         """Skip whitespace and comments, and with `lines` also line breaks."""
         while True:
-            match = (_SPACES_AND_BREAKS if lines else _SPACES).match(self.text, self.pos)
-            if match is not None:
-                self.pos = match.end()
+            spaces = self.take(_SPACES_AND_BREAKS if lines else _SPACES)
             if self.peek() == "#" or self.peek(2) == "//":
                 end = self.text.find("\n", self.pos)
                 self.pos = len(self.text) if end < 0 else end
@@ -72,17 +76,18 @@ class Cursor:
                 if end < 0:
                     raise self.fail("unclosed comment")
                 self.pos = end + 2
-            elif match is None:
+            elif not spaces:
                 return
 
     def name(self) -> str:
         """Read a name. Return "" if there is none."""
-        return self._take(_NAME)
+        return self.take(_NAME)
 
     def digits(self) -> str:
-        return self._take(_DIGITS)
+        return self.take(_DIGITS)
 
-    def _take(self, pattern: re.Pattern[str]) -> str:
+    def take(self, pattern: re.Pattern[str]) -> str:
+        """Read the match of a pattern. Return "" if there is none."""
         match = pattern.match(self.text, self.pos)
         if match is None:
             return ""

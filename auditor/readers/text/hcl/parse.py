@@ -60,7 +60,7 @@ def _parse_body(c: Cursor, close: str) -> Body:
 
 def _parse_block(c: Cursor, kind: str) -> Block:
     labels = []
-    while c.peek() != "{":
+    while not c.skip("{"):
         if c.peek() == '"':
             parts = parse_string(c, parse_expression)
             if parts.kind != "literal":
@@ -73,21 +73,20 @@ def _parse_block(c: Cursor, kind: str) -> Block:
         c.space()
         if len(labels) > 8:
             raise c.fail("more than 8 labels in a block")
-    c.pos += 1
     body = _parse_body(c, "}")
     c.pos += 1
     return Block(kind, labels, body)
 
 
 def parse_expression(c: Cursor, *, lines: bool) -> Expr:
-    """Parse an expression. With `lines`, it can continue after a line break, as it can inside brackets."""
+    """Parse an expression. With `lines`, it can continue after a line break, as it can inside brackets.
+
+    The whitespace after it is skipped too.
+    """
     c.enter()
     first = _parse_binary(c, 1, lines)
-    c.space(lines=lines)
-    if c.peek() == "?":
-        c.pos += 1
+    if c.skip("?"):
         then = parse_expression(c, lines=lines)
-        c.space(lines=lines)
         c.expect(":")
         first = Expr("if", first.line, first.column, items=[first, then, parse_expression(c, lines=lines)])
     c.leave()
@@ -130,26 +129,21 @@ def _parse_steps(c: Cursor, term: Expr) -> Expr:
         c.space()
         if c.peek(3) == "...":
             return term
-        if c.peek() == ".":
-            c.pos += 1
+        if c.skip("."):
             name = c.name() or c.digits()
-            if not name and c.peek() == "*":
-                c.pos += 1
+            if not name and c.skip("*"):
                 term = Expr("other", term.line, term.column, "splat", [term])
                 continue
             if not name:
                 raise c.fail("missing name after `.`")
             term = Expr("attr", term.line, term.column, name, [term])
-        elif c.peek() == "[":
-            c.pos += 1
+        elif c.skip("["):
             c.space(lines=True)
-            if c.peek() == "*":
-                c.pos += 1
+            if c.skip("*"):
                 c.space(lines=True)
                 term = Expr("other", term.line, term.column, "splat", [term])
             else:
                 term = Expr("index", term.line, term.column, items=[term, parse_expression(c, lines=True)])
-            c.space(lines=True)
             c.expect("]")
         else:
             return term
@@ -163,15 +157,13 @@ def _parse_primary(c: Cursor) -> Expr:
         return parse_string(c, parse_expression)
     if c.peek(2) == "<<":
         return parse_heredoc(c, parse_expression)
-    if char == "(":
-        c.pos += 1
+    if c.skip("("):
         inner = parse_expression(c, lines=True)
-        c.space(lines=True)
         c.expect(")")
         return inner
-    if char == "[":
+    if c.skip("["):
         return _parse_list(c, line, column)
-    if char == "{":
+    if c.skip("{"):
         return _parse_object(c, line, column)
     if char.isdigit():
         return Expr("literal", line, column, c.number())
@@ -180,12 +172,10 @@ def _parse_primary(c: Cursor) -> Expr:
         raise c.fail("missing value")
     if name in _CONSTANTS:
         return Expr("literal", line, column, _CONSTANTS[name])
-    while c.peek(2) == "::":
-        c.pos += 2
+    while c.skip("::"):
         name += "::" + c.name()
     c.space()
-    if c.peek() == "(":
-        c.pos += 1
+    if c.skip("("):
         return Expr("call", line, column, name, _parse_items(c, ")"))
     return Expr("name", line, column, name)
 
@@ -194,55 +184,43 @@ def _parse_items(c: Cursor, close: str) -> list[Expr]:
     items: list[Expr] = []
     while True:
         c.space(lines=True)
-        if c.peek() == close:
-            c.pos += 1
+        if c.skip(close):
             return items
         item = parse_expression(c, lines=True)
-        c.space(lines=True)
-        if c.peek(3) == "...":
-            c.pos += 3
+        if c.skip("..."):
             item = Expr("other", item.line, item.column, "expansion", [item])
             c.space(lines=True)
         items.append(item)
-        if c.peek() == ",":
-            c.pos += 1
-        elif c.peek() != close:
+        if not c.skip(",") and c.peek() != close:
             raise c.fail(f"expected `,` or `{close}`")
 
 
 def _parse_list(c: Cursor, line: int, column: int) -> Expr:
-    c.pos += 1
     if _is_for(c):
         return _parse_for(c, "]", line, column)
     return Expr("list", line, column, items=_parse_items(c, "]"))
 
 
 def _parse_object(c: Cursor, line: int, column: int) -> Expr:
-    c.pos += 1
     if _is_for(c):
         return _parse_for(c, "}", line, column)
     pairs: list[tuple[Expr, Expr]] = []
     while True:
         c.space(lines=True)
-        if c.peek() == "}":
-            c.pos += 1
+        if c.skip("}"):
             return Expr("object", line, column, pairs=pairs)
         is_plain_key = c.peek() != "("
         key = parse_expression(c, lines=False)
         if is_plain_key and key.kind == "name":
             key = Expr("literal", key.line, key.column, key.value)
-        c.space()
         if c.peek() not in {"=", ":"}:
             raise c.fail("missing value after a key")
         c.pos += 1
         pairs.append((key, parse_expression(c, lines=False)))
-        c.space()
-        if c.peek() == ",":
-            c.pos += 1
-        elif c.pos < len(c.text) and c.peek() not in "\n}":
-            raise c.fail("expected a line break or `}`")
-        elif c.pos >= len(c.text):
+        if c.pos >= len(c.text):
             raise c.fail("unclosed `{`")
+        if not c.skip(",") and c.peek() not in "\n}":
+            raise c.fail("expected a line break or `}`")
 
 
 def _is_for(c: Cursor) -> bool:
@@ -263,28 +241,20 @@ def _parse_for(c: Cursor, close: str, line: int, column: int) -> Expr:
         if not names[-1]:
             raise c.fail("missing name after `for`")
         c.space(lines=True)
-        if c.peek() != ",":
+        if not c.skip(","):
             break
-        c.pos += 1
     c.expect("in")
     items = [parse_expression(c, lines=True)]
-    c.space(lines=True)
     c.expect(":")
     element = parse_expression(c, lines=True)
     key = Expr("literal", element.line, element.column)
-    c.space(lines=True)
     if close == "}":
         c.expect("=>")
         key, element = element, parse_expression(c, lines=True)
-        c.space(lines=True)
-    is_grouped = close == "}" and c.peek(3) == "..."
-    if is_grouped:
-        c.pos += 3
-        c.space(lines=True)
-    if c.text.startswith("if", c.pos):
-        c.pos += 2
+    is_grouped = close == "}" and c.skip("...")
+    c.space(lines=True)
+    if c.skip("if"):
         items.append(parse_expression(c, lines=True))
-        c.space(lines=True)
     c.expect(close)
     return Expr(
         "group" if is_grouped else "map" if close == "}" else "for", line, column, tuple(names), items, [(key, element)]

@@ -26,19 +26,16 @@ def parse_string(c: Cursor, expression: ExpressionParser) -> Expr:
     parts: list[Expr] = []
     text: list[str] = []
     while True:
-        match = _PLAIN_TEXT.match(c.text, c.pos)
-        if match is not None:
-            text.append(match[0])
-            c.pos = match.end()
+        if plain := c.take(_PLAIN_TEXT):
+            text.append(plain)
         char = c.peek()
-        if char == '"':
-            c.pos += 1
+        if c.skip('"'):
             return _build_template(parts, text, line, column)
         if char in {"", "\n"}:
             raise c.fail("unclosed string")
         if char == "\\":
             text.append(_parse_escape(c))
-        elif match is None or char in "$%":
+        else:
             _parse_part(c, parts, text, expression)
 
 
@@ -69,8 +66,7 @@ def _parse_part(c: Cursor, parts: list[Expr], text: list[str], expression: Expre
         _add_literal(parts, text, line, column)
         is_directive = c.peek() == "%"
         c.pos += 2
-        if c.peek() == "~":
-            c.pos += 1
+        c.skip("~")
         if is_directive:
             end = c.text.find("}", c.pos)
             if end < 0:
@@ -79,9 +75,7 @@ def _parse_part(c: Cursor, parts: list[Expr], text: list[str], expression: Expre
             parts.append(Expr("other", line, column, "directive"))
             return
         parts.append(expression(c, lines=True))
-        c.space(lines=True)
-        if c.peek() == "~":
-            c.pos += 1
+        c.skip("~")
         c.expect("}")
     else:
         text.append(c.peek())
@@ -107,13 +101,10 @@ def parse_template(text: str, expression: ExpressionParser, line: int, column: i
     parts: list[Expr] = []
     plain: list[str] = []
     while c.pos < len(c.text):
-        match = _PLAIN_LINE.match(c.text, c.pos)
-        if match is not None:
-            plain.append(match[0])
-            c.pos = match.end()
-        elif c.peek() == "\n":
+        if literal := c.take(_PLAIN_LINE):
+            plain.append(literal)
+        elif c.skip("\n"):
             plain.append("\n")
-            c.pos += 1
         else:
             _parse_part(c, parts, plain, expression)
     return _build_template(parts, plain, line, column)
@@ -139,13 +130,10 @@ def parse_heredoc(c: Cursor, expression: ExpressionParser) -> Expr:
             c.pos += min(indent, len(c.peek(indent)) - len(c.peek(indent).lstrip(" \t")))
             is_line_start = False
             continue
-        match = _PLAIN_LINE.match(c.text, c.pos)
-        if match is not None:
-            text.append(match[0])
-            c.pos = match.end()
-        elif c.peek() == "\n":
+        if literal := c.take(_PLAIN_LINE):
+            text.append(literal)
+        elif c.skip("\n"):
             text.append("\n")
-            c.pos += 1
             is_line_start = True
         else:
             _parse_part(c, parts, text, expression)
