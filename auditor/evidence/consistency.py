@@ -14,9 +14,8 @@ from auditor.evidence.views import observed_containers, split_by_origin
 from auditor.model.configuration import Production
 from auditor.model.control import SEVERITIES, Aspect
 from auditor.model.evidence import KINDS, Evidence, fields
-from auditor.model.gap import Gap
 from auditor.model.place import At
-from auditor.model.record import ORGANIZATION, Fact, is_within, prefixes
+from auditor.model.record import ORGANIZATION, Fact, group_by, is_within, prefixes
 from auditor.words import clip
 
 ASPECTS = get_args(Aspect)
@@ -168,11 +167,8 @@ def _reference_problems(evidence: Evidence, whole: Evidence) -> Iterator[str]:
 
 
 def _null_problems(evidence: Evidence) -> Iterator[str]:
-    gaps: dict[tuple[str, str], list[Gap]] = {}
-    for gap in evidence.gaps:
-        if gap.unapplied:
-            continue  # it describes a rejected file, not a field of the fact
-        gaps.setdefault((gap.kind.partition(".")[0], gap.path), []).append(gap)
+    applied = (gap for gap in evidence.gaps if not gap.unapplied)  # the others describe a rejected file, not a field
+    gaps = group_by(applied, lambda gap: (gap.kind.partition(".")[0], gap.path))
     for kind in KINDS:
         for identity, fact in getattr(evidence, kind).items():
             gaps_of_fact = gaps.get((kind, identity), ())

@@ -169,17 +169,11 @@ class _Anonymizer:
         sources = PackedRecords(Source)
         for identity, source in self.sources.values():
             sources.add(identity, source)
-        resolved = evidence.configuration
+        resolved, live = evidence.configuration, {kind: getattr(evidence.live, kind) for kind in KINDS}
         return replace(
             evidence,
             **{kind: self._anonymize_facts(kind, getattr(evidence, kind)) for kind in KINDS},
-            live=Facts(
-                **{
-                    kind: self._anonymize_facts(kind, facts)
-                    for kind in KINDS
-                    if (facts := getattr(evidence.live, kind))
-                }
-            ),
+            live=Facts(**{kind: self._anonymize_facts(kind, facts) for kind, facts in live.items() if facts}),
             gaps=[self._anonymize_gap(gap) for gap in evidence.gaps],
             sources=sources,
             scope=self._update_source_ids(self.scope),
@@ -314,14 +308,10 @@ class _Anonymizer:
         """Replace the name in the ID of a bypass or of a user of a cluster."""
         if kind == "cluster_user":
             return self._replace_user(identity)
-        start, separator, actor = (
-            identity.partition("#user ") if kind == "bypass" else identity.partition("#tags/user ")
-        )
-        return (
-            f"{start}{separator}{self.replace_actor(actor)}"
-            if separator and kind in {"bypass", "tag_bypass"}
-            else identity
-        )
+        if kind not in {"bypass", "tag_bypass"}:
+            return identity
+        start, separator, actor = identity.partition("#user " if kind == "bypass" else "#tags/user ")
+        return f"{start}{separator}{self.replace_actor(actor)}" if separator else identity
 
     def _anonymize_gap(self, gap: Gap) -> Gap:
         path = self._replace_in_id(gap.kind.partition(".")[0], gap.path)

@@ -49,14 +49,8 @@ def _kubernetes(uri: str, object_id: str) -> str:
         *namespace, kind, name = object_id.removeprefix(f"{request['cluster']}/").split("/")
         resource = f"{kind.lower()}{group}" if kind in AMBIGUOUS_KINDS else kind.lower()
         return _command("kubectl", "get", resource, name, *(["-n", *namespace] if namespace else []))
-    selector = parse_qs(request["query"] or "").get("fieldSelector", [])
-    return _command(
-        "kubectl",
-        "get",
-        f"{resource_list['plural']}{group}",
-        "-A",
-        *(f"--field-selector={field_selector}" for field_selector in selector),
-    )
+    selectors = [f"--field-selector={value}" for value in parse_qs(request["query"] or "").get("fieldSelector", [])]
+    return _command("kubectl", "get", f"{resource_list['plural']}{group}", "-A", *selectors)
 
 
 def _registry(uri: str) -> str:

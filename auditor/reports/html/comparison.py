@@ -160,9 +160,9 @@ def _regression(report: Report, group: list[tuple[Difference, Result | None]]) -
     message, location = difference.why, ""
     if result is not None and result.findings:
         finding = changes.with_new_findings(result, difference).findings[0]
-        message, location = (
-            finding.message,
-            shared.evidence_location(report, difference.at) if difference.at else shared.location(report, finding),
+        message = finding.message
+        location = (
+            shared.evidence_location(report, difference.at) if difference.at else shared.location(report, finding)
         )
     elif result is not None:
         message = " ".join(shared.short_reasons(report, result))

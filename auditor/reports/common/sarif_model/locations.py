@@ -67,12 +67,10 @@ def physical_location(report: Report, at: At, finding: Finding | None = None) ->
     if location is None:
         return None
     context = None
-    if finding and finding.excerpt and finding.excerpt_start > 0:
+    if finding and 0 < finding.excerpt_start <= at.line < finding.excerpt_start + len(finding.excerpt):
         snippet = sarif_om.ArtifactContent(text="\n".join(finding.excerpt))
         last_line = finding.excerpt_start + len(finding.excerpt) - 1
         context = sarif_om.Region(start_line=finding.excerpt_start, end_line=last_line, snippet=snippet)
-        if not finding.excerpt_start <= at.line <= last_line:
-            context = None
     return sarif_om.PhysicalLocation(
         artifact_location=location, region=region(at, finding) if at.line > 0 else None, context_region=context
     )

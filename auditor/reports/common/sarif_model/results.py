@@ -114,28 +114,20 @@ def _result(
     limit: int = messages.LONGEST_SENTENCE,
 ) -> sarif_om.Result:
     """Return the parts of a result that both profiles have."""
-    further, related = [], []
+    related: list[sarif_om.Location] = []
+
+    def relate(finding: Finding) -> sarif_om.PhysicalLocation | None:
+        where, message = physical(finding), sarif_om.Message(text=messages.plain_text(finding.message, limit))
+        related.append(sarif_om.Location(id=len(related) + 1, physical_location=where, message=message))
+        return where
+
+    further = []
     for number, finding in enumerate(result.findings[1:], 1):
-        where = physical(finding)
-        linked = where and (number <= MOST_LOCATIONS or limit == messages.UNLIMITED)
+        linked = relate(finding) and (number <= MOST_LOCATIONS or limit == messages.UNLIMITED)
         further.append((finding, number if linked else 0))
-        related.append(
-            sarif_om.Location(
-                id=number,
-                physical_location=where,
-                message=sarif_om.Message(text=messages.plain_text(finding.message, limit)),
-            )
-        )
     path = proof(report, result)
     for number, step in enumerate(path.steps if path is not None else (), 1):
-        text = f"Step {number}: {step.text}"
-        related.append(
-            sarif_om.Location(
-                id=len(related) + 1,
-                physical_location=physical(Finding(message=text, at=step.at)),
-                message=sarif_om.Message(text=messages.plain_text(text, limit)),
-            )
-        )
+        relate(Finding(message=f"Step {number}: {step.text}", at=step.at))
     return sarif_om.Result(
         rule_id=result.control,
         rule_index=indices[result.control],
