@@ -31,8 +31,9 @@ from auditor.policy import selection
 from auditor.policy.engine import open_engine
 from auditor.policy.library import Library
 from auditor.readers.text import globs
-from auditor.reports.common.words import escape_controls, plural
+from auditor.reports.common.words import escape_controls
 from auditor.version import full_version
+from auditor.words import inflect, plural
 
 _SIGNS = {"ok": "✓", "note": "·", "problem": "✕"}
 _URGENT = "!"
@@ -129,7 +130,7 @@ def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
         step += f": {', '.join(sorted(controls))}" if re.fullmatch(r"sources\.\w+\.url", needed) else ""
         subject = plural(len(controls), "control")
         if needed:
-            verb = "requires" if len(controls) == 1 else "require"
+            verb = inflect(len(controls), "requires", "require")
             yield "·", f"Not fully evaluated: {subject} that {verb} {needed}{step}"
         else:
             yield "·", f"Not evaluated: {subject} {skip.reason}"

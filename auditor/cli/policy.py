@@ -14,7 +14,7 @@ from auditor.errors import UsageError
 from auditor.policy import catalogue
 from auditor.policy.check import findings, notes
 from auditor.policy.library import Library, load
-from auditor.reports.common.words import plural
+from auditor.words import plural
 
 
 @click.group("policy")

@@ -14,7 +14,6 @@ from auditor.api.store import lookup
 from auditor.cli import common, options, terminal
 from auditor.errors import UsageError
 from auditor.evidence.views import evidence_for_origin
-from auditor.reports.common.words import plural
 from auditor.reports.text import lines
 from auditor.runs.trace import (
     Page,
@@ -32,6 +31,7 @@ from auditor.runs.trace import (
     trace_workload,
 )
 from auditor.runs.trace.components import find_component
+from auditor.words import more_lines, plural
 
 MOST_SUGGESTIONS = 10
 """Maximum number of suggestions for an ambiguous name."""
@@ -124,11 +124,10 @@ def _list_names(requested: str, candidates: list[str], kind: str, *, several: bo
             for candidate, name in zip(names, short_names, strict=True)
         }
         names.sort(key=lambda candidate: -similarity[candidate])
-    remaining = [f"and {len(names) - MOST_SUGGESTIONS:,} more"] if len(names) > MOST_SUGGESTIONS else []
     title = (
         f"`{requested}` matches {plural(len(candidates), kind)}. Specify one of them:"
         if several
         else f"There is no {kind} `{requested}`. Specify one of these:"
     )
-    common.print_error(title, *names[:MOST_SUGGESTIONS], *remaining)
+    common.print_error(title, *names[:MOST_SUGGESTIONS], *more_lines(len(names) - MOST_SUGGESTIONS))
     return 2

@@ -14,9 +14,9 @@ from auditor.evidence.views import observed_containers, split_by_origin
 from auditor.model.configuration import Production
 from auditor.model.control import SEVERITIES, Aspect
 from auditor.model.evidence import KINDS, Evidence, fields
-from auditor.model.gap import Gap
 from auditor.model.place import At
-from auditor.model.record import ORGANIZATION, Fact, is_within, prefixes
+from auditor.model.record import ORGANIZATION, Fact, group_by, is_within, prefixes
+from auditor.words import clip
 
 ASPECTS = get_args(Aspect)
 MAX_LINE = 2**31
@@ -109,7 +109,7 @@ def _gap_problems(evidence: Evidence) -> Iterator[str]:
     for number, gap in enumerate(evidence.gaps):
         kind, _, field = gap.kind.partition(".")
         if gap.kind not in _SCOPE and (kind not in KINDS or (field and field.partition(".")[0] not in fields(kind))):
-            yield f"gaps[{number}]: unknown fact type or field {gap.kind[:80]}"
+            yield f"gaps[{number}]: unknown fact type or field {clip(gap.kind)}"
         if not gap.path:
             yield f"gaps[{number}]: path is missing"
         if field and kind in KINDS and gap.path not in containers and not _is_in_fact(evidence, kind, gap.path):
@@ -167,11 +167,8 @@ def _reference_problems(evidence: Evidence, whole: Evidence) -> Iterator[str]:
 
 
 def _null_problems(evidence: Evidence) -> Iterator[str]:
-    gaps: dict[tuple[str, str], list[Gap]] = {}
-    for gap in evidence.gaps:
-        if gap.unapplied:
-            continue  # it describes a rejected file, not a field of the fact
-        gaps.setdefault((gap.kind.partition(".")[0], gap.path), []).append(gap)
+    applied = (gap for gap in evidence.gaps if not gap.unapplied)  # the others describe a rejected file, not a field
+    gaps = group_by(applied, lambda gap: (gap.kind.partition(".")[0], gap.path))
     for kind in KINDS:
         for identity, fact in getattr(evidence, kind).items():
             gaps_of_fact = gaps.get((kind, identity), ())

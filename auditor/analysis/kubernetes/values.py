@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TypeGuard
 
+from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.document import Document
 from auditor.readers.text.regex import compile_lazily
@@ -31,6 +32,12 @@ class Reader:
 
     def defect(self, message: str, node: Node) -> None:
         self.defects.append(Remark(message=message, at=self.document.at(node)))
+
+    def check_keys(self, node: Node) -> None:
+        """Add a defect for each key that occurs twice in one mapping."""
+        for key, line, column in repeated_keys(node):
+            at = At(source=self.document.source, line=line, column=column)
+            self.defects.append(Remark(message=f"the key `{key}` is duplicated", at=at))
 
     def text(self, node: Node | None, default: str = "") -> str:
         if node is None or node.is_null:
@@ -81,8 +88,7 @@ def _describe_value(node: Node) -> str:
 
 def items(node: Node | None, *path: str) -> Iterator[Node]:
     """Return the mappings in the list at a path."""
-    listed_node = node.get(*path) if node is not None else None
-    return (item for item in (listed_node.children() if listed_node is not None else ()) if item.kind == "map")
+    return (item for item in (node.children(*path) if node is not None else ()) if item.kind == "map")
 
 
 def is_set(node: Node | None) -> TypeGuard[Node]:
@@ -95,7 +101,7 @@ def texts(node: Node | None, key: str, *, alone: bool = False) -> list[str]:
     value = node.get(key) if node is not None else None
     if value is None:
         return []
-    return [value.text] if alone and value.text else [item.text for item in value.children() if item.kind == "scalar"]
+    return [value.text] if alone and value.text else value.texts_at()
 
 
 def filters(block: Node | None) -> list[Node]:

@@ -8,11 +8,12 @@ from collections.abc import Mapping
 
 from auditor.analysis.rollouts.constant_conditions import constant_value
 from auditor.analysis.rollouts.queries import result_range
-from auditor.analysis.rollouts.values import Defects, find_node, parse_duration, text
+from auditor.analysis.rollouts.values import Defects, find_node, parse_duration
 from auditor.model.facts.rollouts import Metric
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.validation_rules import describe_value
 from auditor.readers.text.yaml import Node
+from auditor.words import plural
 
 PROVIDERS = (
     "prometheus",
@@ -54,16 +55,11 @@ def fill_arguments(template: str, arguments: Arguments) -> str:
     )
 
 
-def argument_names(template: str) -> list[str]:
-    """Return the arguments in a text."""
-    return _ARGUMENT.findall(template)
-
-
 def build_metric(
     node: Node, arguments: Arguments, defects: Defects, *, is_dry_run: bool
 ) -> tuple[Metric, float | None]:
     """Return the metric, and the seconds during which it is measured. None: until the analysis ends."""
-    name = text(node, "name") or "(unnamed)"
+    name = node.text_at("name") or "(unnamed)"
     provider = next((key for key in PROVIDERS if find_node(node, "provider", key) is not None), "")
     if not provider:
         defects.add(f"Metric `{name}` has no supported provider.", node)
@@ -124,7 +120,7 @@ def initial_delay(node: Node, arguments: Arguments, defects: Defects) -> float:
 
 def _why_conditions_never_fail(node: Node, provider: str, arguments: Arguments) -> list[str]:
     success, failure = (
-        fill_arguments(text(node, key), arguments).strip() for key in ("successCondition", "failureCondition")
+        fill_arguments(node.text_at(key), arguments).strip() for key in ("successCondition", "failureCondition")
     )
     if provider == "job" and _runs_nothing(
         find_node(node, "provider", "job", "spec", "template", "spec", "containers")
@@ -134,7 +130,7 @@ def _why_conditions_never_fail(node: Node, provider: str, arguments: Arguments) 
         return []
     if not success and not failure:
         return ["it has no condition, so every measurement succeeds"]
-    result = result_range(fill_arguments(text(node, "provider", provider, "query"), arguments))
+    result = result_range(fill_arguments(node.text_at("provider", provider, "query"), arguments))
     if failure:
         if constant_value(failure, result=result) is not False:
             return []
@@ -168,9 +164,8 @@ def _why_limits_never_fail(
     if limit < 0:
         return [] if required_successes else [f"its `failureLimit` is {limit}, which tolerates any number of failures"]
     if measurements is not None and limit >= measurements:
-        return [
-            f"it tolerates {limit} failure{'s' * (limit != 1)} in {measurements} measurement{'s' * (measurements != 1)}"
-        ]
+        failures = plural(limit, "failure", commas=False)
+        return [f"it tolerates {failures} in {plural(measurements, 'measurement', commas=False)}"]
     return []
 
 

@@ -10,8 +10,9 @@ from auditor.model.comparison import REGRESSIONS, Comparison, Difference
 from auditor.model.record import Record
 from auditor.model.report import Report, Result
 from auditor.reports.common import causes, changes, shared
-from auditor.reports.common.words import plural, sentences
+from auditor.reports.common.words import sentences
 from auditor.reports.html.pages import anchor
+from auditor.words import plural
 
 MARKS = {
     "newly failing": "new", "worse": "worse", "newly unknown": "new unknown", "fails otherwise": "another reason",
@@ -159,9 +160,9 @@ def _regression(report: Report, group: list[tuple[Difference, Result | None]]) -
     message, location = difference.why, ""
     if result is not None and result.findings:
         finding = changes.with_new_findings(result, difference).findings[0]
-        message, location = (
-            finding.message,
-            shared.evidence_location(report, difference.at) if difference.at else shared.location(report, finding),
+        message = finding.message
+        location = (
+            shared.evidence_location(report, difference.at) if difference.at else shared.location(report, finding)
         )
     elif result is not None:
         message = " ".join(shared.short_reasons(report, result))

@@ -14,11 +14,10 @@ from auditor.model.bundle import Check
 from auditor.model.run import Run
 from auditor.readers.text.durations import count_overdue
 from auditor.readers.text.times import parse_time, seconds_between
-from auditor.reports.common.words import plural
 from auditor.runs.assessment.period import Period
 from auditor.runs.bundle.inputs import describe_record
-from auditor.runs.bundle.reevaluate import shorten_list
 from auditor.runs.history.days import count_missing_runs
+from auditor.words import plural, shorten_lines
 
 WHAT = "period"
 MAX_INTERVAL_DAYS = 31
@@ -31,7 +30,7 @@ def check(period: Period, all_runs: Sequence[Run], complete: Sequence[Run]) -> C
     time."""
     runs = sorted(period.select_runs(all_runs), key=lambda run: run.as_of)
     if not runs:
-        return Check(what=WHAT, state="not proven", said="There is no run in the period.")
+        return Check.not_proven(WHAT, "There is no run in the period.")
     included = {run.number for run in complete}
     gaps = [
         *_gaps_at_start(period, runs[0]),
@@ -47,16 +46,15 @@ def check(period: Period, all_runs: Sequence[Run], complete: Sequence[Run]) -> C
     if interval > MAX_INTERVAL_DAYS * _DAY and days < total:
         gaps.append(f"The schedule in the records allows {_format_interval(interval)} between two runs.")
     if gaps or bare:
-        return Check(
-            what=WHAT,
-            state="not proven",
-            said=said,
-            details=[*shorten_list(gaps), *shorten_list(bare)],
+        return Check.not_proven(
+            WHAT,
+            said,
+            details=[*shorten_lines(gaps), *shorten_lines(bare)],
             hint="Ask the organization why this evidence is missing. Compare the runs with the log of its scheduler.",
         )
     if interval:
         said += f" No scheduled run is missing. The schedule allows {_format_interval(interval)} between two runs."
-    return Check(what=WHAT, state="proven", said=said)
+    return Check.proven(WHAT, said)
 
 
 def _format_interval(seconds: int) -> str:

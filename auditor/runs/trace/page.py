@@ -6,7 +6,7 @@ from typing import Literal
 
 from msgspec import Struct
 
-from auditor.reports.common.words import plural
+from auditor.words import plural
 
 
 class Statement(Struct, frozen=True, kw_only=True):
@@ -21,6 +21,11 @@ class Statement(Struct, frozen=True, kw_only=True):
     """File and line, or the request to a server."""
     page: str = ""
     """URL for people."""
+
+
+def unknown(text: str, fix: str) -> Statement:
+    """Return the statement for a gap."""
+    return Statement(text=text, state="unknown", fix=fix)
 
 
 class Section(Struct, frozen=True):

@@ -14,8 +14,8 @@ from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes
-from auditor.collectors.kubernetes.admission.extent import NO, SOMETIMES, YES, Applicability, never, none_of
+from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes, excluded_requests
+from auditor.collectors.kubernetes.admission.extent import NO, SOMETIMES, YES, Applicability, never
 from auditor.collectors.kubernetes.admission.match_conditions import exempt_unless_met
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_labels
 from auditor.model.place import At
@@ -34,8 +34,7 @@ class Webhook(Struct, frozen=True):
     @property
     def failure_policy(self) -> Literal["Fail", "Ignore"]:
         """Return the failure policy. The default is Fail (admissionregistration.k8s.io/v1)."""
-        value = self.node.get("failurePolicy")
-        return "Ignore" if value is not None and value.text == "Ignore" else "Fail"
+        return "Ignore" if self.node.raw_text_at("failurePolicy") == "Ignore" else "Fail"
 
     @property
     def failure_at(self) -> At:
@@ -58,8 +57,7 @@ class Webhook(Struct, frozen=True):
 
     def exemptions(self, identity: str, engine: str) -> Iterator[PossibleExemption]:
         """Return what the selectors and match conditions exclude."""
-        name = self.node.get("name")
-        part = f"{identity}#{name.text if name is not None else ''}"
+        part = f"{identity}#{self.node.raw_text_at('name')}"
         at = self.object.at(self.node)
         excluded = _selector_part(self.node.get("namespaceSelector"), leaves_out=True)
         if excluded is not None:
@@ -70,7 +68,7 @@ class Webhook(Struct, frozen=True):
                 "webhook.namespaceSelector",
                 where,
                 how,
-                _excluded_requests(excluded),
+                excluded_requests(excluded),
                 engine=engine,
             )
         objects = self.node.get("objectSelector")
@@ -105,10 +103,6 @@ def some_requests(_rule: object, _view: NamespaceView, _operation: str) -> Appli
 def requests_in_namespace(name: str) -> Takes:
     """Return an exemption for all requests in a namespace."""
     return lambda _rule, view, _operation: YES if view.name == name and not view.glob else NO
-
-
-def _excluded_requests(selector: Node) -> Takes:
-    return lambda _rule, view, _operation: none_of(match_labels(selector, view), "", At(source=""))
 
 
 def _selector_part(selector: Node | None, *, leaves_out: bool) -> Node | None:

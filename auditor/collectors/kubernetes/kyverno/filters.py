@@ -9,14 +9,14 @@ from typing import Any
 
 import msgspec
 
-from auditor.analysis.kubernetes.objects import Object, text_of
+from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes
-from auditor.collectors.kubernetes.admission.extent import NO, SOMETIMES, YES, Applicability, none_of
+from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes, excluded_requests
+from auditor.collectors.kubernetes.admission.extent import NO, SOMETIMES, YES, Applicability
 from auditor.collectors.kubernetes.admission.match_conditions import exempt_unless_met
 from auditor.collectors.kubernetes.admission.requests import DEBUGGING, POD, GroupVersionKind
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
-from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_labels, match_names
+from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_names
 from auditor.collectors.kubernetes.engines import KYVERNO_WEBHOOKS
 from auditor.collectors.kubernetes.kyverno.controller import Kyverno, parse_json
 from auditor.collectors.kubernetes.kyverno.kinds import RULE_POLICIES
@@ -177,7 +177,7 @@ def _selector_exemptions(
             f"Kyverno does not receive {gvk.kind}s from namespaces that the `namespaceSelector` of its webhook excludes"
         )
         yield PossibleExemption(
-            f"{identity}.namespaceSelector", f"{setting}.namespaceSelector", at, how, _excluded_requests(namespaces)
+            f"{identity}.namespaceSelector", f"{setting}.namespaceSelector", at, how, excluded_requests(namespaces)
         )
     if objects is not None and not objects.is_null and not is_empty(objects):
         how = f"Kyverno does not receive {gvk.kind}s with a label that the `objectSelector` of its webhook excludes"
@@ -207,10 +207,6 @@ def _to_data(node: Node | None) -> Any:
         return object()
 
 
-def _excluded_requests(selector: Node) -> Takes:
-    return lambda _rule, view, _operation: none_of(match_labels(selector, view), "", At(source=""))
-
-
 def webhook_exemptions(
     obj: Object, identity: str, kyverno: Kyverno, gvk: GroupVersionKind = POD
 ) -> Iterator[PossibleExemption]:
@@ -221,7 +217,7 @@ def webhook_exemptions(
     copied = _copied_values(kyverno)
     for webhook in items(obj.node, "webhooks"):
         entries = {key: value for key, value in webhook.pairs() if _to_data(value) not in copied.get(key, ())}
-        name = text_of(webhook.get("name"))
+        name = webhook.text_at("name")
         part = f"{identity}#{name}"
         yield from _selector_exemptions(
             msgspec.structs.replace(webhook, entries=entries), part, "webhook", obj.at(webhook), gvk

@@ -16,7 +16,8 @@ from auditor.reports.common.sarif_model import locations, taxonomies
 from auditor.reports.common.sarif_model.messages import plain_text
 from auditor.reports.common.sarif_model.rules import rule_indices, rules
 from auditor.reports.common.shared import explain_gap, reasons, sentence, summary_line
-from auditor.reports.common.words import one_line, plural
+from auditor.reports.common.words import one_line
+from auditor.words import plural
 
 SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"
 NOTIFICATIONS = {
@@ -51,11 +52,7 @@ def run(report: Report, results: list[sarif_om.Result], *, complete: bool, left_
         results=results,
         automation_details=sarif_om.RunAutomationDetails(id=category(report)),
         column_kind="unicodeCodePoints",
-        original_uri_base_ids={
-            locations.ROOT: sarif_om.ArtifactLocation(
-                description=sarif_om.Message(text="The root of the audited repository.")
-            )
-        },
+        original_uri_base_ids=locations.base_uris(),
         invocations=[_invocation(report, complete=complete, left_out=left_out)],
         version_control_provenance=_provenance(report),
         properties=_properties(report),
