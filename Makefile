@@ -4,7 +4,7 @@ export TOOLS
 export PATH := $(TOOLS):$(PATH)
 BIN := .venv/bin
 
-.PHONY: help setup check test coverage policies docs schemas demo cluster reports bench bench-all dist verify-page
+.PHONY: help setup check test durations coverage policies docs schemas demo cluster reports bench bench-all dist verify-page
 
 help:      ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile
@@ -24,6 +24,10 @@ check:     ## check style, types, imports and policies
 
 test:      ## run all tests
 	$(BIN)/pytest -n auto
+
+durations: ## record the durations by which tests are selected; TESTS=PATH limits this to some files
+	record=$$(mktemp -d) && $(BIN)/pytest -n auto --record=$$record --groups=cheap,expensive,misconfigurations $(TESTS) \
+	  && $(BIN)/python -m tests.durations tests/durations.txt $$record && rm -r $$record
 
 coverage:  ## show which lines the quick tests reach (takes four times as long)
 	$(BIN)/coverage erase

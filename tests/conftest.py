@@ -1,28 +1,41 @@
-"""Where the programs of `.ci/tools` are, and which cases `pytest -m 'not slow'` runs: of a test with many cases the
-first few. `pytest -m slow` runs all others. Tests that start after TESTS_DEADLINE (Unix time) are skipped."""
+"""The options, environment and fixtures of all tests."""
 
 from __future__ import annotations
 
+import gc
 import os
 import signal
-import time
-from collections import Counter
+import sys
 from collections.abc import Iterator
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import hypothesis
 import pytest
 
 from auditor.readers.text import times
-from tests import real
+from tests import groups, real
+from tests.recorder import Recorder
 
 if TYPE_CHECKING:
     from tests.cluster.server import Cluster
 
-FEW = 2
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--groups", help="Groups of .ci/run to select, separated by commas (default: all).")
+    parser.addoption("--record", metavar="FOLDER", help="Empty folder for the outcome and the duration of each test.")
 
 
-def pytest_configure() -> None:
+def pytest_configure(config: pytest.Config) -> None:
+    config.pluginmanager.register(groups)
+    if config.option.record:
+        config.pluginmanager.register(
+            Recorder(Path(config.option.record).absolute(), getattr(config, "workerinput", {}).get("workerid", "gw0"))
+        )
+    # Many containers set this variable. Each of the processes that the tests start would then compile all its modules.
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+    sys.dont_write_bytecode = False
+    gc.set_threshold(100_000, 10)  # as in the command
     if (
         signal.getsignal(signal.SIGINT) is signal.SIG_IGN
     ):  # a shell has what runs behind `&` ignore it, and programs inherit that
@@ -33,26 +46,7 @@ def pytest_configure() -> None:
     hypothesis.settings.load_profile("steady")
     for name in ("GITHUB_TOKEN", "GH_TOKEN"):  # with a token, audits of clones would send requests to GitHub
         os.environ.pop(name, None)
-    os.environ["PATH"] = os.pathsep.join(
-        [str(real.tools()), os.environ.get("PATH", os.defpath)]
-    )  # the product looks there too
-
-
-@pytest.hookimpl(tryfirst=True)  # before `-m` chooses
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    seen: Counter[str] = Counter()
-    for item in items:
-        test, _, case = item.nodeid.partition("[")
-        group = test if item.get_closest_marker("sampled") is None else f"{test}[{case.rpartition('/')[0]}"
-        seen[group] += 1
-        if seen[group] > FEW:
-            item.add_marker("slow")
-
-
-@pytest.hookimpl(tryfirst=True)  # before fixtures start servers
-def pytest_runtest_setup() -> None:
-    if time.time() > float(os.environ.get("TESTS_DEADLINE", "inf")):
-        pytest.skip("TESTS_DEADLINE has passed")
+    os.environ["PATH"] = real.search_path()  # the product looks there too
 
 
 @pytest.fixture(autouse=True)
@@ -68,8 +62,7 @@ def _same_evaluation_time() -> Iterator[None]:
 
 @pytest.fixture(scope="session")
 def cluster() -> Iterator[Cluster]:
-    """A real API server that has what fixtures/base/cluster-live describes. Starting it takes ten seconds of a
-    processor: what needs it lies in tests/cluster, where .ci/run starts one for all."""
+    """A real API server with the objects of fixtures/base/cluster-live. Tests that need it belong in tests/cluster."""
     from tests.cluster import recording, server
 
     with server.running() as found:

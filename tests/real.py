@@ -23,32 +23,33 @@ def tools() -> Path:
 
 
 def search_path() -> str:
-    """Return PATH with the folder of `.ci/tools` first."""
-    return os.pathsep.join([str(tools()), os.environ.get("PATH", os.defpath)])
+    """Return PATH with the folder of `.ci/tools` first, and the folder of Debian's PostgreSQL last."""
+    postgres = sorted(Path("/usr/lib/postgresql").glob("*/bin"))[-1:]
+    return os.pathsep.join([str(tools()), os.environ.get("PATH", os.defpath), *map(str, postgres)])
 
 
-def tool(name: str, installer: str = "") -> Path:
+def tool(name: str) -> Path:
     """The program's path; the pinned one of `.ci/tools` before what the machine has.
 
-    Without it the test is skipped, or fails if AUDITOR_REQUIRE_TOOLS=1 and the machine has the installer that it takes.
+    Without it the test is skipped, or fails if AUDITOR_REQUIRE_TOOLS=1.
     """
     found = shutil.which(name, path=search_path())
     if not found:
-        lacking(f"{name} is neither in {tools()} nor on PATH: run .ci/tools", installer)
+        lacking(f"{name} is neither in {tools()} nor on PATH: run .ci/tools")
     return Path(found)
 
 
-def folder(name: str, installer: str = "") -> Path:
+def folder(name: str) -> Path:
     """A folder of files that `.ci/tools` lays beside the programs. Without it a test is skipped, or fails, as without
     a program."""
     if not (tools() / name).is_dir():
-        lacking(f"{name} is not in {tools()}: run .ci/tools {name}", installer)
+        lacking(f"{name} is not in {tools()}: run .ci/tools {name}")
     return tools() / name
 
 
-def lacking(reason: str, installer: str) -> NoReturn:
-    """Skip the test, or fail if tools are required and the installer is available."""
-    if os.environ.get("AUDITOR_REQUIRE_TOOLS") == "1" and (not installer or shutil.which(installer)):
+def lacking(reason: str) -> NoReturn:
+    """Skip the test, or fail if AUDITOR_REQUIRE_TOOLS=1."""
+    if os.environ.get("AUDITOR_REQUIRE_TOOLS") == "1":
         pytest.fail(reason, pytrace=False)
     pytest.skip(reason)
 

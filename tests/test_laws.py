@@ -106,7 +106,6 @@ def named_kinds() -> set[str]:
     return {kind.partition(".")[0] for control in auditing.library().controls.values() for kind in control.kinds()}
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("base", BASES, ids=name)
 def test_losing_a_fact_settles_nothing(base, tmp_path):
     """For each fact and field that controls may read, replaced by its gap: no status turns into one that settles something."""
@@ -123,7 +122,6 @@ def inputs(folder: Path) -> list[Path]:
     )
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("base", BASES, ids=name)
 @pytest.mark.parametrize("how", ["unreadable", "not text"])
 def test_an_unreadable_input_greens_nothing(base, how, tmp_path):
@@ -182,7 +180,6 @@ def test_an_unreadable_input_settles_nothing_without_a_configuration(base, tmp_p
     assert not wrong, "\n".join(map(str, wrong[:20])) + f"\n{len(wrong)} in all"
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("base", UNDECLARED)
 def test_losing_a_fact_settles_nothing_without_a_configuration(base, tmp_path):
     """The same for each fact and field, replaced by its gap."""

@@ -24,7 +24,6 @@ def test_the_lint_finds_nothing():
     assert [str(finding) for finding in findings(LIBRARY)] == []
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("path", sorted(LIBRARY.tests), ids=lambda path: path.removeprefix("policies/"))
 def test_rego(path):
     """Each test_ rule of the file is true."""

@@ -70,6 +70,7 @@ def test_generated_files_pass_all_controls(name, chosen, tmp, tmp_path, monkeypa
 
 
 @pytest.mark.parametrize("place", [BUCKET, "gs://runs/audits", "az://runs/audits", "runs"])
+@pytest.mark.kyverno
 def test_cronjob_is_restricted(place, tmp_path, monkeypatch):
     """It meets the strictest Pod security standard, and has no permissions in the cluster."""
     text = generate(repository(tmp_path / "here", place), monkeypatch, "--cronjob", "--image", IMAGE)["cronjob"]

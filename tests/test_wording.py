@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-import ast
 import re
-from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 
 from auditor.policy.frameworks import frameworks
-from tests import auditing
+from tests import auditing, sources
 
 ROOT = auditing.ROOT
 INSTEAD = {
@@ -56,18 +53,6 @@ def private(text: str) -> list[str]:
     return [match[0] for match in PRIVATE.finditer(QUOTED.sub(" ", text))]
 
 
-def messages(path: Path) -> Iterator[tuple[int, str]]:
-    """The texts of a module with a space, without its docstrings."""
-    tree = ast.parse(path.read_text(encoding="utf-8"))
-    documented = {
-        id(node.value) for node in ast.walk(tree) if isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)
-    }
-    for node in ast.walk(tree):
-        text = node.value if isinstance(node, ast.Constant) and id(node) not in documented else None
-        if isinstance(text, str) and " " in text.strip() and text not in FIXED:
-            yield node.lineno, text
-
-
 FIXED = frozenset({"in force", "not there"})
 """Values in data, which programs and policies compare."""
 
@@ -79,10 +64,10 @@ def test_documentation_contains_standard_terms(path):
 
 def test_messages_contain_standard_terms():
     found = [
-        f"{path.relative_to(ROOT)}:{line}: {words}"
-        for path in sorted((ROOT / "auditor").rglob("*.py"))
-        for line, text in messages(path)
-        if (words := private(text))
+        f"{path}:{line}: {words}"
+        for path, module in sources.modules().items()
+        for line, text in module.strings
+        if " " in text.strip() and text not in FIXED and (words := private(text))
     ]
     assert found == []
 

@@ -6,9 +6,13 @@ on:
 permissions: {contents: read}
 
 jobs:
-  test:
+  group:
+    strategy:
+      fail-fast: false
+      matrix:
+        groups: [lint wheel readme, misconfigurations, cheap, expensive, lowest, cluster, kyverno, rollouts, browser]
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: 90
     # Debian, because Ubuntu has no package chromium-headless-shell.
     container: golang:1.26-trixie@sha256:4ee9ffa999b4583ce281939cdff828763083610292f252279a0cee77473bd9a7
     steps:
@@ -18,7 +22,21 @@ jobs:
         with: {init-shell: none, generate-run-shell: false}
       - run: apt-get update -q && apt-get install -qy --no-install-recommends python3-venv nodejs npm
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" # its files belong to another user
-      - run: .ci/run
+      - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
+        with:
+          path: ~/.cache/auditor-tools
+          key: tools-${{ matrix.groups }}-${{ hashFiles('.ci/tools', 'uv.lock', 'auditor/browser/build/*.py', 'auditor/browser/regorus/**') }}
+          restore-keys: tools-${{ matrix.groups }}-
+      - run: .ci/run ${{ matrix.groups }}
+
+  # The required check. Without the condition, a failed group would skip it, and GitHub accepts a skipped check.
+  test:
+    needs: group
+    if: always()
+    runs-on: ubuntu-24.04
+    steps:
+      - env: {RESULT: "${{ needs.group.result }}"}
+        run: test "$RESULT" = success
 
   scan:
     runs-on: ubuntu-24.04

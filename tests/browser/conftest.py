@@ -17,7 +17,7 @@ def page_inputs() -> None:
     """Skip the test if Chromium or the inputs of the page are missing."""
     real.tool("chromium-headless-shell")
     if not inputs.are_cached():
-        real.lacking("the inputs of verify.html are missing or outdated: run .ci/tools verify-page", "micromamba")
+        real.lacking("the inputs of verify.html are missing or outdated: run .ci/tools verify-page")
 
 
 @pytest.fixture(scope="session")

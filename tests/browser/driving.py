@@ -81,8 +81,8 @@ def in_chromium(harness: Path) -> Iterator[Worker]:
 def in_firefox(harness: Path) -> Iterator[Worker]:
     """Yield a worker in Firefox, which geckodriver controls."""
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    firefox = real.tool("firefox", "firefox")
-    command = [real.tool("geckodriver", "geckodriver"), "--host", "127.0.0.1", "--port", "0", "--websocket-port", "0"]
+    firefox = real.tool("firefox")
+    command = [real.tool("geckodriver"), "--host", "127.0.0.1", "--port", "0", "--websocket-port", "0"]
     with (harness.parent / "geckodriver.log").open("w") as log:
         driver = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=log, text=True)
     with driver, contextlib.ExitStack() as cleanup:

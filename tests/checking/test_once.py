@@ -69,7 +69,6 @@ def disable_reuse(monkeypatch):
     monkeypatch.setattr(memo, "share_caches", contextlib.nullcontext)
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("seed", range(24))
 def test_reuse_does_not_change_the_report(pay, monkeypatch, seed):
     mutate(pay, random.Random(seed))

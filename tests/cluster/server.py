@@ -55,7 +55,7 @@ class Cluster:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
-        self._programs = {name: str(real.tool(name, "micromamba")) for name in ("etcd", "kube-apiserver")}
+        self._programs = {name: str(real.tool(name)) for name in ("etcd", "kube-apiserver")}
         self._definitions = definitions()
         self._processes: list[subprocess.Popen[bytes]] = []
         self._etcd, self._port = f"http://127.0.0.1:{_free()}", _free()
@@ -281,7 +281,7 @@ def called(item: dict[str, Any]) -> tuple[str, str, str]:
 def definitions() -> dict[str, bytes]:
     """The kinds of object that products add (`rollouts.argoproj.io`), each as the YAML of its product. Without them
     the test is skipped, as without a program."""
-    folder = real.folder("crds", "go")
+    folder = real.folder("crds")
     texts = (text for path in sorted(folder.glob("*.yaml")) for text in path.read_bytes().split(b"\n---\n"))
     return {found[1].decode(): text for text in texts if (found := _NAME.search(text))}
 

@@ -38,7 +38,7 @@ def _isolated_environment(monkeypatch, tmp_path):
 def s3(tmp_path_factory):
     """Start MinIO with a bucket `runs`, and return its URL."""
     pytest.importorskip("obstore", reason="the extra `store` is not installed")
-    program = real.tool("minio", installer="micromamba")
+    program = real.tool("minio")
     folder = tmp_path_factory.mktemp("minio")
     (folder / "data/runs").mkdir(parents=True)
     with socket.create_server(("127.0.0.1", 0)) as free:

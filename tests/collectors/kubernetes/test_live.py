@@ -43,7 +43,6 @@ def before(tmp_path_factory):
     return auditing.statuses(auditing.audit(auditing.lay(BASE, None, tmp_path_factory.mktemp("before") / "tree")))
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("request_", [*LISTS, "GET kubernetes://default/apis"])
 def test_without_a_right_results_are_unknown_and_nothing_else(request_, before, tmp_path):
     """Whichever it is, and what the manifests promise is judged as before."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ast
 import subprocess
 import sys
 import textwrap
@@ -19,7 +18,7 @@ from auditor.collectors.kubernetes.policy_kinds import POLICY_KINDS
 from auditor.collectors.kubernetes.sigstore import readers as sigstore
 from auditor.collectors.kubernetes.sigstore.image_policies import Sigstore
 from auditor.model.place import At
-from tests import auditing
+from tests import auditing, sources
 
 INVENTED = """
     from auditor.collectors.kubernetes.kyverno import kinds
@@ -80,15 +79,11 @@ def test_no_other_module_names_a_kind():
     """No table elsewhere must be extended for a new kind."""
     names = {name for kind in POLICY_KINDS for name in (kind.kind, kind.plural)} - {"Policy", "policies"}
     portieris = ("auditor/collectors/kubernetes/live/resources.py", {"ClusterImagePolicy", "clusterimagepolicies"})
-    for path in sorted((auditing.ROOT / "auditor").rglob("*.py")):
-        module = path.relative_to(auditing.ROOT).as_posix()
-        constants = {
-            node.value
-            for node in ast.walk(ast.parse(path.read_text(encoding="utf-8")))
-            if isinstance(node, ast.Constant) and isinstance(node.value, str)
-        }
-        if path.name != "kinds.py":
-            assert constants & names <= (portieris[1] if module == portieris[0] else set()), module
+    for path, module in sources.modules().items():
+        if not path.endswith("/kinds.py"):
+            assert {text for _, text in module.strings} & names <= (portieris[1] if path == portieris[0] else set()), (
+                path
+            )
 
 
 def test_every_policy_has_a_reader():

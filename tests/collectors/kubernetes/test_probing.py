@@ -176,7 +176,7 @@ def test_a_missing_right_names_both_steps():
     assert "sources.kubernetes.probe.context" in hint
 
 
-@pytest.mark.slow
+@pytest.mark.kyverno
 @pytest.mark.parametrize("format_", ["Cosign", "SigstoreBundle"])
 def test_what_kyverno_itself_says_is_understood(format_, tmp_path):
     """Of an image in a registry that has no signature of it, and of a registry that lets nobody in."""

@@ -1,0 +1,277 @@
+"""The steps of `.ci/run`. A failed step does not stop the others, so that one run shows all problems."""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from concurrent.futures import Future, ThreadPoolExecutor
+from pathlib import Path
+
+import outcomes
+import selection
+
+ROOT = Path(__file__).resolve().parent.parent
+SMALL_PROGRAMS = ("opa", "helm", "kustomize", "actionlint", "cosign", "minio", "docker-registry", "postgres")
+PROGRAMS = {
+    "lint": ("opa",),
+    "misconfigurations": ("opa", "helm"),
+    "cheap": SMALL_PROGRAMS,
+    "expensive": SMALL_PROGRAMS,
+    "lowest": SMALL_PROGRAMS,
+    "cluster": ("helm", "kube-apiserver", "etcd", "crds"),
+    "browser": ("helm", "chromium", "firefox", "geckodriver", "verify-page"),
+    "rollouts": ("kubectl-argo-rollouts",),
+    "kyverno": ("kyverno",),
+}
+"""Group -> its programs, in the order of installation."""
+PROGRAM_GROUPS = ("cluster", "browser", "rollouts", "kyverno")
+BARE_PACKAGES = ("bash", "coreutils", "dash", "findutils", "git", "grep", "gzip", "sed", "tar", "util-linux")
+"""Debian's packages with the programs of a user who has no developer tools."""
+PYTHON_EXAMPLE = "tests/test_python_api.py::test_the_documented_example_writes_the_same_report_as_the_command"
+
+
+class StepError(Exception):
+    """A step cannot continue."""
+
+
+def run(*command: str | Path, cwd: Path = ROOT, env: Mapping[str, str] | None = None, code: int = 0) -> str:
+    """Return the output of a command. Raises StepError unless it exits with `code`."""
+    done = subprocess.run(
+        command, cwd=cwd, env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace", check=False
+    )
+    if done.returncode != code:
+        print(*done.stdout.splitlines()[-100:], sep="\n")
+        raise StepError(f"`{shlex.join(map(str, command))}` exited with {done.returncode}, not {code}.")
+    return done.stdout
+
+
+class Run:
+    """One run of the selected groups, with its temporary folder."""
+
+    def __init__(self, groups: Sequence[str], work: Path) -> None:
+        self.groups, self.work = groups, work
+        self.start = time.monotonic()
+        self.times: list[str] = []
+        self.problems: list[str] = []
+        self.passed: set[str] = set()
+        self.skipped: dict[str, str] = {}
+        self.installations: dict[str, Future[None]] = {}
+        self.linting: Future[None] | None = None
+
+    def run_groups(self) -> None:
+        """Run the steps. Programs are installed and the linters run beside the steps that do not need them."""
+        if not shutil.which("uv"):
+            install("uv")
+        run("make", "setup")
+        with ThreadPoolExecutor(1) as installer, ThreadPoolExecutor(1) as linter:
+            for name in dict.fromkeys(name for group in PROGRAMS if group in self.groups for name in PROGRAMS[group]):
+                self.installations[name] = installer.submit(install, name)
+            if "lint" in self.groups:
+                self.linting = linter.submit(self.step, "lint", self.lint)
+            if "wheel" in self.groups:
+                self.step("wheel", self.wheel)
+            if "readme" in self.groups:
+                self.step("readme", self.readme)
+            broad = [name for name in self.groups if name.startswith(("misconfigurations", "cheap", "expensive"))]
+            if broad:
+                self.step(" ".join(name for name in broad if ":" not in name), lambda: self.newest(broad))
+            if "lowest" in self.groups:
+                self.step("lowest", self.lowest)
+            if with_programs := [name for name in PROGRAM_GROUPS if name in self.groups]:
+                self.step(" ".join(with_programs), lambda: self.with_programs(with_programs))
+        if output := os.environ.get("CI_DURATIONS"):
+            records = [path.parent for path in self.work.glob("records/newest/collected.json")]
+            run(sys.executable, "-m", "tests.durations", output, *records)
+
+    def step(self, name: str, action: Callable[[], object]) -> None:
+        """Run a step, and record its time and its failure."""
+        start = time.monotonic()
+        print(f"== {start - self.start:.0f} s: {name}")
+        try:
+            action()
+        except Exception as error:
+            self.problems.append(f"{name}: {error if isinstance(error, StepError) else repr(error)}")
+            print(self.problems[-1])
+        self.times.append(f"{time.monotonic() - start:5.0f} s  {name}")
+
+    def wait_for_programs(self, groups: Iterable[str]) -> None:
+        """Wait for the programs of the groups. If one could not be installed, the run fails, but the tests start."""
+        for name in dict.fromkeys(name for group in groups for name in PROGRAMS.get(group, ())):
+            if error := self.installations[name].exception():
+                self.problems.append(f"{name} could not be installed: {error}")
+
+    def lint(self) -> None:
+        self.wait_for_programs(["lint"])
+        print(run("make", "check"), end="")
+
+    def wheel(self) -> None:
+        """Run the demo and the Python example from the wheel. The extra `helm` must not change the demo's report."""
+        locked = self.work / "locked"
+        run("uv", "export", "--locked", "--all-extras", "--no-emit-project", "--no-hashes", "--output-file", locked)
+        run("uv", "build", "--wheel", "--out-dir", self.work)
+        [wheel] = self.work.glob("*.whl")
+        reports = set()
+        for name, requirement in (("plain", "auditor"), ("helm", "auditor[helm]")):
+            home = self.work / name
+            venv, empty, report = home / "venv", home / "empty", home / "report.json"
+            empty.mkdir(parents=True)
+            run("uv", "venv", venv)
+            run("uv", "pip", "install", "--python", venv, "--constraint", locked, f"{requirement} @ {wheel.as_uri()}")
+            demo = (venv / "bin/auditor", "audit", "--demo", "--format", "text", "--format", f"json={report}")
+            run_demo(*demo, cwd=empty, env={"HOME": str(home), "PATH": f"{venv}/bin:/usr/bin:/bin"})
+            if left := sorted(path.name for path in empty.iterdir()):
+                raise StepError(f"The demo of {requirement} left files behind: {', '.join(left)}")
+            reports.add(report.read_bytes())
+        if len(reports) != 1:
+            raise StepError("The report of the demo depends on the extra `helm`.")
+        python = {"AUDITOR_TEST_PYTHON": str(self.work / "plain/venv/bin/python")}
+        self.pytest("example", [".venv/bin/pytest", PYTHON_EXAMPLE], ROOT, (), env=os.environ | python)
+
+    def readme(self) -> None:
+        """Run both commands of README.md as a user without developer tools, in a container that writes no bytecode."""
+        clone, env = self.clone("newest"), self.bare_environment()
+        demo, tests = re.findall(r"(?m)^    (python3 -m venv .*)", (clone / "README.md").read_text(encoding="utf-8"))
+        installation, _, pytest = tests.rpartition(" && ")
+        self.step(f"readme: {demo}", lambda: run_demo("bash", "-c", demo, cwd=clone, env=env))
+        self.step(f"readme: {installation}", lambda: run("bash", "-c", installation, cwd=clone, env=env))
+        if self.linting:
+            self.linting.result()  # so that the linters do not distort the time of the tests
+        command = ["bash", "-c", pytest]
+        self.step(f"readme: {pytest}", lambda: self.pytest("readme", command, clone, ["quick"], env=env, is_bare=True))
+
+    def newest(self, groups: Sequence[str]) -> None:
+        """Run the groups with all extras, in the versions that users install today."""
+        self.pytest_groups("newest", self.install_clone("newest", groups), groups)
+
+    def lowest(self) -> None:
+        """Run the demo, the quick tests and the tests of formats with the lowest versions in pyproject.toml."""
+        clone = self.install_clone("lowest", ["lowest"], "--resolution", "lowest-direct")
+        self.pytest_groups("lowest", clone, ["quick", "formats"])
+        run_demo(".venv/bin/auditor", "audit", "--demo", cwd=clone, env=self.bare_environment())
+
+    def with_programs(self, groups: Sequence[str]) -> None:
+        """Run the groups with the versions in uv.lock, from which verify.html is built."""
+        self.wait_for_programs(groups)
+        if "browser" in groups:
+            self.step("make verify-page", lambda: run("make", "verify-page"))  # the tests reuse its bytecode
+        self.pytest_groups("programs", ROOT, groups, "--dist=loadfile")  # each file starts its browser once
+
+    def clone(self, name: str) -> Path:
+        if not (self.work / name).exists():
+            run("git", "clone", "--quiet", "--no-hardlinks", ROOT, self.work / name)
+        return self.work / name
+
+    def install_clone(self, name: str, groups: Iterable[str], *options: str) -> Path:
+        """Return a clone with all extras in its `.venv`, after the programs of the groups are installed."""
+        clone = self.clone(name)
+        if not (clone / ".venv").exists():
+            run("uv", "venv", clone / ".venv")
+        run("uv", "pip", "install", "--python", clone / ".venv", *options, "--editable", f"{clone}[dev,all]")
+        print(*run("uv", "pip", "freeze", "--quiet", "--exclude-editable", "--python", clone / ".venv").split())
+        self.wait_for_programs(groups)
+        return clone
+
+    def bare_environment(self) -> dict[str, str]:
+        """Return the environment of a user who has only Python and BARE_PACKAGES."""
+        programs = Path(tempfile.mkdtemp(dir=self.work))
+        files = [Path(line) for line in run("dpkg", "-L", *BARE_PACKAGES).splitlines()]
+        for name, file in {file.name: file for file in files if str(file.parent) in {"/bin", "/usr/bin"}}.items():
+            (programs / name).symlink_to(file)
+        (programs / "python3").write_text(f'#!/bin/sh\nexec {shlex.quote(sys.executable)} "$@"\n')
+        (programs / "python3").chmod(0o755)
+        kept = {name: value for name, value in os.environ.items() if name != "TOOLS" and "AUDITOR_" not in name}
+        return kept | {"PATH": str(programs), "XDG_CACHE_HOME": f"{self.work}/cache", "PYTHONDONTWRITEBYTECODE": "1"}
+
+    def pytest_groups(self, name: str, folder: Path, groups: Sequence[str], *options: str) -> None:
+        command = [".venv/bin/pytest", "-n", "auto", "--durations=10", f"--groups={','.join(groups)}", *options]
+        self.pytest(name, command, folder, groups, env=os.environ)
+
+    def pytest(
+        self,
+        name: str,
+        command: Sequence[str],
+        folder: Path,
+        groups: Sequence[str],
+        *,
+        env: Mapping[str, str],
+        is_bare: bool = False,
+    ) -> None:
+        """Run pytest, and check that each test of the groups ran. Without groups, the command names the tests."""
+        record = self.work / "records" / name
+        options = {"PYTEST_ADDOPTS": shlex.quote(f"--record={record}")}
+        code = subprocess.run(command, cwd=folder, env={**env, **options}, check=False).returncode
+        files = run("git", "ls-files", ":(glob)tests/**/test_*.py", cwd=folder).splitlines() if groups else []
+        allowed = outcomes.SKIPS_OF_MACHINE
+        allowed += () if env.get("AUDITOR_CORPUS") else outcomes.SKIPS_WITHOUT_CORPUS
+        allowed += outcomes.SKIPS_WITHOUT_TOOLS if is_bare else ()
+        found = outcomes.check(record, groups, files, allowed)
+        self.passed |= found.passed
+        self.skipped |= {} if is_bare else found.skipped
+        self.problems += [f"{name}: {problem}" for problem in found.problems]
+        if code and not found.problems:
+            raise StepError(f"pytest exited with {code}.")
+
+    def print_summary(self, explanation: Iterable[str]) -> None:
+        print("== summary", *self.times, f"{time.monotonic() - self.start:5.0f} s  total", *explanation, sep="\n")
+        for reason, count in Counter(self.skipped.values()).items():
+            print(f"Tests that this machine cannot run: {count}. {reason}")
+        for problem in self.problems[:100]:
+            print(f"FAILED {problem}")
+        print(f"{len(self.passed)} passed, {len(self.problems)} failed")
+
+
+def install(name: str) -> None:
+    print(run("nice", ".ci/tools", name), end="")
+
+
+def run_demo(*command: str | Path, cwd: Path, env: Mapping[str, str]) -> None:
+    """Run the demo, which has findings on purpose. A crash or a failed installation also exits with 1."""
+    output = run(*command, cwd=cwd, env=env, code=1)
+    if "my-org/shop" not in output or "Traceback" in output:
+        raise StepError(f"The demo did not print its report:\n{output[-3000:]}")
+
+
+def prepare_environment() -> None:
+    """Remove the machine's settings for Python and pytest, and add the folders of the programs to PATH."""
+    for name in [name for name in os.environ if name.startswith(("PYTHON", "PYTEST_ADDOPTS"))]:
+        del os.environ[name]
+    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
+    tools = Path(os.environ.get("TOOLS") or cache / "auditor-tools").absolute()
+    os.environ.update(TOOLS=str(tools), PATH=f"{tools}:{os.environ['PATH']}", AUDITOR_REQUIRE_TOOLS="1")
+    os.environ.setdefault("CI", "true")
+    if (corpus := ROOT.parent / "shared/corpus").is_dir():
+        os.environ.setdefault("AUDITOR_CORPUS", str(corpus))
+
+
+def main(arguments: list[str]) -> int:
+    if not arguments:
+        groups, explanation = selection.select(selection.find_changes(ROOT))
+    elif arguments == ["all"] or set(arguments) <= set(selection.GROUPS):
+        groups, explanation = list(selection.GROUPS) if arguments == ["all"] else arguments, []
+    else:
+        print(f"Usage: .ci/run [all | GROUP...]. The groups are: {' '.join(selection.GROUPS)}", file=sys.stderr)
+        return 2
+    if selection.git(ROOT, "status", "--porcelain"):
+        explanation.append("Most tests run in a clone, without your uncommitted changes.")
+    print(*explanation, sep="\n")
+    prepare_environment()
+    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as work:
+        this = Run(groups, Path(work))
+        try:
+            this.run_groups()
+        except StepError as error:
+            this.problems.append(str(error))
+    this.print_summary(explanation)
+    return 1 if this.problems else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

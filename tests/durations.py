@@ -1,0 +1,132 @@
+"""Select the quick and the expensive tests by their durations in `durations.txt`.
+
+`python -m tests.durations OUTPUT RECORD...` writes that file with the durations from runs of `pytest --record=RECORD`.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+import statistics
+import sys
+import zlib
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent
+RECORDED = ROOT / "tests/durations.txt"
+HEADER = "# Written by `make durations`: FILE SETUP_MS, then HASH:MS for each test, or HASH!MS if it is never quick.\n"
+
+QUICK_BUDGET = 110.0
+"""Seconds for all quick tests. Two workers need half of that time, after they have collected the tests."""
+CHEAP_BUDGET = 1200.0
+"""Seconds for the tests that each run of CI includes, besides the misconfigurations."""
+LONGEST_CHEAP_TEST = 10.0
+LONGEST_QUICK_SETUP = 2.0
+NEW_TESTS_BUDGET = 1.0
+"""Seconds in each file for quick tests without a recorded duration."""
+NEW_FILE_ESTIMATE = 0.25
+
+
+@dataclass
+class File:
+    """The durations of a test file, in seconds. Tests are identified by `hash_name`."""
+
+    tests: dict[str, float] = field(default_factory=dict)
+    never_quick: set[str] = field(default_factory=set)
+    setup: float = 0.0
+    """The time for fixtures that several tests share. It is needed once, whichever of the tests are selected."""
+
+
+def hash_name(node_id: str) -> str:
+    """Return a short hash of the name of a test within its file."""
+    return f"{zlib.crc32(node_id.partition('::')[2].encode()) >> 8:06x}"
+
+
+def parse(text: str) -> dict[str, File]:
+    """Parse the format of `durations.txt`."""
+    files = {}
+    for path, setup, *tests in (line.split() for line in text.splitlines() if not line.startswith("#")):
+        seconds = {test[:6]: int(test[7:]) / 1000 for test in tests}
+        files[path] = File(seconds, {test[:6] for test in tests if test[6] == "!"}, int(setup) / 1000)
+    return files
+
+
+def render(files: Mapping[str, File]) -> str:
+    """Return the text of `durations.txt`."""
+    lines = [HEADER]
+    for path, file in sorted(files.items()):
+        tests = [
+            f"{name}{'!' if name in file.never_quick else ':'}{math.ceil(round(seconds * 1000, 3))}"
+            for name, seconds in sorted(file.tests.items())
+        ]
+        lines.append(f"{path} {round(file.setup * 1000)} {' '.join(tests)}\n")
+    return "".join(lines)
+
+
+def select_quick(files: Mapping[str, File], budget: float = QUICK_BUDGET) -> set[tuple[str, str]]:
+    """Return the file and the hash of the recorded tests that fill the budget.
+
+    Cheap tests come first. Each further test of a file counts as more expensive, so that most files have a share.
+    """
+    candidates = []
+    for path, file in files.items():
+        tests = sorted((seconds, name) for name, seconds in file.tests.items() if name not in file.never_quick)
+        for position, (seconds, name) in enumerate(tests, 1):
+            candidates.append(((seconds + file.setup / len(tests)) * math.sqrt(position), position, path, name))
+    selected = set()
+    for _, position, path, name in sorted(candidates):
+        budget -= files[path].tests[name] + (files[path].setup if position == 1 else 0)
+        if budget < 0:
+            break
+        selected.add((path, name))
+    return selected
+
+
+def count_new_quick_tests(file: File) -> int:
+    """Return how many tests of a file are quick although they have no recorded duration."""
+    known = [seconds for name, seconds in file.tests.items() if name not in file.never_quick]
+    return int(NEW_TESTS_BUDGET / (max(statistics.fmean(known), 0.01) if known else NEW_FILE_ESTIMATE))
+
+
+def select_expensive(files: Mapping[str, File], budget: float = CHEAP_BUDGET) -> set[tuple[str, str]]:
+    """Return the file and the hash of the tests that remain after the cheapest ones have filled the budget."""
+    selected = set()
+    tests = [(seconds, path, name) for path, file in files.items() for name, seconds in file.tests.items()]
+    for seconds, path, name in sorted(tests):
+        budget -= seconds
+        if budget < 0 or seconds > LONGEST_CHEAP_TEST:
+            selected.add((path, name))
+    return selected
+
+
+def update(files: Mapping[str, File], records: Iterable[Path]) -> dict[str, File]:
+    """Return the durations with those of the passed tests in the records, and without tests that no longer exist."""
+    files = {path: file for path, file in files.items() if (ROOT / path).exists()}
+    for record in records:
+        results = [json.loads(line) for part in record.glob("*.jsonl") for line in part.read_text().splitlines()]
+        passed = {result["id"]: result for result in results if result["outcome"] == "passed"}
+        updated: dict[str, File] = {}
+        for node_id in json.loads((record / "collected.json").read_text())["tests"]:
+            path, name = node_id.partition("::")[0], hash_name(node_id)
+            old, new = files.get(path, File()), updated.setdefault(path, File())
+            if result := passed.get(node_id):
+                seconds, setup = result["seconds"], result["setup"]
+                never_quick = result["never_quick"] or setup > LONGEST_QUICK_SETUP
+            elif name in old.tests:
+                seconds, setup, never_quick = old.tests[name], old.setup, name in old.never_quick
+            else:
+                continue
+            new.tests[name] = seconds
+            if never_quick:
+                new.never_quick.add(name)
+            else:
+                new.setup = max(new.setup, setup)
+        files |= updated
+    return {path: file for path, file in files.items() if file.tests}
+
+
+if __name__ == "__main__":
+    output, *records = map(Path, sys.argv[1:])
+    output.write_text(render(update(parse(RECORDED.read_text()), records)))

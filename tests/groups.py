@@ -1,0 +1,71 @@
+"""A pytest plugin that assigns each test to one group of `.ci/run`, and marks the tests that are not quick as `slow`."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
+
+import pytest
+
+from tests import durations
+
+LABELS = pytest.StashKey[list[str]]()
+"""The group of a test, and the other names by which `--groups` selects it."""
+NEVER_QUICK = pytest.StashKey[bool]()
+MISCONFIGURATIONS = ("tests/test_traps.py", "tests/test_trap_table.py", "tests/test_laws.py")
+FORMATS = ("tests/test_formats.py", "tests/test_generated.py", "tests/test_schemas.py")
+
+
+def find_program_group(item: pytest.Item) -> str | None:
+    """Return the group of a test that needs a program that is slow to install or to start."""
+    if item.get_closest_marker("browser") or "page_inputs" in item.fixturenames:
+        return "browser"
+    if item.get_closest_marker("kyverno"):
+        return "kyverno"
+    if item.nodeid.startswith("tests/rollouts/test_lint.py"):
+        return "rollouts"
+    return "cluster" if item.nodeid.startswith("tests/cluster/") else None
+
+
+def area(path: str) -> str:
+    """Return `bundle` for tests/bundle/test_keyless.py, `helm` for tests/collectors/helm, `laws` for test_laws.py."""
+    name = path.removeprefix("tests/").removeprefix("collectors/").partition("/")[0]
+    return name.removeprefix("test_").removesuffix(".py")
+
+
+def label(items: Iterable[pytest.Item], files: Mapping[str, durations.File]) -> Iterator[list[str]]:
+    """Yield the labels of each test. They depend only on the recorded durations and on the file of the test."""
+    quick = durations.select_quick(files)
+    expensive = durations.select_expensive({path: files[path] for path in files.keys() - MISCONFIGURATIONS})
+    new_tests: Counter[str] = Counter()
+    for item in items:
+        path, name = item.nodeid.partition("::")[0], durations.hash_name(item.nodeid)
+        file = files.get(path) or durations.File()
+        labels = ["formats"] if path in FORMATS else []
+        group = find_program_group(item)
+        item.stash[NEVER_QUICK] = bool(group or item.get_closest_marker("slow"))
+        if not item.stash[NEVER_QUICK]:
+            is_new = name not in file.tests
+            new_tests[path] += is_new
+            if (path, name) in quick or (is_new and new_tests[path] <= durations.count_new_quick_tests(file)):
+                labels.append("quick")
+        if group:
+            yield [group, *labels]
+        elif path in MISCONFIGURATIONS:
+            yield ["misconfigurations", *labels]
+        elif (path, name) in expensive:
+            yield ["expensive", f"expensive:{area(path)}", *labels]
+        else:
+            yield ["cheap", *labels]
+
+
+@pytest.hookimpl(tryfirst=True)  # before `-m` selects
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    for item, labels in zip(items, label(items, durations.parse(durations.RECORDED.read_text())), strict=True):
+        item.stash[LABELS] = labels
+        if "quick" not in labels:
+            item.add_marker("slow")
+    if config.option.groups:
+        wanted = set(config.option.groups.split(","))
+        config.hook.pytest_deselected(items=[item for item in items if wanted.isdisjoint(item.stash[LABELS])])
+        items[:] = [item for item in items if not wanted.isdisjoint(item.stash[LABELS])]
