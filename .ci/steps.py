@@ -240,8 +240,8 @@ def run_demo(*command: str | Path, cwd: Path, env: Mapping[str, str]) -> None:
 
 
 def prepare_environment() -> None:
-    """Remove the machine's settings for Python and pytest, and add the folders of the programs to PATH."""
-    for name in [name for name in os.environ if name.startswith(("PYTHON", "PYTEST_ADDOPTS"))]:
+    """Remove the machine's settings for Python, pytest and make, and add the folders of the programs to PATH."""
+    for name in [name for name in os.environ if name.startswith(("PYTHON", "PYTEST_ADDOPTS", "MAKE"))]:
         del os.environ[name]
     cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
     tools = Path(os.environ.get("TOOLS") or cache / "auditor-tools").absolute()

@@ -78,7 +78,9 @@ def test_the_change_consists_of_all_commits_since_the_base(tmp_path, monkeypatch
 
 def test_the_workflow_runs_every_group():
     jobs = yaml.safe_load((ROOT / ".github/workflows/ci.yml").read_text())["jobs"]
-    assert sorted(" ".join(jobs["group"]["strategy"]["matrix"]["groups"]).split()) == sorted(selection.GROUPS)
+    groups = " ".join(jobs["group"]["strategy"]["matrix"]["groups"]).split()
+    assert sorted(["lint", *groups]) == sorted(selection.GROUPS)
+    assert jobs["test"]["needs"] == ["lint", "group"]
 
 
 EXAMPLE = """

@@ -142,7 +142,7 @@ def test_evidence_of_every_base_is_consistent(tmp_path):
 def test_only_some_sources_can_be_collected(tmp_path):
     """--source narrows the run, and refuses names that are not configured."""
     folder = auditing.lay(BASE, None, tmp_path / "tree")
-    assert auditing.collect(folder, only=["repository"]).job == {}
+    assert auditing.collect(folder, sources=["repository"]).job == {}
     from auditor.errors import UsageError
 
     with pytest.raises(UsageError):

@@ -1,21 +1,20 @@
-"""`auditor audit` with a run store: compares this run with the previous one and saves it."""
+"""Compare a run with the previous one, and save it in the run store."""
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from functools import partial
 from pathlib import Path
 
 import msgspec
-from msgspec import Struct
+from msgspec import Struct, field
 
 from auditor import evidence as documents
-from auditor.cli import common, runs
-from auditor.cli.stamping import add_timestamp
+from auditor.api.runtime import Runtime
+from auditor.api.store import lookup
 from auditor.config import Configuration
-from auditor.errors import EvidenceError, StoreError, UsageError
+from auditor.errors import BundleError, EvidenceError, StoreError, UsageError
 from auditor.model.comparison import Comparison
 from auditor.model.configuration import StoreSettings
 from auditor.model.evidence import Evidence
@@ -33,7 +32,6 @@ from auditor.runs.store.divided import Divided
 from auditor.runs.store.objects import BUCKETS
 from auditor.runs.store.previous_run import find_previous_run
 from auditor.runs.store.pruning import prune
-from auditor.workers import Workers
 
 
 class Runs(Struct, frozen=True):
@@ -43,6 +41,7 @@ class Runs(Struct, frozen=True):
     settings: StoreSettings
     last: Run | None
     """Previous run. None for the first run."""
+    runtime: Runtime = field(default_factory=Runtime)
     configuration: Mapping[str, str] = {}
     """Path -> text of auditor.yaml and the files that it refers to."""
     root: Path | None = None
@@ -55,7 +54,7 @@ class Runs(Struct, frozen=True):
         interval = parse_duration(self.settings.every)
         if not interval:
             return configuration
-        last, as_of = self.last, common.as_of()
+        last, as_of = self.last, self.runtime.time()
         if last is not None and _is_backdated(last, interval) and not _is_late(as_of, now(), interval):
             # A run that was added afterwards does not replace the scheduled one.
             timely = (run for run in reversed(self.store.runs()) if not _is_backdated(run, interval))
@@ -63,15 +62,15 @@ class Runs(Struct, frozen=True):
             as_of = last.as_of if last is not None else as_of
         return msgspec.structs.replace(configuration, before=find_previous_run(self.store, last, interval, as_of))
 
-    def prepare_comparison(self, evidence: Evidence, workers: Workers) -> None:
+    def prepare_comparison(self, evidence: Evidence) -> None:
         """Let another process divide the evidence while this one evaluates it."""
         if self.last is not None:
             with suppress(StoreError):  # `with_earlier_runs` reports it
-                self.divided[:] = [self.store.start_dividing(self.last, evidence, workers)]
+                self.divided[:] = [self.store.start_dividing(self.last, evidence, self.runtime.workers)]
 
     def with_earlier_runs(self, report: Report, evidence: Evidence, library: Library) -> Report:
         """Return the report with the differences from the previous run, and the daily status of each control. If
-        earlier runs cannot be read, print an error and return the report without them."""
+        earlier runs cannot be read, report a warning and return the report without them."""
         if self.last is None:
             return report
         from auditor.runs.history import Names, past
@@ -83,22 +82,20 @@ class Runs(Struct, frozen=True):
             report = msgspec.structs.replace(report, comparison=comparison)
             days = past(self.store, self.store.runs(), report, parse_duration(self.settings.every), names, tree)
         except (EvidenceError, StoreError) as error:
-            common.print_error(f"The report does not include earlier runs: {error}", *filter(None, [error.hint]))
+            self.runtime.warn(f"The report does not include earlier runs: {error}", error.hint)
             return report
         return msgspec.structs.replace(report, history=days)
 
     def with_register(self, report: Report, configuration: Configuration) -> Report:
         """Return the report with the months of the register of changes, if the store has one. If it cannot be read,
-        print an error and return the report without it."""
+        report a warning and return the report without it."""
         from auditor.runs.history import register
         from auditor.runs.register import register_settings
 
         try:
             return register.add_to_report(report, self.store, register_settings(configuration))
         except StoreError as error:
-            common.print_error(
-                f"The report does not include the register of changes: {error}", *filter(None, [error.hint])
-            )
+            self.runtime.warn(f"The report does not include the register of changes: {error}", error.hint)
             return report
 
     def _compare_with(self, previous: Run, report: Report, evidence: Evidence, library: Library) -> Comparison:
@@ -113,15 +110,6 @@ class Runs(Struct, frozen=True):
         sides = Sides(old, report, name, renamed, changes, policies=policies, root=self.root, current=True)
         return msgspec.structs.replace(compare(sides), whole=True, decides=False)
 
-    def try_save(
-        self, report: Report, evidence: Evidence, library: Library, report_hash: Callable[[], str] | None = None
-    ) -> Run | StoreError:
-        """Save this run. Returns the error if this fails, so that the findings are still reported."""
-        try:
-            return self.save(report, evidence, library, common.response_store(), report_hash)
-        except StoreError as error:
-            return StoreError(f"This run was not saved: {error}", error.hint)
-
     def save(
         self,
         report: Report,
@@ -131,7 +119,7 @@ class Runs(Struct, frozen=True):
         report_hash: Callable[[], str] | None = None,
     ) -> Run:
         """Save this run and prune old ones. The comparison with the previous run is not saved, because it can be
-        calculated from the runs. `report_hash`: the result of `start_hashing`."""
+        calculated from the runs. `report_hash`: returns the hash of the report without earlier runs."""
         differences = report.comparison.differences if report.comparison is not None else []
         alone = msgspec.structs.replace(report, comparison=None, history=None)
         run = self.store.add(
@@ -151,7 +139,7 @@ class Runs(Struct, frozen=True):
                 changes=dict(sorted(Counter(difference.change for difference in differences).items())),
             )
         )
-        add_timestamp(self.store, run, self.settings.timestamp_url)
+        self._add_timestamp(run)
         try:
             gone = prune(self.store, parse_duration(self.settings.keep))
             if gone:
@@ -159,13 +147,23 @@ class Runs(Struct, frozen=True):
 
                 Outbox(self.store).prune(max(old.number for old in self.store.runs() if old.month <= gone[-1].month))
         except StoreError as error:
-            common.print_error(
-                f"This run was saved, but older runs were not pruned: {error}", *filter(None, [error.hint])
-            )
+            self.runtime.warn(f"This run was saved, but older runs were not pruned: {error}", error.hint)
         else:
             if gone:
-                common.print_note(f"Deleted the evidence and reports of runs up to {gone[-1].month}.")
+                self.runtime.note(f"Deleted the evidence and reports of runs up to {gone[-1].month}.")
         return run
+
+    def _add_timestamp(self, run: Run) -> None:
+        """Add a timestamp to a run if an authority is configured. A failure does not affect the run."""
+        if self.settings.timestamp_url and self.runtime.offline:
+            self.runtime.note(f"Run {run.number} has no timestamp, because of --offline.")
+        elif self.settings.timestamp_url:
+            from auditor.runs.bundle.timestamp import stamp_run
+
+            try:
+                stamp_run(self.store, run, self.settings.timestamp_url)
+            except (BundleError, StoreError) as error:
+                self.runtime.warn(f"Run {run.number} was saved without a timestamp: {error}", error.hint)
 
     def _count_lost_results(self, report: Report) -> int:
         """Return the number of results of the previous run that are unknown or missing in this run."""
@@ -175,11 +173,6 @@ class Runs(Struct, frozen=True):
         if self.last is None or not any(difference.change in LOSSES for difference in differences):
             return 0
         return count_losses(differences, self.store.report(self.last, report), report, self.settings.renamed)
-
-
-def start_hashing(report: Report, workers: Workers) -> Callable[[], str]:
-    """Let another process hash a report without earlier runs. Return a function that waits for the hash."""
-    return workers.start(partial(json.sha256, report), len(report.containers))
 
 
 def _is_backdated(run: Run, interval: int) -> bool:
@@ -203,18 +196,18 @@ def describe_saved(run: Run, store: Store) -> str:
     return note
 
 
-def open_for_run(configuration: Configuration, place: str | None, without: bool) -> Runs | None:
+def open_for_run(configuration: Configuration, runtime: Runtime, place: str, *, save: bool) -> Runs | None:
     """Open the run store of this run. Returns None if the run is not saved. Raises StoreError and UsageError."""
-    if without and place:
+    if place and not save:
         raise UsageError("--store and --no-store cannot be combined.", "Remove one of the options.")
-    settings = runs.configured_store(configuration, place)
-    if without or settings is None:
+    settings = lookup.configured_store(configuration, place)
+    if not save or settings is None:
         return None
     if configuration.resolved.only:
-        common.print_note("This run is not saved, because it evaluates only some controls (--control).")
+        runtime.note("This run is not saved, because it evaluates only some controls (--control).")
         return None
-    if common.setting("offline") and settings.place.startswith(BUCKETS):
-        common.print_note(f"This run is not saved in {settings.place}, because of --offline.")
+    if runtime.offline and settings.place.startswith(BUCKETS):
+        runtime.note(f"This run is not saved in {settings.place}, because of --offline.")
         return None
     try:
         store = Store(settings.place)
@@ -224,6 +217,6 @@ def open_for_run(configuration: Configuration, place: str | None, without: bool)
         without_it = "" if place else "To run the audit without the run store, add --no-store"
         hints = [hint.removesuffix(".") + "." for hint in (error.hint, without_it) if hint]
         raise StoreError(str(error), " ".join(hints)) from None
-    if latest is not None and (wrong := runs.clock_problem(latest, now())):
-        common.print_error(f"{store.objects.name}: {wrong}")
-    return Runs(store, settings, latest, configured.configuration_files(configuration), configuration.root)
+    if latest is not None and (wrong := lookup.clock_problem(latest, now())):
+        runtime.warn(f"{store.objects.name}: {wrong}")
+    return Runs(store, settings, latest, runtime, configured.configuration_files(configuration), configuration.root)

@@ -1,0 +1,145 @@
+"""What a run evaluates: the configuration, its policies, and the assumptions that replace missing settings."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Sequence
+from pathlib import Path
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor import config
+from auditor.api.runtime import Runtime, current_folder
+from auditor.collect import settings
+from auditor.collect.defaults import assume, with_detected_sources
+from auditor.collect.runner import create_tasks
+from auditor.config import Configuration
+from auditor.errors import ConfigurationError, UsageError
+from auditor.model.configuration import Resolved
+from auditor.model.evidence import Assumed
+from auditor.policy import library as policies
+from auditor.policy import parameters, selection
+from auditor.policy.library import Library
+from auditor.readers.text.files import git_root
+
+
+class Project(Struct, frozen=True):
+    """A folder that is ready to be collected."""
+
+    configuration: Configuration
+    library: Library
+    assumed: Sequence[Assumed] = ()
+
+
+def load_project(folder: str | Path | None, runtime: Runtime) -> Project:
+    """Return the project in a folder (default: the current one), with the options of the runtime. Raises UsageError,
+    ConfigurationError and PolicyError."""
+    configuration, assumed = (_load_demo(folder, runtime), []) if runtime.demo else _load_configuration(folder, runtime)
+    library = load_policies(configuration.policies)
+    return Project(override(configuration, library, runtime), library, assumed)
+
+
+def _load_configuration(folder: str | Path | None, runtime: Runtime) -> tuple[Configuration, list[Assumed]]:
+    """Return the configuration and its assumptions. Without auditor.yaml, the sources are detected in the folder. If a
+    token for GitHub is set, the settings of a repository with workflows are also read."""
+    start = folder_to_audit(folder)
+    path = runtime.find_config(start)
+    if path is None:
+        top = git_root(start) if folder is None else None
+        if top is not None and top != start.resolve():
+            runtime.note(
+                "Only this folder of the repository is evaluated. For the whole repository, run "
+                f"`auditor audit {os.path.relpath(top, start)}`."
+            )
+        return assume(start, runtime.responses)
+    configuration, assumed = with_detected_sources(config.load(path))
+    if not configuration.sources:
+        error = config.missing_sources(path)
+        runtime.note(f"{error}. {error.hint}")
+    if not (runtime.offline or runtime.is_replay):
+        servers = [task.collector for task in create_tasks(configuration) if task.reads_server]
+        for note in sorted({collector.without_credentials() for collector in servers} - {""}):
+            runtime.note(note)
+    return configuration, assumed
+
+
+def _load_demo(folder: str | Path | None, runtime: Runtime) -> Configuration:
+    if runtime.config or folder:
+        raise UsageError(
+            f"--demo cannot be combined with {'PATH' if folder else '--config'}: the example has its own configuration.",
+            f"Remove {'PATH' if folder else '--config'}.",
+        )
+    return config.load(runtime.demo_folder / config.NAME)
+
+
+def folder_to_audit(folder: str | Path | None) -> Path:
+    """Return the folder to evaluate (default: the current one) as an absolute path. Raises UsageError if it is not a
+    folder."""
+    if folder is None:
+        return current_folder()
+    path = Path(folder)
+    if path.name in config.NAMES and path.is_file():
+        raise UsageError(f"{path}: PATH must be a folder, not a configuration", f"Run `auditor audit -c {path}`.")
+    if not path.is_dir():
+        raise UsageError(
+            f"{path}: {'not a folder' if path.exists() else 'no such folder'}",
+            "PATH is the folder to evaluate. For the current folder, leave it out.",
+        )
+    return path.absolute()
+
+
+def load_policies(folders: Sequence[Path]) -> Library:
+    """Load the built-in policies and those in the folders. The latter are also checked."""
+    library = policies.load(folders)
+    if folders:
+        from auditor.policy.check import check
+
+        check(library, only_users=True)
+    return library
+
+
+def policy_folders(runtime: Runtime) -> list[Path]:
+    """Return the policy folders that auditor.yaml specifies."""
+    path = runtime.find_config()
+    return config.load(path).policies if path is not None else []
+
+
+def override(configuration: Configuration, library: Library, runtime: Runtime) -> Configuration:
+    """Return the configuration with the options of the runtime. Raises UsageError and ConfigurationError for unknown
+    controls."""
+    _check_names(configuration, library)
+    resolved = override_settings(configuration.resolved, library, runtime)
+    settings.check_selection(resolved, library, configuration.path)
+    return replace(configuration, resolved=resolved)
+
+
+def _check_names(configuration: Configuration, library: Library) -> None:
+    """Check the names of controls and parameters in auditor.yaml. Raises ConfigurationError with the name of the
+    file."""
+    resolved = configuration.resolved
+    try:
+        selection.check(resolved.controls, library.controls)
+        parameters.resolve(library.controls, resolved.controls.parameters)
+        for pattern in resolved.allow_unknown:
+            selection.check_pattern(pattern, library.controls, "allow_unknown")
+    except ConfigurationError as error:
+        raise ConfigurationError(f"{configuration.path}: {error}", error.hint) from None
+
+
+def override_settings(resolved: Resolved, library: Library, runtime: Runtime) -> Resolved:
+    """Return the settings with the options of the runtime. Raises ConfigurationError for unknown controls."""
+    for option, patterns in (("--control", runtime.controls), ("--allow-unknown", runtime.allow_unknown)):
+        for pattern in patterns:
+            selection.check_pattern(pattern, library.controls, option)
+    only = list(runtime.controls)
+    return replace(
+        resolved,
+        controls=replace(resolved.controls, select=only) if only else resolved.controls,
+        only=[] if "*" in only else only or resolved.only,
+        fail_on=runtime.fail_on or resolved.fail_on,
+        allow_unknown=[
+            *resolved.allow_unknown,
+            *(glob for glob in runtime.allow_unknown if glob not in resolved.allow_unknown),
+        ],
+    )

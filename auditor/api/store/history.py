@@ -1,0 +1,59 @@
+"""The steps of an audit with a run store."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from msgspec.structs import replace
+
+from auditor.api.alerts import Alerts
+from auditor.api.projects import Project
+from auditor.api.register.copies import copy_default_register
+from auditor.api.register.updates import update_after_audit
+from auditor.api.store import History
+from auditor.api.store.runs import Runs, describe_saved
+from auditor.errors import StoreError
+from auditor.model.evidence import Evidence
+from auditor.model.report import Report
+from auditor.model.run import Run
+from auditor.reports import json
+from auditor.runs.store.cache import StoreCache
+
+
+class StoredHistory(History):
+    """Compares a run with the previous one and saves it. An error of the store does not hide the findings."""
+
+    def __init__(self, project: Project, runs: Runs, alerts: Alerts, *, reuse: bool) -> None:
+        super().__init__(project, runs.runtime)
+        self._runs, self._alerts = runs, alerts
+        self._saved: Run | None = None
+        self._error: StoreError | None = None
+        copy_default_register(project.configuration.root, runs.store, runs.store.organization, runs.runtime)
+        self.cache = StoreCache(runs.store) if reuse else None
+
+    def with_previous_run(self) -> Project:
+        return replace(self._project, configuration=self._runs.with_previous_schedule(self._project.configuration))
+
+    def prepare(self, evidence: Evidence) -> None:
+        self._runs.prepare_comparison(evidence)
+
+    def add(self, report: Report, evidence: Evidence, *, with_register: bool) -> Report:
+        runs, library, configuration = self._runs, self._project.library, self._project.configuration
+        report_hash = self._runtime.workers.start(partial(json.sha256, report), len(report.containers))
+        report = runs.with_earlier_runs(report, evidence, library)
+        try:
+            self._saved = runs.save(report, evidence, library, self._runtime.responses, report_hash)
+        except StoreError as error:
+            self._error = StoreError(f"This run was not saved: {error}", error.hint)
+        self._alerts.prepare(report, evidence, self._saved, configuration)
+        return runs.with_register(report, configuration) if with_register else report
+
+    def announce(self) -> None:
+        self._alerts.report()
+        if self._saved is not None:
+            self._runtime.note(describe_saved(self._saved, self._runs.store))
+
+    def finish(self) -> None:
+        if self._error is not None:
+            raise self._error
+        update_after_audit(self._runs.store, self._project.configuration, self._runtime)
