@@ -24,7 +24,7 @@ CHEAP_BUDGET = 1200.0
 """Seconds for the tests that each run of CI includes, besides the misconfigurations."""
 LONGEST_CHEAP_TEST = 10.0
 LONGEST_QUICK_SETUP = 2.0
-NEW_TESTS_BUDGET = 1.0
+NEW_TESTS_BUDGET = 0.5
 """Seconds in each file for quick tests without a recorded duration."""
 NEW_FILE_ESTIMATE = 0.25
 
