@@ -25,4 +25,7 @@ def test_own_workflows_have_no_critical_or_high_finding(tmp_path: Path) -> None:
     failed = {result.control for result in severe if result.status not in {"pass", "not_applicable"}}
     assert failed == set(), auditing.describe(report, failed)
     passed = {(result.control, result.subject.partition("#")[2]) for result in severe}
-    assert {("pipelines.pr_never_publishes", "ci.yml/group"), ("pipelines.scan_before_publish", "release.yml")} <= passed
+    assert {
+        ("pipelines.pr_never_publishes", "ci.yml/group"),
+        ("pipelines.scan_before_publish", "release.yml"),
+    } <= passed

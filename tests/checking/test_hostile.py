@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from auditor.cli import run
+from tests import real
 from tests.checking.test_check import GATE, PAY, check, commit, edit, git, weaken
 
 
@@ -408,6 +409,8 @@ ATTACKS = {
 @pytest.mark.parametrize("name", ATTACKS)
 def test_weakening_changes_do_not_pass(repositories, tmp_path, monkeypatch, capfd, name):
     attack = ATTACKS[name]
+    if attack.change is move_chart_out_of_production:
+        real.needs_helm()
     folder = copy_repository(repositories, tmp_path, monkeypatch, "declared" if attack.declared else "plain")
     if attack.prepare:
         attack.prepare(folder)
