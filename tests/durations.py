@@ -20,7 +20,7 @@ HEADER = "# Written by `make durations`: FILE SETUP_MS, then HASH:MS for each te
 
 QUICK_BUDGET = 110.0
 """Seconds for all quick tests. Two workers need half of that time, after they have collected the tests."""
-CHEAP_BUDGET = 1200.0
+CHEAP_BUDGET = 1000.0
 """Seconds for the tests that each run of CI includes, besides the misconfigurations."""
 LONGEST_CHEAP_TEST = 10.0
 LONGEST_QUICK_SETUP = 2.0
