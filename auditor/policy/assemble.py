@@ -129,10 +129,14 @@ def _services(evidence: Evidence, results: list[Result]) -> dict[str, Service]:
 
 
 def _with_number(result: Result, services: Mapping[str, Service]) -> Result:
-    """Return a result. If a service passes, its description states the number and what was not evaluated."""
-    if result.control != PEOPLE_CONTROL or result.status != "pass" or result.subject not in services:
+    """Return a result with the number of people of its service: in its findings if it fails, or in its description,
+    with what was not evaluated, if it passes."""
+    if result.control != PEOPLE_CONTROL or result.status not in {"pass", "fail"} or result.subject not in services:
         return result
     service = services[result.subject]
+    if result.status == "fail":
+        findings = [msgspec.structs.replace(finding, people=service.most) for finding in result.findings]
+        return msgspec.structs.replace(result, findings=findings)
     about = f"A change needs at least {service.least} {'person' if service.least == 1 else 'people'}."
     limits = f" Not evaluated: {'; '.join(service.not_evaluated)}." if service.not_evaluated else ""
     return msgspec.structs.replace(result, about=about + limits)
@@ -155,7 +159,7 @@ def _reported_control(
     values: Mapping[str, Any],
     ci_systems: Collection[str],
 ) -> AskedControl:
-    skipped = {aspect: skip.reason for aspect, skip in evaluation.skipped.get(control.id, {}).items()}
+    skipped = evaluation.skipped.get(control.id, {})
     count = max((entry.population for entry in evaluation.results if entry.control.id == control.id), default=0)
     how = (
         control.subjects_description
@@ -188,7 +192,10 @@ def _reported_control(
         added_in=control.added_in,
         file=control.path,
         assessed=[aspect for aspect in control.aspects if aspect not in skipped],
-        reason=skipped,
+        reason={aspect: skip.reason for aspect, skip in skipped.items()},
+        missing={aspect: list(map(str, skip.missing)) for aspect, skip in skipped.items() if skip.missing}
+        or msgspec.UNSET,
+        excluded_by=next((skip.excluded_by for skip in skipped.values() if skip.excluded_by), msgspec.UNSET),
         population=Population(count=count, how=how),
         enforced=selection.is_enforced(control, evidence.configuration.controls, evidence.as_of),
     )

@@ -11,10 +11,11 @@ from collections.abc import Callable, Iterable, Mapping
 from fnmatch import fnmatchcase
 from typing import Any
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.workspace import join_path
+from auditor.model.facts.actions import ScanCause
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
@@ -108,12 +109,18 @@ TRIVY_SETTINGS = {
 }
 
 
+def trivy_cause(settings: Settings) -> ScanCause:
+    """Return the type of the reason that `trivy` returns."""
+    kinds = settings.parts("pkg-types", "vuln-type")
+    return "system_packages" if kinds and "library" not in kinds else UNSET
+
+
 def trivy(settings: Settings, context: JobContext, written: Mapping[str, str], *, subject: str, target: str) -> str:
     """Return why Trivy cannot find vulnerabilities of the application, "" if it can. Raises Unreadable."""
     kinds = settings.parts("pkg-types", "vuln-type")
     if any("$" in kind for kind in kinds):
         raise Unreadable("the package types to scan are set by a value that the file does not contain")
-    if kinds and "library" not in kinds:
+    if trivy_cause(settings) == "system_packages":
         return f"it scans only packages of the operating system (`{','.join(kinds)[:80]}`), not the libraries of the application"
     if "fixed" in settings.parts("ignore-status"):
         return "`ignore-status` excludes findings that have a fix"
@@ -121,14 +128,14 @@ def trivy(settings: Settings, context: JobContext, written: Mapping[str, str], *
     text = context.read_text(policy, written) if policy else ""
     if text and _IGNORES_ALL.search(text):
         return f"the policy {policy[:120]} ignores all findings"
-    skipped = settings.parts("skip-dirs") + settings.parts("skip-files")
-    return _skipped_application(skipped, context, subject) or (
+    return trivy_skips(settings, context, subject) or (
         missed_dependencies(target, context) if subject == "filesystem" else ""
     )
 
 
-def _skipped_application(patterns: list[str], context: JobContext, subject: str) -> str:
-    """Return a message if the patterns exclude the application, otherwise ""."""
+def trivy_skips(settings: Settings, context: JobContext, subject: str) -> str:
+    """Return a message if the skipped folders and files contain the application, otherwise ""."""
+    patterns = settings.parts("skip-dirs") + settings.parts("skip-files")
     for pattern in patterns:
         if matches_all_files(pattern, context):
             return f"it skips everything (`{pattern}`)"

@@ -6,25 +6,31 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
+from msgspec import UNSET
+
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.gocdnext import FILE_KINDS, Config, Version, files
 from auditor.collectors.gocdnext.context import PipelineContext
 from auditor.collectors.gocdnext.files import PipelineFiles
 from auditor.collectors.gocdnext.gates import gate_facts
 from auditor.collectors.gocdnext.jobs import job_facts
-from auditor.collectors.gocdnext.pipeline import Diagnostic, Pipeline, PipelineFile, Position, Start
+from auditor.collectors.gocdnext.pipeline import Pipeline, PipelineFile, Start
 from auditor.collectors.gocdnext.pipeline_files import MAX_FILES
 from auditor.collectors.gocdnext.plugins import parse_identity
 from auditor.evidence.context import CollectContext
 from auditor.model import At, Fact, Gap
 from auditor.model.facts import pipelines as facts
-from auditor.model.record import Remark
+from auditor.model.record import Remark, RemarkCause
 from auditor.readers.text import globs
 from auditor.readers.text.document import Document
+from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.sentence import sentence
 
 REJECT_FOLDER = frozenset({"name-twice", "over-limit"})
 """Problems of a file because of which gocdnext rejects all files in the folder."""
+
+_CAUSES: dict[str, RemarkCause] = {"not-text": "syntax", "not-yaml": "syntax", "trigger-variable": "fixed_variable"}
+"""Code of a diagnostic -> `cause` of its remark."""
 
 
 def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:
@@ -139,10 +145,10 @@ def _ignored_file_facts(
         )
 
 
-def _locator(document: Document) -> Callable[[Position], At]:
+def _locator(document: Document) -> Callable[[At], At]:
     """Return a function that converts a position in the file to a location of the evidence."""
 
-    def locate(position: Position) -> At:
+    def locate(position: At) -> At:
         return At(source=document.source, line=position.line, column=position.column, pointer=position.pointer)
 
     return locate
@@ -153,14 +159,17 @@ def _file_facts(
     identity: str,
     pipeline: str,
     document: Document,
-    locate: Callable[[Position], At],
+    locate: Callable[[At], At],
     folder_problem: str,
 ) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the fact of a pipeline file, with its gaps. `folder_problem`: why gocdnext rejects all files in the folder,
     or ""."""
 
     def remarks(diagnostics: list[Diagnostic], field: str) -> list[Remark] | None:
-        remarks_of_field = [Remark(message=remark.message, at=locate(remark.at)) for remark in diagnostics]
+        remarks_of_field = [
+            Remark(message=entry.message, cause=_CAUSES.get(entry.code, UNSET), at=locate(entry.at))
+            for entry in diagnostics
+        ]
         return None if not remarks_of_field and field in file.incomplete_fields else remarks_of_field
 
     refused, ignored = remarks(file.refused + file.refused_on_apply, "refused"), remarks(file.ignored, "ignored")
@@ -279,7 +288,7 @@ def _pipeline_facts(pipeline_context: PipelineContext) -> Iterator[tuple[str, Fa
             )
 
 
-def _build_start(start: Start, locate: Callable[[Position], At], *, known: bool) -> facts.Start:
+def _build_start(start: Start, locate: Callable[[At], At], *, known: bool) -> facts.Start:
     source = start.upstream.partition("/")[0] if start.upstream else ""
     return facts.Start(
         cause=start.cause if known else None,
@@ -290,7 +299,7 @@ def _build_start(start: Start, locate: Callable[[Position], At], *, known: bool)
     )
 
 
-def _build_notifications(pipeline: Pipeline, locate: Callable[[Position], At]) -> list[facts.Notification]:
+def _build_notifications(pipeline: Pipeline, locate: Callable[[At], At]) -> list[facts.Notification]:
     return [
         facts.Notification(
             on=notification.on.text.strip() if notification.on is not None else "",

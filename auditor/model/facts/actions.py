@@ -2,6 +2,8 @@
 
 from typing import Literal
 
+from msgspec import UNSET, UnsetType
+
 from auditor.model.place import At
 from auditor.model.record import Record, Remark
 
@@ -85,6 +87,19 @@ class Commit(Record, frozen=True, kw_only=True):
     """How the pipeline avoids the review of the pull request, as in `merges`. Empty if it does not."""
 
 
+UnknownRun = Literal["", "hidden", "push", "containers", "deployment"]
+
+
+class UnknownCommand(Remark, frozen=True, kw_only=True, omit_defaults=True):
+    """A command, action or plugin whose effect cannot be determined from the files."""
+
+    command: str = ""
+    """Its text or name, as far as `message` contains it."""
+    runs: UnknownRun = ""
+    """What else is known: it runs commands whose text is `hidden`, a `push` of images, `containers` at an unknown
+    target, or a `deployment` in another system."""
+
+
 class Merge(Record, frozen=True, kw_only=True):
     """An action that gets a pull request merged without a review by a person."""
 
@@ -155,6 +170,8 @@ class Touch(Record, frozen=True, kw_only=True):
     """Whether the job fails if the action fails."""
     why: str = ""
     """Reason why the job does not fail. Empty if it fails."""
+    cause: Literal["cancelled"] | UnsetType = UNSET
+    """Type of `why`: the next run can cancel the job. Missing for other reasons."""
     at: At
 
 
@@ -233,6 +250,9 @@ class Upload(Record, frozen=True, kw_only=True):
     at: At
 
 
+ScanCause = Literal["exit_code", "system_packages"] | UnsetType
+
+
 class Scan(Record, frozen=True, kw_only=True):
     """A security scan."""
 
@@ -252,6 +272,9 @@ class Scan(Record, frozen=True, kw_only=True):
     """Origin of the scanned image. Its `kind` is `none` for other scans."""
     why: str = ""
     """Reason why a finding does not fail the job. Empty if it does."""
+    cause: ScanCause = UNSET
+    """Type of `why`: the exit code is not set for findings, or only the packages of the operating system are scanned.
+    Missing for other reasons."""
     at: At
 
 
@@ -425,4 +448,6 @@ class Check(Record, frozen=True, kw_only=True):
     """Whether the job fails if the check fails."""
     why: str = ""
     """Reason why the job does not fail. Empty if it fails."""
+    cause: Literal["skippable"] | UnsetType = UNSET
+    """Type of `why`: the author of a pull request can skip the job. Missing for other reasons."""
     at: At
