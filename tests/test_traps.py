@@ -137,9 +137,9 @@ def comparison():
 def test_a_trap_turns_exactly_what_it_names(trap, tmp_path, comparison):
     """A trap states exactly the controls that fail and those that get new unknown results. If none fails, it also
     states those that lose all results. No result passes because a file of the trap cannot be read."""
-    if trap.parent.name == "helm":
-        real.needs_helm()
     about = read_about(trap / "trap.yaml")
+    if about["base"] in {"flow", "helm"}:  # these bases render a chart
+        real.needs_helm()
     base = auditing.FIXTURES / "base" / about["base"]
     before = base_report(base)
     folder = auditing.lay(base, trap, tmp_path / "tree")
