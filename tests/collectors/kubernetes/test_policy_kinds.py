@@ -18,6 +18,7 @@ from auditor.collectors.kubernetes.policy_kinds import POLICY_KINDS
 from auditor.collectors.kubernetes.sigstore import readers as sigstore
 from auditor.collectors.kubernetes.sigstore.image_policies import Sigstore
 from auditor.model.place import At
+from auditor.reports.common.locations import AMBIGUOUS_KINDS
 from tests import auditing, sources
 
 INVENTED = """
@@ -78,12 +79,13 @@ def test_one_entry_adds_a_kind():
 def test_no_other_module_names_a_kind():
     """No table elsewhere must be extended for a new kind."""
     names = {name for kind in POLICY_KINDS for name in (kind.kind, kind.plural)} - {"Policy", "policies"}
-    portieris = ("auditor/collectors/kubernetes/live/resources.py", {"ClusterImagePolicy", "clusterimagepolicies"})
+    allowed = {
+        "auditor/collectors/kubernetes/live/resources.py": {"ClusterImagePolicy", "clusterimagepolicies"},  # Portieris
+        "auditor/reports/common/locations.py": AMBIGUOUS_KINDS,  # tests/reports/test_locations.py keeps it complete
+    }
     for path, module in sources.modules().items():
         if not path.endswith("/kinds.py"):
-            assert {text for _, text in module.strings} & names <= (portieris[1] if path == portieris[0] else set()), (
-                path
-            )
+            assert {text for _, text in module.strings} & names <= allowed.get(path, set()), path
 
 
 def test_every_policy_has_a_reader():
