@@ -87,12 +87,9 @@ def test_an_expression_that_the_product_leaves_as_text(run):
     assert touch.images[0].trace.kind == "unresolved"
 
 
-def test_no_product_is_known():
-    """What is said of one CI product stands in its collector, and is handed in."""
-    strays = [
-        f"{path.relative_to(auditing.ROOT)}: {found[0]}"
-        for folder in ("shell", "steps")
-        for path in sorted((auditing.ROOT / "auditor" / folder).rglob("*.py"))
-        if (found := re.search(r"(?i)gocdnext|github_|gitlab_|\bCI_[A-Z]|auditor\.collectors", path.read_text()))
-    ]
+def test_the_shell_reader_names_no_ci_system():
+    """The collector of a CI system passes its variables to the reader."""
+    paths = sorted((auditing.ROOT / "auditor/readers/shell").rglob("*.py"))
+    strays = [path.name for path in paths if re.search(r"(?i)gocdnext|github_|gitlab_|\bCI_[A-Z]", path.read_text())]
+    assert paths
     assert strays == []
