@@ -6,9 +6,24 @@ on:
 permissions: {contents: read}
 
 jobs:
-  test:
+  lint:
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false}
+      - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
+        with: {path: ~/.cache/auditor-tools, key: "tools-lint-${{ hashFiles('.ci/tools') }}"}
+      - run: .ci/tools uv opa
+      - run: make setup check dist
+
+  group:
+    strategy:
+      fail-fast: false
+      matrix:
+        groups: [wheel readme, misconfigurations, cheap, expensive, lowest, cluster, kyverno, rollouts, browser]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
     # Debian, because Ubuntu has no package chromium-headless-shell.
     container: golang:1.26-trixie@sha256:4ee9ffa999b4583ce281939cdff828763083610292f252279a0cee77473bd9a7
     steps:
@@ -18,7 +33,21 @@ jobs:
         with: {init-shell: none, generate-run-shell: false}
       - run: apt-get update -q && apt-get install -qy --no-install-recommends python3-venv nodejs npm
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" # its files belong to another user
-      - run: .ci/run
+      - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
+        with:
+          path: ~/.cache/auditor-tools
+          key: tools-${{ matrix.groups }}-${{ hashFiles('.ci/tools', 'uv.lock', 'auditor/browser/build/*.py', 'auditor/browser/regorus/**') }}
+          restore-keys: tools-${{ matrix.groups }}-
+      - run: make test-groups GROUPS="${{ matrix.groups }}"
+
+  # The required check. Without the condition, a failed group would skip it, and GitHub accepts a skipped check.
+  test:
+    needs: [lint, group]
+    if: always()
+    runs-on: ubuntu-24.04
+    steps:
+      - env: {RESULTS: "${{ needs.lint.result }} ${{ needs.group.result }}"}
+        run: test "$RESULTS" = "success success"
 
   scan:
     runs-on: ubuntu-24.04

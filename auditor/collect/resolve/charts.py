@@ -10,13 +10,14 @@ from fnmatch import fnmatchcase
 import msgspec
 
 from auditor.analysis.production.declared import on_production
+from auditor.collect.resolve.gaps import build_gap
 from auditor.evidence.context import ChartDeployment
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Release
 from auditor.model.facts.charts import Chart
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
-from auditor.model.record import ORGANIZATION, is_within, prefixes
+from auditor.model.record import ORGANIZATION, is_within, parent_folders, prefixes
 
 UNREAD = "a pipeline that may deploy the chart to production could not be read"
 _REFERENCE = re.compile(r"\$\{\{.*?\}\}|\$\{[^{}]*\}|\$\([^()]*\)|\$\w+")
@@ -48,7 +49,7 @@ def deployments_of(
     def find_deployments(chart: str) -> list[ChartDeployment]:
         names = {chart: (posixpath.basename(chart), "")}
         chart_deployments = []
-        for number in sorted(number for folder in _folders_of(chart) for number in numbers.get(folder, ())):
+        for number in sorted(number for folder in parent_folders(chart) for number in numbers.get(folder, ())):
             job, release, certain = releases[number]
             repository = job.partition("#")[0]
             is_this_chart = _find_chart(release, repository, names, scope) == chart
@@ -80,7 +81,7 @@ def connect_charts(
     """
     names: dict[str, dict[str, tuple[str, str]]] = {}  # folder -> the charts in it, which its jobs can deploy
     for identity, chart in known.items():
-        for folder in (identity, *_folders_of(identity)):
+        for folder in (identity, *parent_folders(identity)):
             names.setdefault(folder, {})[identity] = (chart.name, chart.version)
     for identity, job in list(jobs.items()):
         if not job.releases:
@@ -93,34 +94,13 @@ def connect_charts(
         yield identity, msgspec.structs.replace(job, releases=releases)
         unread = [release for release in releases if release.chart is None]
         for number, release in enumerate(unread):
-            reason, hint = (
-                f"Chart `{release.written}`, which the job deploys, is not among the charts that were read.",
-                ELSEWHERE if _remote_path(release.written) else HINT,
-            )
+            reason = f"Chart `{release.written}`, which the job deploys, is not among the charts that were read."
+            hint = ELSEWHERE if _remote_path(release.written) else HINT
             if not number:
-                yield Gap(
-                    kind="job.releases.chart",
-                    path=identity,
-                    reason=reason,
-                    hint=hint,
-                    source=release.at.source,
-                    line=release.at.line,
-                )
+                yield build_gap("job.releases.chart", identity, release.at, reason, hint)
             if release.written and (certain := _is_to_production(release, job, scope)) is not False:
                 reason = f"{identity} {'deploys' if certain else 'may deploy'} the chart to production, but the chart was not read."
-                yield Gap(
-                    kind="chart",
-                    path=f"{repository}/{release.written.removeprefix('./')}",
-                    reason=reason,
-                    hint=hint,
-                    source=release.at.source,
-                    line=release.at.line,
-                )
-
-
-def _folders_of(chart: str) -> list[str]:
-    """Return the IDs of all folders that contain a chart. Each one can be a repository."""
-    return [chart[:index] for index, letter in enumerate(chart) if letter == "/"]
+                yield build_gap("chart", f"{repository}/{release.written.removeprefix('./')}", release.at, reason, hint)
 
 
 def _is_to_production(release: Release, job: Job, scope: Scope) -> bool | None:
@@ -171,8 +151,7 @@ def _find_chart(release: Release, repository: str, known: Mapping[str, tuple[str
 
 def _remote_path(written: str) -> str:
     """Return host and path of a remote chart, "" for a path in the repository."""
-    _, separator, place = written.partition("://")
-    return place if separator else ""
+    return written.partition("://")[2]
 
 
 def _is_first_party(place: str, repository: str, scope: Scope) -> bool:

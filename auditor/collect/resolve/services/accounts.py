@@ -7,7 +7,7 @@ from functools import cache
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Account, Group, People
+from auditor.analysis.people.permissions import Account, Group, People, Unread
 from auditor.analysis.people.words import join_alternatives
 from auditor.analysis.production.declared import matches_any
 from auditor.collect.resolve.services.audit import Audit, doubt
@@ -70,6 +70,10 @@ class Accounts:
     def has_unheld_account(self, group: Group) -> bool:
         """Return whether a group contains a machine account or App that no person lists."""
         return not self._unheld.isdisjoint(group.accounts)
+
+    def unknown(self, name: str, system: str, unread: Unread, at: At) -> Group:
+        """Return a group whose members were not read."""
+        return replace(self.group(name, system, [], at), unread=unread)
 
     def group(self, name: str, system: str, members: Iterable[str], at: At) -> Group:
         """Return a group with these logins or addresses."""
