@@ -31,6 +31,8 @@ MIN_WORD = 5
 """Minimum number of characters of a text that identifies an edit."""
 _LOCATION_FIELDS = frozenset({"at", "origin"})
 """Fields that contain locations. They change with each line that is added above."""
+_DERIVED_FIELDS = frozenset({"cause", "runs", "ignore_set_by", "invalid_lines"})
+"""Optional fields that classify the message in another field. The change of this message is shown instead."""
 _SCOPE_FIELDS = frozenset({"name", "namespace", "environment", "cluster", "credential"})
 """Fields that can decide whether a fact counts as production. After a renaming, it may no longer count."""
 _PRODUCTION_FIELDS = frozenset({"production", "reaches_production"})
@@ -303,6 +305,8 @@ def _changed_fields(
     records = [_drop_locations(msgspec.to_builtins(fact)) for fact in (was, now)]
     for field in was.__struct_fields__:
         old, new = (record.get(field, "") for record in records)
+        if field in _DERIVED_FIELDS and not all(field in record for record in records):
+            continue
         if field not in _LOCATION_FIELDS and old != new and _rename_ids(old, renamed) != new:
             before, after = _differing_parts(old, new)
             yield FactChange(
@@ -326,8 +330,8 @@ def _differing_parts(old: Any, new: Any) -> tuple[Any, Any]:
     unchanged texts, which identify it. If the length changed, both lists are complete, because otherwise one could seem
     empty.
     """
-    if isinstance(old, dict) and isinstance(new, dict) and old.keys() == new.keys():
-        pairs = {key: _differing_parts(old[key], new[key]) for key in old if old[key] != new[key]}
+    if isinstance(old, dict) and isinstance(new, dict) and old.keys() ^ new.keys() <= _DERIVED_FIELDS:
+        pairs = {key: _differing_parts(old[key], new[key]) for key in old if key in new and old[key] != new[key]}
         return {key: was for key, (was, _) in pairs.items()}, {key: now for key, (_, now) in pairs.items()}
     if not (isinstance(old, list) and isinstance(new, list) and len(old) == len(new)):
         return old, new

@@ -155,6 +155,11 @@ def test_changed_fact_is_listed(report):
             [make_check("lint"), make_check("tests", blocks=False)],
             ('[{"blocks":true,"of":"tests"}]', '[{"blocks":false,"of":"tests"}]'),
         ),
+        (
+            [make_check("lint")],
+            [msgspec.structs.replace(make_check("lint", blocks=False), cause="skippable")],
+            ('[{"blocks":true}]', '[{"blocks":false}]'),
+        ),
         ([], [make_check("lint")], ("[]", '[{"blocks":true,"of":"lint","why":""}]')),
         (
             [make_check("lint")],
