@@ -123,7 +123,7 @@ _by_variable(gate) := [[text, ""] |
 ]
 
 _by_name(gate) := [[text, _impostor] |
-	not data.lib.ci.is_github(gate)
+	data.lib.ci.is_gocdnext(gate)
 	some approver in gate.approvers
 	not contains(approver, "@")
 	text := sprintf("names `%v`, a display name that anyone can choose", [approver])

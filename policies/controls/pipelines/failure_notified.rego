@@ -69,12 +69,12 @@ failures contains {
 
 _does(pipeline, sent) := "disables notifications" if {
 	count(sent) == 0
-	not data.lib.ci.is_github(pipeline)
-}
-
-_does(pipeline, sent) := "notifies only the person who started it if it fails" if {
+	data.lib.ci.is_gocdnext(pipeline)
+} else := "notifies only the person who started it if it fails" if {
 	count(sent) == 0
 	data.lib.ci.is_github(pipeline)
+} else := "sends no notification" if {
+	count(sent) == 0
 }
 
 _does(_, sent) := text if {

@@ -7,7 +7,8 @@
 #     material replaces `when`.
 #   - In GitHub Actions, another start passes if each production job waits for an environment with required
 #     reviewers. They decide when production changes.
-#   - A job that only opens a pull request in a deployment repository passes if the branch requires approvals.
+#   - In GitHub Actions, a job that only opens a pull request in a deployment repository passes if the branch
+#     requires approvals.
 #   - `workflow_dispatch` is not a manual start if a job in the audit sends it automatically.
 #   - A workflow that only other workflows call is evaluated where it is called.
 #   - With `url` in the gocdnext source, the server is evaluated too: the triggers of its definition, the
