@@ -11,11 +11,11 @@ ALWAYS = ("lint", "wheel", "readme", "misconfigurations", "cheap")
 PATHS = {
     "expensive": "pyproject.toml",
     "lowest": "pyproject.toml uv.lock auditor/model/* auditor/schemas/* fixtures/formats/*",
-    "cluster": "uv.lock *kubernetes* *cluster* auditor/readers/http/*",
+    "cluster": "uv.lock *kubernetes* *cluster* auditor/programs/* auditor/readers/http/*",
     "kyverno": "*kyverno* *kubernetes* *schedul* *cronjob*",
     "rollouts": "*rollouts*",
-    "browser": "uv.lock *browser* *bundle* auditor/reports/* auditor/policy/engine/* auditor/runs/assessment/* "
-    "auditor/runs/register/* tests/reports/* tests/test_real.py",
+    "browser": "uv.lock *browser* *bundle* auditor/evidence/* auditor/model/* auditor/policy/* auditor/programs/* "
+    "auditor/readers/oci/* auditor/reports/* auditor/runs/* tests/reports/* tests/test_real.py",
 }
 """Group -> patterns of the changed paths that select it. `*` also matches `/`."""
 SHARED_PATHS = ".ci/* tests/conftest.py tests/groups.py tests/real.py tests/recorder.py"

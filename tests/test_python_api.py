@@ -12,6 +12,7 @@ from auditor import api, config, errors, reports
 from auditor.cli import cli
 from auditor.cli.execution import run_guarded
 from auditor.policy import library
+from auditor.policy.scaffold import scaffold
 from tests import auditing
 
 PAGE = (auditing.ROOT / "docs/python.md").read_text("utf-8")
@@ -83,6 +84,16 @@ def test_the_two_halves_give_the_report_of_an_audit(folder):
     assert api.read_report(folder / "report.json").fail_on == "low"
 
 
+def test_your_policies_are_found_in_the_audited_folder(folder):
+    scaffold("team.stage_named", folder / "rules")
+    with (folder / "auditor.yaml").open("a") as file:
+        file.write("policies: [rules]\n")
+    evidence = api.collect(folder, runtime())
+    assert "team.stage_named" in api.evaluate(evidence, folder=folder).controls
+    with pytest.raises(errors.EvidenceError, match="requires policies in rules"):
+        api.evaluate(evidence)
+
+
 def test_runs_are_saved_and_exported(folder, tmp_path):
     notes = []
     shared = runtime(on_note=notes.append)
@@ -118,6 +129,8 @@ def test_the_outermost_block_releases_the_resources():
     ("call", "message"),
     [
         (lambda: api.audit("missing"), "missing: no such folder"),
+        (lambda: api.Runtime(jobs=-1), "out of range"),
+        (lambda: api.audit(runtime=api.Runtime(demo=True), imports="missing.sarif"), "--import missing.sarif"),
         (lambda: api.Runtime(fail_on="severe"), "not a severity"),
         (
             lambda: api.audit(runtime=api.Runtime(demo=True, controls="duties.none")),

@@ -13,7 +13,7 @@ from auditor.api.collection import collect_project
 from auditor.api.documents import read_imports
 from auditor.api.evaluation import run_policies
 from auditor.api.projects import load_project
-from auditor.api.runtime import Runtime, current_folder
+from auditor.api.runtime import Runtime, as_list, current_folder
 from auditor.api.store import open_history
 from auditor.model.notification import Destination
 from auditor.model.report import Report
@@ -44,7 +44,7 @@ def audit(
     """
     with runtime or Runtime() as run, Alerts(folder, run, store=store, save=save) as alerts:
         publication.check(publish, run)
-        imported = read_imports(imports, current_folder() if folder is None else Path(folder).absolute())
+        imported = read_imports(as_list(imports), current_folder() if folder is None else Path(folder).absolute())
         project = load_project(folder, run)
         history = open_history(project, run, alerts, place=str(store or ""), save=save, reuse=reuse)
         project = history.with_previous_run()

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from auditor import collect as collecting
 from auditor.api.projects import Project, load_project
-from auditor.api.runtime import Runtime
+from auditor.api.runtime import Runtime, as_list
 from auditor.collect.defaults import without_servers
 from auditor.collect.runner import create_tasks
 from auditor.config import Configuration
@@ -30,7 +30,7 @@ def collect(
     source that cannot be read becomes a gap in the evidence. Raises AuditorError.
     """
     with runtime or Runtime() as run:
-        return collect_project(load_project(folder, run), run, sources=sources, probe=probe)
+        return collect_project(load_project(folder, run), run, sources=as_list(sources), probe=probe)
 
 
 def collect_project(

@@ -8,8 +8,8 @@ from msgspec.structs import replace
 
 from auditor import config
 from auditor.api.documents import read_evidence
-from auditor.api.projects import load_policies, override_settings
-from auditor.api.runtime import Runtime, current_folder
+from auditor.api.projects import folder_to_audit, load_policies, override_settings
+from auditor.api.runtime import Runtime
 from auditor.collect import settings
 from auditor.errors import ConfigurationError, EvidenceError, UsageError
 from auditor.evidence.reuse import RunCache
@@ -24,13 +24,15 @@ def evaluate(
     evidence: Evidence | str | Path,
     runtime: Runtime | None = None,
     *,
+    folder: str | Path | None = None,
     library: Library | None = None,
     loaded: LoadedPolicies | None = None,
 ) -> Report:
     """Evaluate evidence or an evidence file offline, like `auditor evaluate`.
 
-    The configuration in the evidence applies, unless `Runtime.config` is set. `library`: the policies to use instead of
-    those of the configuration. `loaded` keeps the engine between calls. Raises AuditorError.
+    The configuration in the evidence applies, unless `Runtime.config` is set. `folder`: the audited folder, in which
+    your own policies are found (default: the current one). `library`: the policies to use instead. `loaded` keeps the
+    engine between calls. Raises AuditorError.
     """
     with runtime or Runtime() as run:
         name, document = (
@@ -45,7 +47,7 @@ def evaluate(
             configuration = config.load(run.find_config() or run.config)
             library = library or load_policies(configuration.policies)
             document = settings.reconfigure(document, configuration, library)
-        library = library or load_recorded_policies(document, name)
+        library = library or load_recorded_policies(document, name, folder)
         document = replace(document, configuration=override_settings(document.configuration, library, run))
         return run_policies(document, library, run, loaded=loaded)
 
@@ -71,12 +73,12 @@ def run_policies(
         )
 
 
-def load_recorded_policies(document: Evidence, path: str | Path) -> Library:
+def load_recorded_policies(document: Evidence, path: str | Path, folder: str | Path | None = None) -> Library:
     """Load the policies that the configuration in the evidence requires. `path` names the evidence in messages. Raises
     EvidenceError if a folder or a control is missing."""
-    current = config.find(current_folder(), None)
-    folders = [(current.parent if current else Path()) / folder for folder in document.configuration.policies]
-    if missing := next((folder for folder in folders if not folder.is_dir()), None):
+    current = config.find(folder_to_audit(folder), None)
+    folders = [(current.parent if current else Path(folder or "")) / name for name in document.configuration.policies]
+    if missing := next((entry for entry in folders if not entry.is_dir()), None):
         raise EvidenceError(
             f"{path}: the recorded configuration requires policies in {missing}, which does not exist",
             "Run the command in the folder of auditor.yaml, or specify a configuration with --config.",

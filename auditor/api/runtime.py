@@ -9,7 +9,7 @@ from contextlib import ExitStack, contextmanager
 from datetime import UTC
 from functools import cached_property
 from pathlib import Path
-from typing import Self
+from typing import Self, TypeVar
 
 from msgspec import Struct
 
@@ -19,6 +19,9 @@ from auditor.model.control import SEVERITIES, Severity
 from auditor.readers.http.response_store import ResponseStore, default_folder
 from auditor.readers.text import times
 from auditor.workers import Workers
+from auditor.workers.limits import MAX_JOBS
+
+T = TypeVar("T")
 
 DEMO_AS_OF = "2026-11-24T14:30:00Z"
 _SCHEDULER = r"(tcp|tls)://([\w.-]+|\[[0-9a-fA-F:.]+\]):(\d{1,5})"
@@ -67,9 +70,9 @@ class Runtime(Struct, kw_only=True, dict=True):
         self.config, self.replay, self.record = (
             None if path is None else Path(path) for path in (self.config, self.replay, self.record)
         )
-        self.controls, self.allow_unknown = (
-            (globs,) if isinstance(globs, str) else globs for globs in (self.controls, self.allow_unknown)
-        )
+        self.controls, self.allow_unknown = as_list(self.controls), as_list(self.allow_unknown)
+        if not 0 <= self.jobs <= MAX_JOBS:
+            raise UsageError(f"jobs {self.jobs}: out of range", f"Use a whole number from 1 to {MAX_JOBS}.")
         if self.fail_on not in {None, *SEVERITIES}:
             raise UsageError(f"fail_on {self.fail_on}: not a severity", f"Use one of {', '.join(SEVERITIES)}.")
 
@@ -157,6 +160,11 @@ class Runtime(Struct, kw_only=True, dict=True):
             _check_scheduler(self.dask, self.jobs)
             workers.executor()  # fail before the first request to another server
         return workers
+
+
+def as_list(values: Sequence[T]) -> list[T]:
+    """Return the values of an option that can be repeated. A single text is one value, not a list of characters."""
+    return [values] if isinstance(values, str | Path) else list(values)  # type: ignore[list-item]
 
 
 def _check_scheduler(address: str, jobs: int) -> None:

@@ -11,8 +11,7 @@ from auditor.cli.common import WholeNumber, option, save_setting
 from auditor.model.control import SEVERITIES
 from auditor.model.notification import DESTINATIONS
 from auditor.reports import formats
-
-MAX_JOBS = 1024
+from auditor.workers.limits import MAX_JOBS
 
 report_formats = option(
     "--format",

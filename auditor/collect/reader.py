@@ -72,8 +72,8 @@ class Reader(Struct, frozen=True, kw_only=True):
             gathered = self._read_sources(plan.tasks, context, reuse)
             context = self._read_archives(plan, context, gathered, reuse)
             steps.read_immutable_releases(context, gathered)
-            steps.close_collectors()
         finally:
+            steps.close_collectors()
             self.workers.end_processes()
         if reuse is not None:
             reuse.save()

@@ -1,7 +1,6 @@
 """Derive the fields that stored documents of earlier releases lack from their messages.
 
-Only this module may decide by the wording of a message. The texts are frozen copies: do not change them when you reword
-a message, and do not add new ones.
+The texts are frozen copies: do not change them when you reword a message, and do not add new ones.
 """
 
 from __future__ import annotations

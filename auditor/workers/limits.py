@@ -10,6 +10,7 @@ from pathlib import Path, PurePosixPath
 
 MEMORY_PER_JOB = 256 * 1024**2
 """Memory of a container for each process: its own, and its part of the evidence in the main process."""
+MAX_JOBS = 1024
 
 
 def usable_jobs(root: Path = Path("/")) -> int:

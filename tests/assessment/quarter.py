@@ -13,6 +13,7 @@ from typing import Any
 
 import msgspec
 
+from auditor.api import Runtime
 from auditor.api.store.runs import Runs
 from auditor.evidence.compressed import PackedRecords
 from auditor.model.configuration import StoreSettings, WaiverSpec
@@ -105,7 +106,7 @@ def create_store(folder: Path, count: int = RUNS) -> Store:
         read = evidence(number)
         store = Store(settings.place)
         earlier = store.runs()
-        runs = Runs(store, settings, earlier[-1] if earlier else None)
+        runs = Runs(store, settings, earlier[-1] if earlier else None, Runtime())
         runs.save(evaluation.evaluate(read, library), read, library)
     return Store(settings.place)
 

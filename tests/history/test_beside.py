@@ -4,6 +4,7 @@ import shutil
 
 import pytest
 
+from auditor.api import Runtime
 from auditor.api.store.runs import Runs
 from auditor.model.configuration import StoreSettings
 from auditor.model.run import Tree
@@ -23,7 +24,7 @@ def test_unreadable_runs_do_not_stop_the_audit(tmp_path, caplog, lost):
     if lost == "contents":
         shutil.rmtree(tmp_path / "runs/contents")
     report = minimal.make([gate("fail")])
-    runs = Runs(kept.store, StoreSettings(place="runs"), kept.store.runs()[-1])
+    runs = Runs(kept.store, StoreSettings(place="runs"), kept.store.runs()[-1], Runtime())
     assert runs.with_earlier_runs(report, auditing.demo(), auditing.library()) == report
     assert "The report does not include earlier runs" in caplog.text
 

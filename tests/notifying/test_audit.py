@@ -8,7 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from auditor.api import audits
+from auditor.api import Runtime, audits
 from auditor.api.notify import events, overdue
 from auditor.api.store.first_run import find_similar_store
 from auditor.api.store.runs import Runs
@@ -183,6 +183,6 @@ def test_store_with_a_similar_path_is_found(tmp_path, typo):
 def test_control_with_an_error_is_sent_in_each_run():
     """Unlike a finding, it is also sent if the previous run had it."""
     report = minimal.make([gate("error")])
-    runs = Runs(None, StoreSettings(place="runs"), None)
+    runs = Runs(None, StoreSettings(place="runs"), None, Runtime())
     (event,) = events.find_events(runs, report, SimpleNamespace(schedule={}), [])
     assert (event.effect, event.headline) == ("audit failed", "1 control could not be evaluated")

@@ -235,7 +235,9 @@ def test_the_code_that_judges_is_known():
         if spec is None or name in seen:
             continue
         seen.add(name)
-        assert Path(spec.origin) in known or name == "auditor", f"{name} decides too: name it in judged.CODE"
+        assert Path(spec.origin) in known or name == "auditor", (
+            f"{name} decides too: add it to verification_cache.SOURCES"
+        )
         for node in ast.walk(ast.parse(Path(spec.origin).read_text(encoding="utf-8"))):
             if isinstance(node, ast.ImportFrom) and (node.module or "").partition(".")[0] == "auditor":
                 left += [

@@ -8,7 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 
 import msgspec
-from msgspec import Struct, field
+from msgspec import Struct
 
 from auditor import evidence as documents
 from auditor.api.runtime import Runtime
@@ -41,7 +41,7 @@ class Runs(Struct, frozen=True):
     settings: StoreSettings
     last: Run | None
     """Previous run. None for the first run."""
-    runtime: Runtime = field(default_factory=Runtime)
+    runtime: Runtime
     configuration: Mapping[str, str] = {}
     """Path -> text of auditor.yaml and the files that it refers to."""
     root: Path | None = None

@@ -31,7 +31,6 @@ MAX_CONCURRENT = 8
 """Requests that may run against one registry at the same time."""
 MAX_FAILURES = 3
 """After this number of consecutive requests without a response, no more requests are sent to the registry."""
-"""The end of the reason for content that does not match its digest."""
 MAX_MISSING_LISTS = 3
 """After this number of responses for an unknown path, the referrers of an owner's images are not requested again."""
 _IMAGES = (

@@ -21,7 +21,16 @@ from auditor.readers.http.response_store import ResponseStore, is_private, write
 from auditor.readers.oci.models import Attachment, AttachmentResult
 from auditor.readers.oci.trust import TrustedSigners
 
-SOURCES = ("readers/oci", "model", "readers/http/response_store.py", "readers/git/remotes.py", "readers/text/regex.py")
+SOURCES = (
+    "readers/oci",
+    "model",
+    "readers/http/response_store.py",
+    "readers/der.py",
+    "readers/git/remotes.py",
+    "readers/text/regex.py",
+    "readers/text/times.py",
+    "words.py",
+)
 """Files and folders of the package that determine the results."""
 _SEAL_SIZE = 32
 """The size of a SHA-256 hash in bytes."""
