@@ -20,6 +20,18 @@ PATHS = {
 """Group -> patterns of the changed paths that select it. `*` also matches `/`."""
 SHARED_PATHS = ".ci/* tests/conftest.py tests/groups.py tests/real.py tests/recorder.py"
 """Patterns of the changed paths that select all groups."""
+OTHER_AREAS = {
+    "api": "cli checking notifying publishing python_api register store",
+    "check": "checking",
+    "collect": "checkouts dividing pipeline reuse workers",
+    "compare": "comparison checking",
+    "notify": "notifying",
+    "oci": "registry",
+    "policies": "policy mutations remediations",
+    "publish": "publishing",
+    "trace": "tracing",
+}
+"""Name of a folder -> the folders and files of its tests that have another name."""
 GROUPS = (*ALWAYS, *PATHS)
 
 
@@ -55,7 +67,10 @@ def select(changes: list[str]) -> tuple[list[str], list[str]]:
             lines.append(f"Left out: {group}, because no changed path matches: {' '.join(patterns)}")
     if "expensive" not in groups:
         parts = {part for path in changes for part in PurePosixPath(path).parts}
-        areas = sorted({part.removeprefix("test_").removesuffix(".py") for part in parts})
-        groups += [f"expensive:{area}" for area in areas if area.isidentifier()]
-        lines.append("Expensive tests still run if their folder or file has the name of a changed folder or module.")
+        parts |= {area for part in parts for area in OTHER_AREAS.get(part, "").split()}
+        areas = sorted(filter(str.isidentifier, {part.removeprefix("test_").removesuffix(".py") for part in parts}))
+        groups += [f"expensive:{area}" for area in areas]
+        lines.append(
+            f"Expensive tests still run in the folders and files with these names: {' '.join(areas) or 'none'}"
+        )
     return groups, lines

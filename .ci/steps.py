@@ -80,15 +80,16 @@ class Run:
                 self.step("wheel", self.wheel)
             if "readme" in self.groups:
                 self.step("readme", self.readme)
-            broad = [name for name in self.groups if name.startswith(("misconfigurations", "cheap", "expensive"))]
-            if broad:
-                self.step(" ".join(name for name in broad if ":" not in name), lambda: self.newest(broad))
+            if broad := [name for name in self.groups if name.startswith(("misconfigurations", "cheap", "expensive:"))]:
+                self.step(" ".join(name for name in broad if ":" not in name), lambda: self.newest("cheap", broad))
+            if "expensive" in self.groups:
+                self.step("expensive", lambda: self.newest("expensive", ["expensive"]))
             if "lowest" in self.groups:
                 self.step("lowest", self.lowest)
             if with_programs := [name for name in PROGRAM_GROUPS if name in self.groups]:
                 self.step(" ".join(with_programs), lambda: self.with_programs(with_programs))
         if output := os.environ.get("CI_DURATIONS"):
-            records = [path.parent for path in self.work.glob("records/newest/collected.json")]
+            records = [path.parent for path in self.work.glob("records/newest-*/collected.json")]
             run(sys.executable, "-m", "tests.durations", output, *records)
 
     def step(self, name: str, action: Callable[[], object]) -> None:
@@ -147,9 +148,9 @@ class Run:
         command = ["bash", "-c", pytest]
         self.step(f"readme: {pytest}", lambda: self.pytest("readme", command, clone, ["quick"], env=env, is_bare=True))
 
-    def newest(self, groups: Sequence[str]) -> None:
+    def newest(self, name: str, groups: Sequence[str]) -> None:
         """Run the groups with all extras, in the versions that users install today."""
-        self.pytest_groups("newest", self.install_clone("newest", groups), groups)
+        self.pytest_groups(f"newest-{name}", self.install_clone("newest", groups), groups)
 
     def lowest(self) -> None:
         """Run the demo, the quick tests and the tests of formats with the lowest versions in pyproject.toml."""

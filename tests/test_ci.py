@@ -47,6 +47,7 @@ def test_expensive_tests_of_a_changed_area_are_selected():
     groups, _ = selection.select(["auditor/runs/history/news.py", "tests/test_sample.py"])
     assert {"expensive:history", "expensive:sample"} <= set(groups)
     assert "expensive:github" not in groups
+    assert "expensive:comparison" in selection.select(["auditor/compare/facts.py"])[0]
 
 
 def test_the_change_consists_of_all_commits_since_the_base(tmp_path, monkeypatch):
