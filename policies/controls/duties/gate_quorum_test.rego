@@ -154,6 +154,13 @@ test_fail_pull_request_requires_one_approval if {
 	])
 }
 
+test_fail_pull_request_of_a_gocdnext_job if {
+	review := {"product": "GitHub Actions", "pull_request": true, "name": "o/gitops@main"}
+	doc := object.union(_document([_touch("prod")], 1), {"gate": {"o/r#prod/approve": review}})
+	some failure in data.controls.duties.gate_quorum.failures with input as doc
+	startswith(failure.fix, "Require 2 approvals for `o/gitops@main`")
+}
+
 test_fail_pull_request_requires_two_approvals_of_three if {
 	doc := data.lib.github_sample_test.reviewed_by({"required": 2})
 	three := {"duties.gate_quorum": {"minimum": 3}}
