@@ -94,6 +94,12 @@ def test_your_policies_are_found_in_the_audited_folder(folder):
         api.evaluate(evidence)
 
 
+def test_a_source_that_is_not_configured_has_a_hint(folder):
+    with pytest.raises(errors.UsageError) as error:
+        api.collect(folder, runtime(), sources="terraform")
+    assert error.value.hint == "Add it to `sources` in auditor.yaml."
+
+
 def test_runs_are_saved_and_exported(folder, tmp_path):
     notes = []
     shared = runtime(on_note=notes.append)

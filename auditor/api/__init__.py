@@ -16,6 +16,8 @@ from typing import TYPE_CHECKING
 
 __all__ = [
     "Bundle",
+    "Evidence",
+    "Report",
     "Runtime",
     "Signing",
     "audit",
@@ -38,22 +40,24 @@ if TYPE_CHECKING:
     from auditor.api.exports import Bundle, Signing, export
     from auditor.api.rendering import render
     from auditor.api.runtime import Runtime
+    from auditor.model import Evidence, Report
 else:
     _MODULES = {
-        "audits": ("audit",),
-        "checks": ("check",),
-        "collection": ("collect",),
-        "documents": ("read_evidence", "read_report", "write_evidence"),
-        "evaluation": ("evaluate",),
-        "exports": ("Bundle", "Signing", "export"),
-        "rendering": ("render",),
-        "runtime": ("Runtime",),
+        ".audits": ("audit",),
+        ".checks": ("check",),
+        ".collection": ("collect",),
+        ".documents": ("read_evidence", "read_report", "write_evidence"),
+        ".evaluation": ("evaluate",),
+        ".exports": ("Bundle", "Signing", "export"),
+        ".rendering": ("render",),
+        ".runtime": ("Runtime",),
+        "auditor.model": ("Evidence", "Report"),
     }
 
     def __getattr__(name: str) -> object:
         for module, names in _MODULES.items():
             if name in names:
-                return getattr(importlib.import_module(f"{__name__}.{module}"), name)
+                return getattr(importlib.import_module(module, __name__), name)
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
 
     def __dir__() -> list[str]:

@@ -40,7 +40,7 @@ def audit(
     `imports`: SARIF files of other tools. `publish`: destinations on GitHub; with `exit_zero`, findings do not fail
     the check run. `with_register`: whether to add the months of the register of changes, which only HTML and JSON show.
 
-    `on_report` receives the report before anything is sent, and also if the run cannot be saved. Raises AuditorError.
+    `on_report` receives the report before anything is sent, and also if saving the run fails. Raises AuditorError.
     """
     with runtime or Runtime() as run, Alerts(folder, run, store=store, save=save) as alerts:
         publication.check(publish, run)

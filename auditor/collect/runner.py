@@ -114,7 +114,8 @@ def create_tasks(configuration: Configuration, only: Sequence[str] = (), *, prob
     known = sorted(collectors.configurable_collectors())
     for name in only:
         if name not in {entry.collector for entry in configuration.sources}:
-            raise UsageError(f"--source {name}: this source is not configured", did_you_mean(name, known))
+            hint = "Add it to `sources` in auditor.yaml." if name in known else did_you_mean(name, known)
+            raise UsageError(f"--source {name}: this source is not configured", hint)
     loaded: dict[str, Collector] = {}
     options_by_collector: dict[str, list[Any]] = {}
     for entry in configuration.sources:
