@@ -172,7 +172,8 @@ def _find_unset_variables(pipeline: Pipeline) -> list[Diagnostic]:
     return [
         Diagnostic(
             "trigger-variable",
-            f"variable `{clip(name)}` is {clip(value.text.strip()) or 'empty'}, and no other value can be given when the pipeline is started",
+            f"variable `{clip(name)}` is {clip(value.text.strip()) or 'empty'}, "
+            "and no other value can be given when the pipeline is started",
             value.at,
         )
         for name, value in empty.items()

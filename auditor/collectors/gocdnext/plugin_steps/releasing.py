@@ -97,7 +97,8 @@ def _find_run_check_doubts(step: Step) -> list[Remark]:
     if trusted and project.lower() not in trusted and "$" not in project:
         doubts.append(
             Remark(
-                message=f"The check uses the project {clip(project)}, but other checks in this repository use {', '.join(sorted(trusted))}.",
+                message=f"The check uses the project {clip(project)}, "
+                f"but other checks in this repository use {', '.join(sorted(trusted))}.",
                 at=step.input_location("project"),
             )
         )
