@@ -50,3 +50,12 @@ def test_a_submodule_with_other_content(tmp_path: Path, path: str, url: str) -> 
 def test_a_submodule_with_manifests(tmp_path: Path, path: str, url: str) -> None:
     """Missing manifests still make the results unknown."""
     assert "unknown" in statuses(tmp_path, path, url)
+
+
+@pytest.mark.parametrize(("path", "status"), [("tests/suite", "not_applicable"), ("backend", "unknown")])
+def test_a_submodule_with_tests_contains_no_migrations(tmp_path: Path, path: str, status: str) -> None:
+    modules = f'[submodule "{path}"]\n\tpath = {path}\n\turl = ../other\n'
+    tree(tmp_path, **{".gitmodules": modules, **GIT, **OWNERS})
+    (tmp_path / path).mkdir(parents=True)
+    results = auditing.audit(tmp_path).results
+    assert {result.status for result in results if result.control == "migrations.expand_contract"} == {status}

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable
 from functools import cached_property
+from typing import NamedTuple
 
 from msgspec import Struct
 
@@ -130,23 +131,36 @@ class EvidenceIndex:
         return self.containers.get(container, ORGANIZATION)
 
 
+class _Effect(NamedTuple):
+    """How a gap affects a resource."""
+
+    kind: str
+    """Fact type or field."""
+    prevents_pass: bool
+    """False if the control only searches for such facts (`absent`)."""
+
+
 class _AffectingGaps:
-    """The gaps that can affect a resource, as number -> fact type or field."""
+    """The gaps that can affect a resource, by their number."""
 
     def __init__(self) -> None:
-        self.by_subject: dict[str, dict[int, str]] = defaultdict(dict)
-        self.by_container: dict[str, dict[int, str]] = defaultdict(dict)
+        self.by_subject: dict[str, dict[int, _Effect]] = defaultdict(dict)
+        self.by_parent: dict[str, dict[int, _Effect]] = defaultdict(dict)
+        """ID of a fact -> the gaps that affect the resources in it."""
+        self.by_container: dict[str, dict[int, _Effect]] = defaultdict(dict)
         """The key EVERYWHERE contains the gaps that affect all containers, and ALL_REPOSITORIES those that affect all
         repositories."""
 
-    def find_gaps(self, subject: str, container: str, container_type: str) -> dict[int, str]:
+    def find_gaps(self, subject: str, container: str, container_type: str) -> list[tuple[int, _Effect]]:
         """Return the gaps that can affect a resource in this container."""
-        return {
-            **self.by_container.get(EVERYWHERE, {}),
-            **(self.by_container.get(ALL_REPOSITORIES, {}) if container_type == "repository" else {}),
-            **self.by_container.get(container, {}),
-            **self.by_subject.get(subject, {}),
-        }
+        places = [
+            self.by_container.get(EVERYWHERE),
+            self.by_container.get(ALL_REPOSITORIES) if container_type == "repository" else None,
+            self.by_container.get(container),
+            *(map(self.by_parent.get, prefixes(subject)) if self.by_parent else ()),
+            self.by_subject.get(subject),
+        ]
+        return [entry for gaps in places if gaps for entry in gaps.items()]
 
 
 def fold(control: Control, output: ControlOutput, index: EvidenceIndex) -> list[SubjectResult]:
@@ -162,15 +176,14 @@ def fold(control: Control, output: ControlOutput, index: EvidenceIndex) -> list[
     failures: dict[str, list[Failure]] = defaultdict(list)
     for failure in output.failures:
         failures[failure.subject].append(failure)
-    special = (
-        output.subjects if affecting.by_container else {*failures, *affecting.by_subject, *output.uncertain_passes}
-    )
+    affects_many = affecting.by_container or affecting.by_parent
+    special = output.subjects if affects_many else {*failures, *affecting.by_subject, *output.uncertain_passes}
     for subject in output.subjects | failures.keys():
         if subject not in special and subject not in failures:
             results[subject] = SubjectResult(subject, index.container(subject), "pass")
             continue
         results[subject] = _subject_result(
-            control, subject, failures[subject], affecting, index, uncertain_pass=subject in output.uncertain_passes
+            subject, failures[subject], affecting, index, uncertain_pass=subject in output.uncertain_passes
         )
     for container, message in output.errors.items():
         result = results.get(container)
@@ -184,24 +197,43 @@ def fold(control: Control, output: ControlOutput, index: EvidenceIndex) -> list[
 def _affecting_gaps(control: Control, subjects: set[str], index: EvidenceIndex) -> _AffectingGaps:
     """Find the gaps that can affect each resource. `subjects` also contains the paths of gaps that can be resources."""
     affecting = _AffectingGaps()
-    reads, looks_up = ([name.removeprefix(ABSENT) for name in names] for names in (control.reads, control.looks_up))
-    subjects_and_parents: set[str] | None = None
+    parents: set[str] | None = None
     for kind, gaps in index.gaps.items():
-        read, looked_up = contains_kind(reads, kind), contains_kind(looks_up, kind)
-        if not read and not looked_up:
-            continue
-        if subjects_and_parents is None:
-            subjects_and_parents = {parent for subject in subjects for parent in prefixes(subject)}
-        for number, path in gaps:
-            containing = [parent for parent in prefixes(path) if parent in subjects] if read else []
-            for subject in containing:
-                affecting.by_subject[subject][number] = kind
-            # A missing field of another fact, which neither is a resource nor contains one, does not affect resources.
-            field_elsewhere = "." in kind and path not in subjects_and_parents
-            if looked_up or not (containing or field_elsewhere):
-                for container in _affected_containers(control, index.container(path), index):
-                    affecting.by_container[container][number] = kind
+        read, looked_up = _find_effect(control.reads, kind), _find_effect(control.looks_up, kind)
+        if read is not None and parents is None:
+            parents = {parent for subject in subjects for parent in prefixes(subject)}
+        for number, path in gaps if read or looked_up else ():
+            places: list[tuple[dict[int, _Effect], _Effect]] = []
+            container = index.container(path)
+            everywhere = _affected_containers(control, container, index)
+            if read is not None:
+                if containing := [parent for parent in prefixes(path) if parent in subjects]:
+                    places += [(affecting.by_subject[subject], read) for subject in containing]
+                elif "." not in kind or (path == container and path in (parents or ())):
+                    places += [(affecting.by_container[name], read) for name in everywhere]
+                elif path in (parents or ()):  # a missing field of any other fact does not affect the resources
+                    places.append((affecting.by_parent[path], read))
+            if looked_up is not None:
+                if control.in_pipeline and kind.startswith("job.") and "#" in path:
+                    places.append((affecting.by_parent[_find_pipeline(path)], looked_up))
+                else:
+                    places += [(affecting.by_container[name], looked_up) for name in everywhere]
+            for effects, effect in places:
+                effects[number] = max(effect, effects.get(number, effect))
     return affecting
+
+
+def _find_effect(names: list[str], kind: str) -> _Effect | None:
+    """Return the effect of a gap, if `reads` or `looks_up` contains its type."""
+    if not contains_kind([name.removeprefix(ABSENT) for name in names], kind):
+        return None
+    return _Effect(kind, contains_kind([name for name in names if not name.startswith(ABSENT)], kind))
+
+
+def _find_pipeline(job: str) -> str:
+    """Return the ID of the pipeline that contains a job."""
+    repository, _, name = job.partition("#")
+    return f"{repository}#{name.partition('/')[0]}"
 
 
 def _affected_containers(control: Control, container: str, index: EvidenceIndex) -> list[str]:
@@ -217,7 +249,6 @@ def _affected_containers(control: Control, container: str, index: EvidenceIndex)
 
 
 def _subject_result(
-    control: Control,
     subject: str,
     failures: list[Failure],
     affecting: _AffectingGaps,
@@ -228,7 +259,7 @@ def _subject_result(
     """Return the result of a resource. `uncertain_pass`: it passes only because of a file that the product rejects."""
     container = index.container(subject)
     gaps = affecting.find_gaps(subject, container, index.container_type(container))
-    kinds = set(gaps.values())
+    kinds = {effect.kind for _, effect in gaps}
     certain: list[Failure] = []
     uncertain: list[Failure] = []
     for failure in failures:
@@ -237,12 +268,11 @@ def _subject_result(
         (uncertain if affected else certain).append(failure)
     if certain:
         return SubjectResult(subject, container, "fail", failures=tuple(certain))
-    deciding = [name for name in (*control.reads, *control.looks_up) if not name.startswith(ABSENT)] if gaps else []
-    decisive_gaps = {number for number, kind in gaps.items() if contains_kind(deciding, kind)}
-    if uncertain:
-        decisive_gaps |= {
-            number for number, kind in gaps.items() if any(contains_kind(failure.absent, kind) for failure in uncertain)
-        }
+    decisive_gaps = {
+        number
+        for number, (kind, prevents_pass) in gaps
+        if prevents_pass or any(contains_kind(failure.absent, kind) for failure in uncertain)
+    }
     if uncertain or decisive_gaps:
         return SubjectResult(
             subject, container, "unknown", uncertain=tuple(uncertain), gaps=tuple(sorted(decisive_gaps))

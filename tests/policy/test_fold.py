@@ -196,6 +196,20 @@ def test_a_field_of_what_is_no_subject_is_required_of_none():
     ]
 
 
+def test_a_field_affects_only_the_resources_in_its_fact():
+    asked = control(subjects=["job.digest"], reads=["job.chart"], looks_up=["absent job.chart"])
+    got = rows(asked, {"o/a#p/j#KEY", "o/a#p/k#KEY"}, gaps=[Gap(kind="job.chart", path="o/a#p/j", reason="r")])
+    assert {path: row.status for path, row in got.items()} == {"o/a#p/j#KEY": "unknown", "o/a#p/k#KEY": "pass"}
+
+
+@pytest.mark.parametrize(("kind", "other"), [("job.chart", "fail"), ("job", "unknown")])
+def test_in_pipeline_limits_unread_fields_but_not_unread_jobs(kind, other):
+    asked = control(subjects=["gate"], looks_up=["absent job.chart"], in_pipeline=True)
+    failures = [Failure(subject, "m", AT, ("job.chart",)) for subject in ("o/a#p/j", "o/a#q/j")]
+    got = rows(asked, {"o/a#p/j", "o/a#q/j"}, failures, gaps=[Gap(kind=kind, path="o/a#p/call/k", reason="r")])
+    assert {path: row.status for path, row in got.items()} == {"o/a#p/j": "unknown", "o/a#q/j": other}
+
+
 def test_a_gap_in_a_container_of_another_sort_taints_all():
     """What a cluster did not tell matters to every repository that asks about clusters."""
     got = rows(

@@ -92,9 +92,15 @@ def _list_targets(touch: Touch) -> list[str]:
 
 
 def _classify_job(job: JobSigns, scope: Scope) -> Iterator[_Change]:
-    """Yield the changes of a job. In a job that is named after production, one of its deployments goes there."""
+    """Yield the changes of a job. A change without a target has that of the other deployments in its job. In a job that
+    is named after production, one of its deployments goes there."""
     touches = job.context.actions.touches
     statuses = {number: _classify(touch, job, scope) for number, touch in enumerate(touches)}
+    stages = {statuses[number] for number, touch in enumerate(touches) if _deploys(touch, job)}
+    if stages & {"declared", "named"} and "other" not in stages:  # the job has only one target
+        for number, touch in enumerate(touches):
+            if statuses[number] == "unnamed" and not (_list_targets(touch) or touch.commits):
+                statuses[number] = "named"
     if set(statuses.values()) == {"other"} and any(stages_of_title(name) == {"production"} for name in job.names):
         for number, touch in enumerate(touches):
             if not _list_targets(touch) and _deploys(touch, job) and not job.declaration(scope):

@@ -51,6 +51,8 @@ class JobSigns(Struct, kw_only=True):
     """Whether another job of the pipeline is named like a deployment."""
     has_own_runner: bool = False
     """Whether the job runs on a machine of the organization, which may have access without a secret."""
+    git_tokens: Collection[str] = ()
+    """The secrets that the job only passes as a token for GitHub, whatever their names."""
     question: Question | None = None
     """Set by `decide` if the target of a change is unknown."""
 
@@ -66,8 +68,8 @@ class JobSigns(Struct, kw_only=True):
 
     @property
     def git_credentials(self) -> set[str]:
-        """The secrets with which the job pushes commits."""
-        return {touch.credential for touch in self.context.actions.touches if touch.commits}
+        """The secrets with which the job pushes commits or calls GitHub."""
+        return {*self.git_tokens, *(touch.credential for touch in self.context.actions.touches if touch.commits)}
 
     @property
     def is_for_documentation(self) -> bool:

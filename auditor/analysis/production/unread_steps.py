@@ -105,7 +105,8 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         if job.has_own_runner and is_in_deployment:
             return UnreadStep(effect, [""], True)
         # A token for GitHub can hand the deployment over to another repository.
-        credentials = [name for name in sorted(clues.credentials) if is_for_git_host(name) and not is_harmless(name)]
+        tokens = [name for name in sorted(clues.credentials) if is_for_git_host(name) or name in job.git_tokens]
+        credentials = [name for name in tokens if not is_harmless(name)]
         return UnreadStep(effect, credentials, False) if credentials and not job.is_elsewhere(effect.at) else None
     if not credentials:
         hooks = [name for name in sorted(clues.credentials) if may_be_deploy_hook(name)]

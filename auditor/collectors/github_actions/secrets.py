@@ -35,6 +35,7 @@ _MARK = "\ue010"
 """Encloses the name of a secret, as a substitute for its value."""
 _NAME = compile_lazily(r"[\w-]+")
 _MAY_BE_SECRET = compile_lazily(r"\b(?:secrets|env|inputs)\b", re.IGNORECASE)
+_GIT_TOKEN = compile_lazily(r"(?:gh|github|repo)[-_]?(?:token|pat)", re.IGNORECASE)
 _WHOLE_CONTEXT = compile_lazily(r"\$\{\{[^}]*toJSON\(\s*secrets\s*\)", re.IGNORECASE)
 
 
@@ -61,6 +62,16 @@ def find_all_secrets(lookups: Sequence[Lookup], find_action: Callable[[str], Act
         return Secret(name="secrets: inherit", at=node.job.at)
     texts = (text for text, _ in _texts_with_secrets(lookups, find_action) if _WHOLE_CONTEXT.search(text.text))
     return next((Secret(name="toJSON(secrets)", at=text.at) for text in texts), UNSET)
+
+
+def list_git_tokens(lookup: Lookup) -> set[str]:
+    """Return the secrets that a job only passes as a token for GitHub, such as in `GH_TOKEN`."""
+    job = lookup.node.job
+    tables = [job.secrets, job.inputs, *lookup.env, *(table for step in job.steps for table in (step.env, step.inputs))]
+    texts = [(key, text.text) for table in tables for key, text in table.items()]
+    texts += [("", step.run.text) for step in job.steps if step.run is not None]
+    uses = {(name, bool(_GIT_TOKEN.fullmatch(key))) for key, text in texts for name in find_secrets(text, lookup)}
+    return {name for name, _ in uses if (name, False) not in uses}
 
 
 def find_secrets(text: str, lookup: Lookup) -> list[str]:

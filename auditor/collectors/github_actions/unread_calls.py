@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from msgspec.structs import replace
 
 from auditor.analysis.production.access import is_harmless, may_deploy_with
-from auditor.analysis.production.purposes import names_deployment, names_other_work
+from auditor.analysis.production.purposes import names_deployment, names_documentation, names_other_work
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_steps import UnreadStep
 from auditor.analysis.steps.context import Clues, JobContext
@@ -24,7 +24,9 @@ from auditor.model.place import At
 from auditor.readers.text.located import Text
 
 # Names of called workflows that manage issues and pull requests.
-_HARMLESS_CALL = re.compile(r"label|issue|stale|triage|assign|comment|welcome|add-.*project|references", re.IGNORECASE)
+_HARMLESS_CALL = re.compile(
+    r"label|issue|stale|triage|assign|comment|welcome|add-.*project|references|auto-?merge|dependabot", re.IGNORECASE
+)
 
 
 def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str, DeclaredAction], scope: Scope) -> None:
@@ -44,11 +46,11 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         return
     context.mark_unknown(("checks", "disclosures") if context.secrets else ("checks",), node.problem, at, node.hint)
     is_named = any(map(names_deployment, [file_name, *job.names]))
-    secrets = [name for name in context.secrets if may_deploy_with(name) or (is_named and not is_harmless(name))]
+    secrets = [name for name in context.secrets.difference(job.git_tokens) if may_deploy_with(name)]
+    secrets += [name for name in context.secrets if is_named and not is_harmless(name)]
     has_access = bool(secrets) or permissions_of(node).allows_write("id-token")
-    is_routine = (
-        names_other_work(file_name) and "build" not in file_name and not (is_named or suggests_deployment(file_name))
-    )
+    is_other_work = (names_other_work(file_name) and "build" not in file_name) or names_documentation(file_name)
+    is_routine = is_other_work and not (is_named or suggests_deployment(file_name))
     may_deploy = node.job.inherits_secrets or (has_access and not is_routine)
     is_for_other_stage = job.find_stage(at) == "other" and (bool(job.choices) or is_named)
     if job.declaration(scope) == "production":

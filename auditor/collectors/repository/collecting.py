@@ -15,6 +15,7 @@ from msgspec import Struct, structs
 from auditor.analysis.migrations import MADE
 from auditor.analysis.migrations.collecting import facts
 from auditor.analysis.migrations.declared import Declaration, Declarations, resolve
+from auditor.analysis.migrations.finding import NOT_RUN
 from auditor.collectors import pipeline_folders
 from auditor.collectors.repository import KINDS, Config, Part
 from auditor.collectors.repository.content import find_by_content
@@ -116,7 +117,8 @@ def _migration_facts(
     """Yield the migrations of a repository, and whether it contains those that the entries configure."""
     declarations = [declaration for entry in entries.values() for declaration in entry]
     declared = resolve(declarations, tree.files)
-    unreadable = tree.unreadable | tree.empty_submodules
+    missing = {path: why for path, why in tree.empty_submodules.items() if NOT_RUN.isdisjoint(path.split("/"))}
+    unreadable = tree.unreadable | missing
     is_deployed = partial(deploys_each_merge, tree.repository, context)
     yield from facts(tree.repository, tree.files, unreadable, tree.folder_links, context, declared, is_deployed)
     for path in tree.submodules:

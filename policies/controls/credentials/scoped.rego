@@ -38,6 +38,7 @@
 #     - absent job.approved
 #     - absent job.runs_request_code
 #   looks_up: [pipeline.starts, absent job.touches]
+#   in_pipeline: true
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.1, CC6.3]

@@ -24,9 +24,9 @@
 #     the person who started the run. Otherwise, one person can change production alone.
 #   severity: high
 #   aspects: [design]
-#   subjects: [job.touches, job.gates]
+#   subjects: [job.touches]
 #   subjects_description: production jobs that wait for an approval gate
-#   reads: [absent job.approved]
+#   reads: [job.gates, absent job.approved]
 #   looks_up:
 #     - pipeline.starts
 #     - gate.required
@@ -67,8 +67,7 @@ import future.keywords.not
 
 subjects contains id if {
 	some id, job in _jobs
-	is_array(job.gates)
-	count(job.gates) > 0
+	job.gates != []
 }
 
 _jobs[id] := job if {

@@ -66,7 +66,7 @@ test_unknown_quorum_unread if _failures({"g": _not_excluded, "h": {"required": n
 test_unknown_gates_unread if {
 	job := {"at": _at, "touches": [_touch], "gates": null}
 	doc := {"scope": _scope, "job": {"o/r#p/deploy": job}, "gate": {}}
-	count(data.controls.duties.author_excluded.subjects) == 0 with input as doc
+	count(data.controls.duties.author_excluded.subjects) == 1 with input as doc
 	count(data.controls.duties.author_excluded.failures) == 0 with input as doc
 }
 

@@ -21,9 +21,9 @@
 #   severity: high
 #   step: 3
 #   aspects: [design]
-#   subjects: [job.touches, job.gates]
+#   subjects: [job.touches]
 #   subjects_description: production jobs that wait for an approval gate
-#   reads: [gate.code_owners, absent job.approved]
+#   reads: [job.gates, gate.code_owners, absent job.approved]
 #   looks_up: [gate.required, gate.groups, gate.approvers]
 #   per: repository
 #   frameworks:
@@ -60,8 +60,7 @@ import future.keywords.not
 
 subjects contains id if {
 	some id, job in data.lib.jobs.production
-	is_array(job.gates)
-	count(job.gates) > 0
+	job.gates != []
 }
 
 failures contains {

@@ -85,7 +85,7 @@ test_unknown_gate_missing if {
 test_unknown_gates_unread if {
 	job := {"at": _at, "touches": [_touch], "gates": null}
 	doc := {"scope": _scope, "job": {"o/r#p/deploy": job}, "gate": {}}
-	count(data.controls.duties.gate_approvers.subjects) == 0 with input as doc
+	count(data.controls.duties.gate_approvers.subjects) == 1 with input as doc
 	count(data.controls.duties.gate_approvers.failures) == 0 with input as doc
 }
 

@@ -22,10 +22,10 @@
 #     same person can approve all of them.
 #   severity: critical
 #   aspects: [design]
-#   subjects: [job.touches, job.gates]
+#   subjects: [job.touches]
 #   subjects_description: production jobs that wait for an approval gate
 #   looks_up: [gate.required, absent gate.author_excluded, absent pipeline.starts]
-#   reads: [absent job.approved]
+#   reads: [job.gates, absent job.approved]
 #   per: repository
 #   parameters:
 #     minimum:
@@ -70,8 +70,7 @@ import future.keywords.not
 
 subjects contains id if {
 	some id, job in data.lib.jobs.production
-	is_array(job.gates)
-	count(job.gates) > 0
+	job.gates != []
 }
 
 failures contains {

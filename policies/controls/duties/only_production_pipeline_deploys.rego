@@ -24,6 +24,7 @@
 #   subjects_description: production jobs
 #   reads: [job.pipeline, absent job.gates, absent job.approved]
 #   looks_up: [pipeline.starts, job.pipeline, job.tag_creations, job.publishes]
+#   in_pipeline: true
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.3, CC8.1]

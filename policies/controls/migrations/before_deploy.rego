@@ -24,6 +24,7 @@
 #   subjects_description: jobs that migrate a production database
 #   reads: [job.gates]
 #   looks_up: [job.touches, job.after, job.pipeline, pipeline.starts]
+#   in_pipeline: true
 #   per: repository
 #   prerequisite: 3
 #   frameworks:
@@ -141,6 +142,18 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 	fix := sprintf(
 		"Move job `%v` to pipeline `%v`, between its approval gate and its deployment.",
 		[job.name, pipeline.name],
+	)
+}
+
+failures contains {"subject": id, "message": message, "at": job.at, "absent": ["unread deployments"]} if {
+	some id, job in data.lib.migrations.production
+	is_string(job.pipeline)
+	not _deploys(job.pipeline)
+	some other_id, other in input.job
+	other.touches == null
+	message := sprintf(
+		"Job `%v` may deploy to production without waiting for the migration job `%v`.",
+		[data.lib.fixes.name(other_id), job.name],
 	)
 }
 

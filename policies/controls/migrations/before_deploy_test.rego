@@ -132,3 +132,9 @@ test_fail_migration_without_environment if {
 	some failure in _migrating({"gates": [], "environment": ""})
 	startswith(failure.fix, "Add `environment: production` to job `migrate`,")
 }
+
+test_unknown_if_an_unread_job_may_deploy if {
+	doc := _document(_migrate, object.union(_deploy, {"touches": null}), "manual")
+	some failure in data.controls.migrations.before_deploy.failures with input as doc
+	failure.absent == ["unread deployments"]
+}

@@ -161,7 +161,12 @@ failures contains {
 	)
 }
 
-_own := ["job.checks", "job.pipeline", "pipeline.starts"]
+# Unread checks matter only in a pipeline that runs for pull requests.
+_own := ["job.checks", "job.pipeline", "pipeline.starts"] if {
+	some job in input.job
+	job.checks == null
+	data.lib.pipelines.validating[job.pipeline]
+} else := ["job.pipeline", "pipeline.starts"]
 
 _blocks(check, kind) if {
 	check.of == kind

@@ -88,7 +88,7 @@ test_fail_no_linter if {
 	messages := _said(doc)
 	messages == {"No pull request pipeline runs a linter."}
 	absent := _absent(doc)
-	absent == {"job.checks", "job.pipeline", "pipeline.starts", "repository.other_pipelines"}
+	absent == {"job.pipeline", "pipeline.starts", "repository.other_pipelines"}
 }
 
 test_fail_no_secret_scan if {

@@ -28,6 +28,7 @@
 #   subjects_description: jobs that deploy to production
 #   reads: [job.touches]
 #   looks_up: [job.touches, job.smokes.elsewhere, absent job.touches, absent job.smokes, absent job.after]
+#   in_pipeline: true
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC7.4, CC7.5, CC8.1]

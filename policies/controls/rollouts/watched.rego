@@ -35,6 +35,7 @@
 #     - absent job.releases.settings
 #     - absent job.touches
 #     - absent job.after
+#   in_pipeline: true
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC7.2, CC7.4, CC8.1]

@@ -228,6 +228,13 @@ jobs:
     assert sorted(job.name for job in collect_jobs(text)) == ["prepare", "test", "test"]
 
 
+def test_a_recipe_continues_on_a_line_without_a_tab(collect_jobs, tmp_path):
+    (tmp_path / "Makefile").write_text('deploy:\n\techo "one \\\ntwo"\n\thelm upgrade shop ./chart -n prod\n')
+    steps = "[{uses: actions/checkout@v7}, {run: make deploy}]"
+    (job,) = collect_jobs(f"on: push\njobs:\n  deploy: {{runs-on: x, steps: {steps}}}\n")
+    assert [(touch.tool, touch.namespace) for touch in job.touches] == [("helm", "prod")]
+
+
 def test_a_makefile_with_an_interpreter_line_is_read(collect_jobs, tmp_path):
     (tmp_path / "Makefile").write_text("#!/usr/bin/make -f\ndeploy:\n\thelm upgrade shop ./chart -n prod\n")
     steps = "[{uses: actions/checkout@v7}, {run: make deploy}]"

@@ -13,6 +13,8 @@ from auditor.model.place import At
 from auditor.readers.text.references import split_words
 
 _COMMAND_INPUTS = ("run", "command", "commands")
+_NAMES = re.compile(r"[\w-]+(?:\s*[,\n]\s*[\w-]+)+")
+"""A list of names, such as the commands of a chat bot."""
 _PLACEHOLDER = re.compile(r"([^{]*)\{([\w-]+)(?::([^}]*))?\}")
 
 
@@ -72,7 +74,8 @@ def run_commands(*names: str, errexit: bool = True, pipefail: bool = False) -> C
 def run_possible_commands(step: ActionStep) -> None:
     """Record the shell commands in the inputs of an unknown action, such as the tests that it runs."""
     at = step.input_location(*_COMMAND_INPUTS)
-    if script := "\n".join(filter(None, map(step.value, _COMMAND_INPUTS))):
+    script = "\n".join(filter(None, map(step.value, _COMMAND_INPUTS)))
+    if script and not _NAMES.fullmatch(script.strip()):
         run_script(script, lambda _: at, step.context)
     step.context.actions.unreadable_reason, step.context.actions.unreadable_at = "", None  # the input is no script
 

@@ -70,8 +70,10 @@ def _parse_makefile(file: Script, makefile: _Makefile, depth: int = 0) -> bool:
     makefile.line_count += len(lines)
     current: list[_Rule] = []
     blocks: list[list[bool | None]] = []  # for each `ifeq`: the results of its conditions so far
-    for number, line in enumerate(lines if makefile.line_count <= MAX_LINES else ()):
-        text = line.strip()
+    continues_recipe = False
+    for number, written in enumerate(lines if makefile.line_count <= MAX_LINES else ()):
+        line = f"\t{written}" if continues_recipe and not written.startswith("\t") else written
+        text, continues_recipe = line.strip(), line.startswith("\t") and line.endswith("\\")
         if not line.startswith("\t") and (condition := _CONDITION.fullmatch(text)) is not None:
             result = _evaluate_condition(condition[2], condition[3], makefile) if condition[2] else True
             if condition[2] and not condition[1]:
