@@ -102,6 +102,9 @@ class CommonScope(Record, frozen=True, kw_only=True):
     people: dict[str, list[str]] = {}
     """Name of a person -> all their accounts: logins on GitHub, e-mail addresses in Git and gocdnext, user names in
     clusters, and the machine accounts, Apps (`NAME[bot]`) and deploy keys (`deploy-key:TITLE`) whose key they hold."""
+    trusted_owners: list[str] | msgspec.UnsetType = msgspec.UNSET
+    """Owners on GitHub and in registries, and hosts of downloads, whose mutable code production jobs may run. Names or
+    globs. Without this key: the makers of the clouds, Docker, Helm and Sigstore. GitHub is always trusted."""
     deployers: list[str] = []
     """Accounts that deploy to production clusters: `NAMESPACE/NAME` for a ServiceAccount, the name of a user, or
     `group:NAME`. Empty for the ServiceAccounts that pipelines appear to use."""

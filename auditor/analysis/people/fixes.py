@@ -86,7 +86,9 @@ def _apply(remedy: Remedy, before: Permissions, counter: Counter) -> list[_Step]
     after = steps[-1].permissions
     if after == before:
         return []
-    changed = [index for index, job in enumerate(before.jobs) if job != after.jobs[index]]
+    if len(after.jobs) < len(before.jobs):  # it removes an input, which no regular deployment needs
+        return steps
+    changed = [index for index, job in enumerate(before.jobs) if job != after.jobs[index] and not job.input]
     staffing: list[Edit] = []
     for index in changed:
         for edit in list_staffing(after.jobs[index], counter.directory):

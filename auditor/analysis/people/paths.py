@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec import UNSET
+
 from auditor.analysis.people import controls
 from auditor.analysis.people.counter import TOO_MANY, Counter, Solution, size_of
-from auditor.analysis.people.permissions import DirectAccess, Job, Permissions
+from auditor.analysis.people.permissions import DirectAccess, Job, JobInput, Permissions
 from auditor.analysis.people.plans import Plan
 from auditor.analysis.people.routes import Change, Path, list_paths
 from auditor.analysis.people.steps import list_actors, list_steps, name_target
-from auditor.analysis.people.words import quote
+from auditor.analysis.people.words import conjugate, quote
 from auditor.model.facts.services import UNREAD_FILES, ProductionPath
 from auditor.words import capitalize, join_words, plural
 
@@ -21,7 +23,9 @@ def describe_paths(permissions: Permissions, counter: Counter) -> list[Productio
     alike: dict[object, list[Path]] = {}
     for path in list_paths(permissions):
         target = path.target
-        key = (path.type, path.route, target.at.source, _trigger(path)) if isinstance(target, Job) else path
+        key = (
+            (path.type, path.route, target.at.source, _trigger(path), target.input) if isinstance(target, Job) else path
+        )
         alike.setdefault(key, []).append(path)
     described = []
     for path, *others in alike.values():
@@ -37,20 +41,26 @@ def describe_paths(permissions: Permissions, counter: Counter) -> list[Productio
     return list(distinct.values())
 
 
+def _input_of(path: Path) -> JobInput | None:
+    return path.target.input if isinstance(path.target, Job) else None
+
+
 def _trigger(path: Path) -> str:
     if isinstance(path.target, DirectAccess):
         return ""
-    return path.target.trigger if path.type == "job" else "on a push"
+    return path.target.trigger if path.type != "job file" else "on a push"
 
 
 def _describe(path: Path, other_jobs: int, least: int, solution: Solution, proven: bool) -> ProductionPath:
     target, change, plan = path.target, path.route.change, solution.plan
-    summary = _summarize(path, plan, other_jobs)
+    summary, used = _summarize(path, plan, other_jobs), _input_of(path)
     if _uses_second_account(solution):
         summary = f"{summary.removesuffix('.')} (one person uses two accounts)."
     return ProductionPath(
         type=path.type,
-        entry=change.entry if change else "",
+        actor=UNSET if used is None or used.actor == "person" else used.actor,
+        input=UNSET if used is None else used.name,
+        entry=change.entry if change and not (used and used.action) else "",
         name=target.name,
         trigger="manually" if path.type == "job file" and plan.starters else _trigger(path),
         approvals=sum(passage.gate.required for passage in plan.passages if not passage.bypass),
@@ -81,6 +91,10 @@ def _summarize(path: Path, plan: Plan, other_jobs: int) -> str:
     assert change
     if other_jobs:
         name += f" (or {plural(other_jobs, 'other job', commas=False)})"
+    if used := target.input:
+        who = "" if used.actor == "third_party" else f"{change.branch.writers.name} "
+        edit = who + conjugate(used.action) if used.action else _summarize_change(change, plan, "a change")
+        return f"{edit}, and {name} uses {used.name}{f' {gates}' if path.route.gates else ''}."
     if target.credential:
         gates = f"with {target.credential}, {gates}"
     if path.type == "job file":
@@ -130,6 +144,10 @@ def _list_controls(path: Path, plan: Plan) -> Iterator[str]:
         return
     assert change
     branch = change.branch
+    if target.input:
+        yield target.input.fix.control
+        if target.input.action or not controls.is_single_branch(branch):
+            return
     if change.bypasses or plan.review.workflow:
         yield controls.NO_BYPASS
     if branch.fix:

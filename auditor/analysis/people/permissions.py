@@ -11,6 +11,7 @@ from typing import Literal
 
 from msgspec import Struct
 
+from auditor.model.facts.services import PathActor
 from auditor.model.gap import Gap
 from auditor.model.place import At
 
@@ -125,6 +126,23 @@ Owners = tuple[Group | None, ...]
 can edit any one of these files."""
 
 
+class JobInput(Struct, frozen=True, kw_only=True):
+    """An input of a job other than its own commit, through which a change can enter."""
+
+    name: str
+    """Such as "the action `my-org/actions/setup@main`"."""
+    action: str = ""
+    """What the person does, with `{s}` and `{es}` for the endings of verbs in the singular. For a third party, a clause
+    with its subject. Empty if the input is a branch or tag."""
+    actor: PathActor = "person"
+    fix: Fix
+    """How to remove the input."""
+    entered: At
+    """Location at which the value enters the pipeline."""
+    at: At
+    """Location at which the job uses it."""
+
+
 class Job(Struct, frozen=True, kw_only=True, cache_hash=True):
     """A job that changes production or has the credentials for it, with one of its triggers. A branch that Argo CD or
     Flux deploys is a job without a `definition`."""
@@ -151,6 +169,8 @@ class Job(Struct, frozen=True, kw_only=True, cache_hash=True):
     """Code owners of the pipeline files."""
     needs_edit: bool = False
     """Whether no trigger starts the job for `source`, so that the change must add one to the pipeline file."""
+    input: JobInput | None = None
+    """The input that `source` determines. None if this is the commit of the run."""
     unread: Unread = ()
     """If not empty, the job exists only in the open run."""
     at: At

@@ -37,6 +37,8 @@ def list_remedies(path: Path, solution: Solution, permissions: Permissions) -> I
         return
     assert change
     branch = change.branch
+    if target.input:
+        yield (_remove_input(target.input.fix),)
     for bypass in change.bypasses:
         yield (_remove_bypass(branch, bypass),)
     if branch.fix and target.protected:
@@ -102,6 +104,15 @@ def _remove_access(fix: Fix) -> Edit:
             if access.fix != fix or access.group.unread
         ]
         return replace(permissions, direct=tuple(kept))
+
+    return Edit(fix, apply)
+
+
+def _remove_input(fix: Fix) -> Edit:
+    def apply(permissions: Permissions) -> Permissions:
+        return replace(
+            permissions, jobs=tuple(job for job in permissions.jobs if not job.input or job.input.fix != fix)
+        )
 
     return Edit(fix, apply)
 

@@ -97,7 +97,7 @@ def paths_through(job: Job) -> tuple[Path, ...]:
         Route(change=change, starters=(job.starters,), gates=job.gates, unread=job.unread)
         for change in (() if job.needs_edit else _list_changes(job.source, job.owners))
     ]
-    paths = [Path("job", route, job) for route in routes]
+    paths = [Path("input" if job.input else "job", route, job) for route in routes]
     if job.definition:
         # A pipeline file can run any command, so the change needs neither the source branch nor its code owners.
         gates = tuple(gate for gate in job.gates if gate.kept_by_server)

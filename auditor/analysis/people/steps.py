@@ -7,11 +7,11 @@ from string import ascii_uppercase
 
 from auditor.analysis.people.accounts import ANYBODY, Accounts, Actor, unnamed
 from auditor.analysis.people.counter import Solution
-from auditor.analysis.people.permissions import Branch, DirectAccess, Group, Job
+from auditor.analysis.people.permissions import Branch, DirectAccess, Group, Job, JobInput
 from auditor.analysis.people.plans import EDIT, MERGE, OWNER, REVIEW, START
 from auditor.analysis.people.reviews import eligible_owners
 from auditor.analysis.people.routes import Change, Path
-from auditor.analysis.people.words import quote
+from auditor.analysis.people.words import conjugate, quote
 from auditor.model.facts.services import UNREAD_FILES, PathStep, StepType
 from auditor.model.place import At
 from auditor.words import capitalize, join_words
@@ -66,12 +66,21 @@ class _Steps:
             yield self.step(
                 "edit", self.actors[MERGE], "may be able to deploy with a file that was not read", target.at
             )
+        elif change and target.input and target.input.action:
+            yield self.write(target.input, change)
+            yield self.start(target)
+            yield from self.gates()
         elif change:
             earlier = list(self.earlier(change))
             yield from earlier
             yield from self.change(change, is_open=bool(earlier))
             yield self.start(target)
             yield from self.gates()
+
+    def write(self, used: JobInput, change: Change) -> PathStep:
+        if used.actor == "third_party":
+            return PathStep(type="edit", text=f"{used.action}.", at=used.entered)
+        return self.step("edit", self.actors[MERGE], used.action, used.entered, change.branch.writers)
 
     def earlier(self, change: Change) -> Iterator[PathStep]:
         """Yield the steps before the last edit. They need accounts that give no approval after it."""
@@ -138,6 +147,8 @@ class _Steps:
 
     def start(self, job: Job) -> PathStep:
         name, receives = quote(job.name), f". The job receives {job.credential}" if job.credential else ""
+        if job.input:
+            return PathStep(type="start", text=f"{name} uses {job.input.name}{receives}.", at=job.input.at)
         if starters := self.plan.starters:
             return self.step("start", self.actors[START], f"start{{s}} {name}{receives}", job.at, starters)
         if self.path.type == "job":
@@ -155,7 +166,7 @@ class _Steps:
     def step(self, kind: StepType, actors: list[Actor], action: str, at: At, group: Group | None = None) -> PathStep:
         """Return a step. In `action`, `{s}` and `{es}` mark the endings of verbs in the singular."""
         one = len(actors) == 1
-        action = action.replace("{s}", "s" if one else "").replace("{es}", "es" if one else "")
+        action = conjugate(action, is_singular=one)
         who = join_words([self.introduce(actor) for actor in actors])
         if group:
             is_known = all(actor.account in group.accounts for actor in actors)

@@ -12,6 +12,11 @@ def quote(name: str) -> str:
     return name if "`" in name else f"`{name}`"
 
 
+def conjugate(action: str, *, is_singular: bool = True) -> str:
+    """Return an action with the endings of its verbs, which `{s}` and `{es}` mark."""
+    return action.replace("{s}", "s" * is_singular).replace("{es}", "es" * is_singular)
+
+
 def join_alternatives(names: Sequence[str]) -> str:
     """Return "a member of `a`, `b` or `c`". Names in backticks share the words before them, if these are the same."""
     prefixes = {name.partition("`")[0] for name in names}

@@ -4,6 +4,7 @@ from typing import Literal
 
 from msgspec import UNSET, UnsetType
 
+from auditor.model.facts.inputs import Input
 from auditor.model.place import At
 from auditor.model.record import Fact, Record, Remark
 
@@ -160,6 +161,9 @@ class DeployedBranch(Fact, frozen=True, kw_only=True):
     """Production namespaces that it is deployed to, as far as they are known."""
     automatic: bool
     """Whether a change is deployed without a manual sync."""
+    inputs: list[Input] | UnsetType = UNSET
+    """Everything else that determines what is deployed, such as remote bases and mutable tags. Missing if there is
+    nothing."""
 
 
 class AdmissionPolicy(Fact, frozen=True, kw_only=True):

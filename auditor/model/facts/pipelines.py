@@ -31,6 +31,7 @@ from auditor.model.facts.actions import (
     Upload,
 )
 from auditor.model.facts.federation import CloudLogin
+from auditor.model.facts.inputs import Input
 from auditor.model.place import At
 from auditor.model.record import Fact, Record, Remark, deprecated
 
@@ -188,6 +189,12 @@ class Job(Fact, frozen=True, kw_only=True):
     job, as in `uses`. Empty if there is none."""
     images: list[JobImage]
     """Images that the job runs."""
+    inputs: list[Input] | UnsetType = UNSET
+    """Everything that determines what the job does, other than the files of its own commit. Missing if there is nothing."""
+    runner: list[str] | UnsetType = UNSET
+    """Labels of the runner in `runs-on`, and `group:NAME` for its group. Missing for gocdnext and for calls."""
+    writes_cache: bool | UnsetType = UNSET
+    """`true` if a run of the job can write the caches of the default branch. Missing otherwise."""
     secrets: list[Secret]
     """Secrets that the job receives."""
     all_secrets: Secret | UnsetType = UNSET

@@ -2,6 +2,8 @@
 
 from typing import Literal
 
+from msgspec import UNSET, UnsetType
+
 from auditor.model.place import At
 from auditor.model.record import Fact, Record
 
@@ -11,7 +13,8 @@ SERVICE_SOURCES = frozenset({"job", "deployed_branch"})
 """Fact types that show whether a repository changes production."""
 UNREAD_FILES = "(unread files)"
 """Name of the path that stands for all jobs in files that could not be read."""
-PathType = Literal["job", "job file", "CI server", "cluster"]
+PathType = Literal["job", "job file", "input", "CI server", "cluster"]
+PathActor = Literal["person", "machine", "third_party", "outsider"]
 Entry = Literal["review", "bypass", "push", ""]
 StepType = Literal["earlier", "edit", "review", "merge", "start", "gate", "apply"]
 
@@ -33,8 +36,14 @@ class ProductionPath(Record, frozen=True, kw_only=True):
     """A sequence of permitted actions that changes production."""
 
     type: PathType
-    """`job`: a job deploys the change; `job file`: the same change also edits the pipeline; `CI server`: a person sends
-    a pipeline to the CI server; `cluster`: a person changes a workload."""
+    """`job`: a job deploys the change; `job file`: the same change also edits the pipeline; `input`: the change is in
+    another input of the job; `CI server`: a person sends a pipeline to the CI server; `cluster`: a person changes a
+    workload."""
+    actor: PathActor | UnsetType = UNSET
+    """Who takes the path. `machine`: a person with the key of a machine account; `third_party`: the owner of code that
+    the job runs. Missing for `person`."""
+    input: str | UnsetType = UNSET
+    """For the type `input`, what is changed, such as "the action `my-org/actions/setup@main`". Missing otherwise."""
     entry: Entry = ""
     """How the change reaches the branch. `review`: with a pull request; `bypass`: with a permission to bypass the
     rules; `push`: no rule requires a review. Empty if the path does not use Git."""

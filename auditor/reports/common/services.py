@@ -30,6 +30,7 @@ MOST_ADMINISTRATORS = 20
 _PATH_TYPES = {
     "job": "Through `{}`",
     "job file": "Through the pipeline file of `{}`",
+    "input": "Through an input of `{}`",
     "CI server": "Through the CI server `{}`, without Git",
     "cluster": "Directly in the cluster `{}`",
 }

@@ -5,14 +5,18 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase
+from functools import cached_property
 from typing import Any
 
 from auditor.analysis.people.permissions import Unread
 from auditor.analysis.production.declared import matches_any
 from auditor.collect.resolve.audited import AuditedRepositories
+from auditor.evidence.compressed import with_entries
+from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import ORGANIZATION, container_of, is_within, prefixes
+from auditor.readers.text.images import split
 
 
 class Audit:
@@ -55,6 +59,18 @@ class Audit:
         if kind not in self._ids:
             self._ids[kind] = sorted(self.facts[kind])
         return ((identity, self.facts[kind][identity]) for identity in _starting_with(self._ids[kind], prefix))
+
+    def list_publishers(self, image: str) -> list[tuple[str, Job]]:
+        """Return the jobs that publish an image, by its name with or without a tag."""
+        return [(identity, self.facts["job"][identity]) for identity in self._publishers.get(split(image)[0], ())]
+
+    @cached_property
+    def _publishers(self) -> dict[str, list[str]]:
+        by_image: dict[str, list[str]] = {}
+        for identity, job in with_entries(self.facts["job"], "publishes"):
+            for image in dict.fromkeys(publish.image for publish in job.publishes or ()):
+                by_image.setdefault(image, []).append(identity)
+        return by_image
 
     def gaps(self, identity: str, *kinds: str) -> Unread:
         """Return the gaps of these kinds for a resource, for what contains it, and for what it contains."""

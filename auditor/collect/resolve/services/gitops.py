@@ -12,6 +12,8 @@ from auditor.analysis.production.declared import matches_any
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.clusters import SOME_NAMESPACE
 from auditor.collect.resolve.services.handovers import Handovers
+from auditor.collect.resolve.services.inputs import add_input_paths
+from auditor.collect.resolve.services.inputs.writes import list_uses
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
@@ -41,10 +43,10 @@ class GitOps:
         self, paths: ServicePaths, selected: list[SelectedJob], jobs: Mapping[str, pipelines.Job], own: Repository
     ) -> None:
         """Add the deployed branches of a repository, those that deploy its images, and those that its jobs change."""
-        found = [job for fact in self.deployed.get(own.name, ()) for job in _list_deployments(fact, own)]
+        found = [job for fact in self.deployed.get(own.name, ()) for job in self._deploy(paths, fact, own)]
         for fact in self.deployed.get(own.name, ()):
             paths.namespaces.update(fact.namespaces or [SOME_NAMESPACE])
-        found += self._list_image_deployments(jobs, own)
+        found += self._list_image_deployments(paths, jobs, own)
         for item in selected:
             for touch, commit in [(change, commit) for change in item.changes for commit in change.commits]:
                 name = self._audit.repositories.find(commit.repository, item.identity)
@@ -56,7 +58,19 @@ class GitOps:
         for job in found:
             paths.add(job, _KEY)
 
-    def _list_image_deployments(self, jobs: Mapping[str, pipelines.Job], own: Repository) -> Iterator[Job]:
+    def _deploy(
+        self, paths: ServicePaths, fact: DeployedBranch, repository: Repository, unread: Unread = ()
+    ) -> list[Job]:
+        """Return the paths through a deployed branch, and add those through its inputs."""
+        runs = [replace(job, unread=(*job.unread, *unread)) for job in _list_deployments(fact, repository)]
+        add_input_paths(
+            paths, list_uses(fact.inputs or (), None, repository, self._handovers, paths.not_evaluated), runs
+        )
+        return runs
+
+    def _list_image_deployments(
+        self, paths: ServicePaths, jobs: Mapping[str, pipelines.Job], own: Repository
+    ) -> Iterator[Job]:
         """Yield the branches of other repositories whose production workloads run an image of these jobs, or may."""
         images = {publish.image for job in jobs.values() for publish in job.publishes or ()}
         if not images or not (self.deployed or self.unread):
@@ -65,8 +79,7 @@ class GitOps:
         for name in sorted({*known, *self._unread_workloads} - {own.name}):
             unread = () if name in known else self._unread_workloads[name]
             for fact in self.deployed.get(name, ()):
-                deployments = _list_deployments(fact, self._handovers.other(name, fact.at))
-                yield from (replace(job, unread=(*job.unread, *unread)) for job in deployments)
+                yield from self._deploy(paths, fact, self._handovers.other(name, fact.at), unread)
             if name in known and name in self.unread:
                 branch = self._handovers.other(name, own.at).branches.default
                 yield Job(name=f"{name} (GitOps)", source=branch, trigger=ON_PUSH, unread=self.unread[name], at=own.at)

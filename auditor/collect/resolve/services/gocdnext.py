@@ -27,8 +27,8 @@ from auditor.model.place import At
 
 def add_gocdnext_job(
     paths: ServicePaths, item: SelectedJob, repository: Repository, server: CiServer, later: tuple[Gate, ...]
-) -> None:
-    """Add each kind of run of a job. `later`: gates in another repository that follow it."""
+) -> list[Job]:
+    """Add each kind of run of a job, and return them. `later`: gates in another repository that follow it."""
     branches, pipeline = repository.branches, repository.pipelines.get(item.job.pipeline)
     folder = pipeline.file.removeprefix(f"{repository.name}/").rpartition("/")[0] if pipeline is not None else ""
     if item.job.id_tokens and not list_trusts(repository.name, repository.audit):
@@ -57,9 +57,11 @@ def add_gocdnext_job(
         jobs += [replace(run, source=replace(branch, fix=fix), protected=protected) for branch in branches.resolve(ref)]
     if (setting := server.find_request_definitions()) is not None and not item.credential:
         jobs += _with_request_definition(template, *setting, item, repository)
+    jobs = [replace(job, gates=(*job.gates, *later)) for job in jobs]
     for job in jobs:
-        for owned in repository.with_owners(replace(job, gates=(*job.gates, *later)), folder or "."):
+        for owned in repository.with_owners(job, folder or "."):
             paths.add(owned, item.job.pipeline)
+    return jobs
 
 
 def _list_runs(identity: str, repository: Repository, seen: set[str]) -> Iterator[tuple[str, pipelines.Start, Unread]]:

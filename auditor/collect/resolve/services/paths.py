@@ -14,6 +14,8 @@ from auditor.collect.resolve.services.gitops import GitOps
 from auditor.collect.resolve.services.gocdnext import add_gocdnext_job
 from auditor.collect.resolve.services.gocdnext_tokens import select_token_holders
 from auditor.collect.resolve.services.handovers import Handovers
+from auditor.collect.resolve.services.inputs import add_input_paths
+from auditor.collect.resolve.services.inputs.writes import list_uses
 from auditor.collect.resolve.services.production_jobs import SelectedJob, rate_as_deployment, select_jobs
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
@@ -93,9 +95,11 @@ class PathFinder:
             if any(image.trace.kind in {"tag", "input"} for touch in item.changes for image in touch.images):
                 paths.not_evaluated.add(_IMAGES)
             if server is not None and item.job.product == "gocdnext":
-                add_gocdnext_job(paths, item, repository, server, later)
+                runs = add_gocdnext_job(paths, item, repository, server, later)
             else:
-                add_workflow_job(paths, item, repository, self._credentials, later)
+                runs = add_workflow_job(paths, item, repository, self._credentials, later)
+            uses = list_uses(item.job.inputs or (), item.job, repository, self._handovers, paths.not_evaluated)
+            add_input_paths(paths, uses, runs, later)
         if server is None:
             return
         people = self.accounts.list_people(server.role("admin", repository.at))

@@ -13,6 +13,7 @@ from auditor.collect.resolve.services.audit import Audit
 from auditor.collect.resolve.services.branches import Branches
 from auditor.collect.resolve.services.code_owners import FileOwners, RepositoryOwners
 from auditor.collect.resolve.services.environments import Environments
+from auditor.collect.resolve.services.settings import Settings
 from auditor.model.facts import pipelines as facts
 from auditor.model.place import At
 
@@ -28,6 +29,10 @@ class Repository:
     @cached_property
     def environments(self) -> Environments:
         return Environments(self.audit, self.accounts, self.branches)
+
+    @cached_property
+    def settings(self) -> Settings:
+        return Settings(self.audit, self.branches)
 
     @cached_property
     def pipelines(self) -> dict[str, facts.Pipeline]:

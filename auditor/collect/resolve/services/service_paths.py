@@ -41,6 +41,6 @@ class ServicePaths(Struct):
         """Add a job, unless an earlier job of the same pipeline needs the same actions."""
         definition = job.definition and job.definition.name
         key = pipeline or job.name, job.source.name, definition, job.trigger, job.gates, bool(job.unread), job.owners
-        if (key, job.definition_owners, job.needs_edit) not in self._keys:
-            self._keys.add((key, job.definition_owners, job.needs_edit))
+        if (key, job.definition_owners, job.needs_edit, job.input) not in self._keys:
+            self._keys.add((key, job.definition_owners, job.needs_edit, job.input))
             self.jobs.append(job)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from auditor.model.facts.pipelines import Start
 
-ON_PUSH, MANUALLY = "on a push", "manually"
+ON_PUSH, MANUALLY, ON_DISPATCH = "on a push", "manually", "on a dispatch"
 _TRIGGERS: dict[str | None, str] = {
     "push": ON_PUSH,
     "poll": ON_PUSH,
@@ -13,7 +13,7 @@ _TRIGGERS: dict[str | None, str] = {
     "pull_request": "on a pull request",
     "upstream": "after another pipeline",
     "schedule": "on a schedule",
-    "dispatch": "on a dispatch",
+    "dispatch": ON_DISPATCH,
     "comment": "on a comment",
     "call": "when a workflow calls it",
 }

@@ -49,13 +49,14 @@ def add_workflow_job(
     repository: Repository,
     credentials: Credentials,
     later: tuple[Gate, ...] = (),
-) -> None:
-    """Add each kind of run that has the credentials of a job. `later`: gates in another repository that follow it."""
+) -> list[Job]:
+    """Add each kind of run that has the credentials of a job, and return them. `later`: gates in another repository that
+    follow it."""
     runs = list(dict.fromkeys(_list_runs(item, repository)))
     own_refs = list(dict.fromkeys(run.ref for run in runs)) or [repository.branches.default_ref]
     entrances, not_evaluated = credentials.find(item, repository, own_refs)
     paths.not_evaluated.update(filter(None, [not_evaluated]))
-    in_file = _list_needed_gates(item, repository)
+    in_file, added = _list_needed_gates(item, repository), list[Job]()
     for entrance in entrances:
         protection = repository.environments.find(entrance.environment) if entrance.environment else None
         paths.not_evaluated.update([_OTHER_BRANCHES] if protection and protection.protected_branches else [])
@@ -74,8 +75,10 @@ def add_workflow_job(
             template = replace(template, unread=(*item.unread, *unread))
             fix = entrance.fix or _restrict(entrance.environment, protection, item)
             for job in _build_jobs(template, ref, runs, fix, repository):
-                for owned in repository.with_owners(job, FOLDER):
-                    paths.add(owned, item.job.pipeline)
+                added += repository.with_owners(job, FOLDER)
+    for job in added:
+        paths.add(job, item.job.pipeline)
+    return added
 
 
 def _list_runs(item: SelectedJob, repository: Repository) -> Iterator[_Run]:

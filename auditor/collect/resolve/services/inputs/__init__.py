@@ -1,0 +1,105 @@
+"""Add a path for everyone who can write an input of a production job or of a deployed branch.
+
+`WRITERS` has one entry for each origin in `model/facts/inputs.py`. To add a kind of input, record it in the collector
+with one of these origins, or add an origin in both places. An input whose writers are unknown widens the interval.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+
+from msgspec.structs import replace
+
+from auditor.analysis.people.permissions import Gate, Job, JobInput
+from auditor.collect.resolve.services.inputs import members, refs, registries, runners, third_parties
+from auditor.collect.resolve.services.inputs.writes import Use, Write, describe
+from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.model.facts.inputs import InputOrigin
+
+MAX_JOBS = 500
+"""Jobs that are followed from one production job."""
+
+
+def _follow_job(use: Use) -> Iterator[Write]:
+    """Yield the writers of the inputs of an earlier job. Its result exists before the reviewers of a later job approve."""
+    earlier = use.repository.audit.facts["job"].get(use.input.source)
+    if earlier is None or len(use.followed) > MAX_JOBS:
+        yield from members.list_unknown(use, f"Job `{use.input.source.partition('#')[2]}` was not evaluated.")
+    elif use.input.source not in use.followed:
+        is_reviewed = use.job is not None and earlier.gates != use.job.gates
+        for write in list_writes(use.of_job(use.input.source, earlier)):
+            is_shared = write.use.input.origin in {"cache", "runner"}
+            yield replace(write, is_visible=write.is_visible or (is_reviewed and not is_shared))
+
+
+def _follow_cache(use: Use) -> Iterator[Write]:
+    """Yield the members who can run code in a job that writes the caches of the default branch. Every run can restore
+    them, and no reviewer sees them."""
+    for identity, job in use.repository.audit.select("job", f"{use.repository.name}#"):
+        if job.writes_cache and identity not in use.followed:
+            for write in list_writes(other for other in use.of_job(identity, job) if other.input.origin != "cache"):
+                if write.actor != "third_party":
+                    yield replace(write, is_visible=False, through=use)
+
+
+WRITERS: dict[InputOrigin, Callable[[Use], Iterable[Write]]] = {
+    "pinned": lambda _: (),
+    "ref": refs.list_ref_writers,
+    "job": _follow_job,
+    "run": refs.list_run_writers,
+    "release": refs.list_release_writers,
+    "registry": registries.list_publishers,
+    "download": third_parties.list_hosts,
+    "starter": members.list_starters,
+    "variable": members.list_variable_writers,
+    "event": members.list_authors,
+    "cache": _follow_cache,
+    "runner": runners.list_runner_users,
+    "unknown": lambda use: members.list_unknown(use, use.input.source),
+}
+
+
+def list_writes(uses: Iterable[Use]) -> Iterator[Write]:
+    """Yield everyone who can change one of these inputs."""
+    for use in uses:
+        yield from WRITERS[use.input.origin](use)
+
+
+def add_input_paths(
+    paths: ServicePaths, uses: Iterable[Use], runs: Sequence[Job], later: tuple[Gate, ...] = ()
+) -> None:
+    """Add the paths through inputs. `runs`: how the job runs; `later`: the gates in another repository that follow it."""
+    existing = [run for run in runs if not run.needs_edit]
+    for write in list_writes(uses) if existing else ():
+        use = write.through or write.use
+        named = JobInput(
+            name=describe(write.use) + (f", through {describe(use)}" if write.through else ""),
+            action=write.action,
+            actor=write.actor,
+            fix=write.fix,
+            entered=write.use.input.entered or write.use.input.at,
+            at=use.input.at,
+        )
+        for run in _select_runs(existing, write):
+            gates = run.gates if write.is_visible else later
+            path = Job(
+                name=run.name,
+                credential=run.credential,
+                source=write.branch,
+                trigger=run.trigger,
+                gates=gates,
+                input=named,
+                unread=(*run.unread, *write.unread),
+                at=run.at,
+            )
+            for owned in write.owner.with_owners(path) if write.owner is not None else [path]:
+                paths.add(owned)
+
+
+def _select_runs(runs: Sequence[Job], write: Write) -> list[Job]:
+    """Return one run for each set of approval gates, preferably with the trigger that the input needs."""
+    matching = [run for run in runs if run.trigger in write.triggers] or runs
+    selected: dict[object, Job] = {}
+    for run in matching:
+        selected.setdefault((run.gates if write.is_visible else (), bool(run.unread)), run)
+    return list(selected.values())

@@ -1,0 +1,105 @@
+"""An input of a job, and a way to change it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor.analysis.people.permissions import Branch, Fix, Unread
+from auditor.collect.resolve.services.handovers import Handovers
+from auditor.collect.resolve.services.refs import ANY_REF
+from auditor.collect.resolve.services.repository import Repository
+from auditor.model.facts import pipelines
+from auditor.model.facts.inputs import Input, InputType
+from auditor.model.facts.services import PathActor
+from auditor.words import clip
+
+_TYPES: dict[InputType, str] = {
+    "code": "the code of `{}`",
+    "workflow": "the workflow `{}`",
+    "action": "the action `{}`",
+    "manifests": "the manifests of `{}`",
+    "script": "the program `{}`",
+    "file": "the file `{}`",
+    "image": "the image `{}`",
+    "text": "`{}` as a command",
+    "cache": "the cache of `{}`",
+    "runner": "the runner `{}`",
+}
+
+
+class Use(Struct, frozen=True, kw_only=True):
+    """An input, with the job and repository that use it."""
+
+    input: Input
+    job: pipelines.Job | None
+    """None for a deployed branch."""
+    repository: Repository
+    others: Handovers
+    not_evaluated: set[str]
+    """Receives what stays outside of the number."""
+    followed: set[str]
+    """IDs of the jobs whose inputs were listed."""
+
+    def of_job(self, identity: str, job: pipelines.Job) -> Iterator[Use]:
+        """Yield the inputs of another job on the same path."""
+        self.followed.add(identity)
+        repository = self.find_repository(identity.partition("#")[0])
+        return (replace(self, input=each, job=job, repository=repository) for each in job.inputs or ())
+
+    def find_repository(self, written: str) -> Repository:
+        """Return the repository with this name, which may not be audited. "" stands for that of the job."""
+        name = self.repository.audit.repositories.find(written, self.repository.name)
+        return self.repository if name == self.repository.name else self.others.other(name, self.input.at)
+
+    def fix(self, text: str, control: str = "") -> Fix:
+        """Return a fix at the location of the input."""
+        return Fix(control=control, text=text, at=self.input.at)
+
+
+def list_uses(
+    inputs: Iterable[Input], job: pipelines.Job | None, repository: Repository, others: Handovers, limits: set[str]
+) -> Iterator[Use]:
+    """Yield the inputs of a production job or deployed branch. `limits` receives what is not evaluated."""
+    followed = set[str]()
+    for each in inputs:
+        yield Use(input=each, job=job, repository=repository, others=others, not_evaluated=limits, followed=followed)
+
+
+class Write(Struct, frozen=True, kw_only=True):
+    """A way to change an input."""
+
+    use: Use
+    branch: Branch
+    """Who can change it, and which reviews this needs."""
+    owner: Repository | None = None
+    """The repository of `branch`, if its code owners apply."""
+    action: str = ""
+    """What the person does, as in `JobInput`. Empty for a change of `branch`."""
+    actor: PathActor = "person"
+    is_visible: bool = False
+    """Whether the approval gates of the job count, because the input is fixed when its reviewers approve."""
+    triggers: tuple[str, ...] = ()
+    """The triggers with which the job gets the input. Empty for all."""
+    through: Use | None = None
+    """The cache that carries the change from another job."""
+    fix: Fix
+    unread: Unread = ()
+
+
+def by_any_writer(use: Use, repository: Repository, action: str, fix: Fix, unread: Unread = ()) -> Write:
+    """Return a change that each person with write access to a repository can make alone."""
+    branch = repository.branches.resolve(ANY_REF)[0]
+    return Write(use=use, branch=branch, action=action, is_visible=use.input.fixed, fix=fix, unread=unread)
+
+
+def name_of(use: Use) -> str:
+    """Return the name of an input for a message."""
+    return clip(use.input.name.replace("`", "'"))
+
+
+def describe(use: Use) -> str:
+    """Return an input as the object of a sentence: "the action `my-org/actions/setup@main`"."""
+    return _TYPES[use.input.type].format(name_of(use))

@@ -1,0 +1,48 @@
+"""The inputs of a job or a deployed branch. Everyone who can write one of them can change what is deployed.
+
+The list of origins is closed. `collect/resolve/services/inputs` has the writers of each one.
+"""
+
+from typing import Literal
+
+from msgspec import UNSET, UnsetType
+
+from auditor.model.place import At
+from auditor.model.record import Record
+
+InputType = Literal["code", "workflow", "action", "manifests", "script", "file", "image", "text", "cache", "runner"]
+InputOrigin = Literal[
+    "pinned", "ref", "job", "run", "release", "registry", "download", "starter", "variable", "event", "cache", "runner",
+    "unknown",
+]  # fmt: skip
+
+
+class Input(Record, frozen=True, kw_only=True, omit_defaults=True):
+    """Something that determines what a job or a deployed branch does, other than the files of its own commit."""
+
+    type: InputType
+    """What it is. `code`: a checkout; `workflow`, `action`: the value of `uses`, a plugin, or a container in which
+    steps run; `manifests`: a chart, values or a Kustomize base; `script`: a downloaded program; `file`: an artifact, a
+    file of a release, or the outputs of a job; `image`: a deployed image; `text`: a value that becomes a command."""
+    name: str
+    """The input as written, such as `my-org/actions/setup@main`, `inputs.reason` or `ghcr.io/my-org/pay:latest`."""
+    origin: InputOrigin
+    """Where it comes from. `pinned`: reviewed files contain its commit, checksum or digest; `ref`: a branch or tag, or
+    an image whose provenance is verified for one; `job`: another job; `run`: any run of another pipeline; `release`: a
+    release on GitHub; `registry`: a mutable tag or version; `download`: an address without a checksum; `starter`: the
+    person who starts the run enters or selects it; `variable`: a variable of the CI system; `event`: the author of a
+    pull request, issue, comment or commit; `cache`; `runner`: a machine that other jobs can use; `unknown`."""
+    repository: str = ""
+    """`OWNER/NAME` for `pinned`, `ref`, `run` and `release`. Empty for the repository of the job."""
+    ref: str = ""
+    """For `ref`, `run` and `release`: `branch NAME`, `tag NAME`, or only the name if its type is unknown. `*` for any.
+    Empty for the default branch or the latest release."""
+    source: str = ""
+    """For `job`, its ID. For `run`, the name of the pipeline. For `variable`, its name. For `starter` and `event`, the
+    name of the event. For `registry`, the name of the image or chart without its tag. For `unknown`, the reason."""
+    fixed: bool = False
+    """Whether the content is determined when the run starts, so that the reviewers of an approval gate can see it."""
+    entered: At | UnsetType = UNSET
+    """Location at which the value enters the pipeline. Missing if this is `at`."""
+    at: At
+    """Location at which it is used."""
