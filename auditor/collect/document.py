@@ -81,7 +81,7 @@ def _document(
         scope=configuration.scope,
         configuration=without_secrets(configuration.resolved),
         known=existing_findings(configuration),
-        unsupported=gathered.unread.products(sources),
+        unsupported=gathered.unread.products(sources, facts["job"]),
         unread_environments=sorted(gathered.unread.environments),
         assumed=list(assumed),
         assessable=group_collectors_by_aspect(tasks),

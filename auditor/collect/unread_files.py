@@ -9,10 +9,20 @@ from pathlib import Path
 from msgspec import Struct
 
 from auditor.discovery import unsupported_ci, unsupported_deployments
+from auditor.evidence.compressed import with_entries
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Unsupported
+from auditor.model.facts.pipelines import Job
 from auditor.model.place import Source, source_id
 from auditor.workers import Workers
+
+_PLATFORMS = {
+    "Fly.io": {"fly", "flyctl"},
+    "Heroku": {"dokku", "heroku"},
+    "Kamal": {"kamal"},
+    "Serverless Framework": {"serverless", "sls"},
+}
+"""Product -> the tools that deploy with its files."""
 
 
 class UnreadFiles(Struct):
@@ -53,11 +63,21 @@ class UnreadFiles(Struct):
         for product, names in files_by_product.items():
             self.by_product.setdefault(product, set()).update(names)
 
-    def products(self, sources: Mapping[str, Source]) -> list[Unsupported]:
-        """Return the files by product, CI systems first. Helmfiles count only if they are not among the `sources`."""
+    def _is_in(self, path: str, prefix: str) -> bool:
+        """Return whether a file belongs to a repository, given as `OWNER/NAME/`."""
+        return len(self.checkouts) == 1 or path.startswith((prefix, prefix.partition("/")[2]))
+
+    def products(self, sources: Mapping[str, Source], jobs: Mapping[str, Job]) -> list[Unsupported]:
+        """Return the files by product, CI systems first. Helmfiles count only if they are not among the `sources`, and
+        the files of a platform only if no evaluated job deploys to it."""
         order = [*unsupported_ci.PRODUCTS, *unsupported_deployments.PRODUCTS]
         unread = {name for name in self.by_product.get("helmfile", ()) if source_id(name) not in sources}
         by_product = self.by_product | {"helmfile": unread}
+        for identity, job in with_entries(jobs, "touches") if _PLATFORMS.keys() & by_product.keys() else ():
+            tools = {touch.tool.lower() for touch in job.touches or () if touch.verb == "deploy"}
+            prefix = f"{identity.partition('#')[0]}/"
+            for product in (product for product, own in _PLATFORMS.items() if own & tools and product in by_product):
+                by_product[product] = {name for name in by_product[product] if not self._is_in(name, prefix)}
         return [
             Unsupported(product=product, files=sorted(by_product[product]))
             for product in order

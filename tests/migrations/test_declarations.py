@@ -114,6 +114,9 @@ NAMED = {"app/b.py": "db.execute('SELECT id FROM parcel_views')"}
         ("src/i18n/loader.ts", "row.seen_at", True),
         ("config/reports.yml", "columns: [seen_at]", True),
         ("api/parcel.json", '{"fields": ["seen_at"]}', True),
+        ("backup.sh", "# the newest by seen_at\nls\n", False),
+        ("report.go", "\t// seen_at is obsolete\n", False),
+        ("report.rb", "<<~SQL\n  #{row.seen_at}\nSQL\n", True),
     ],
 )
 def test_settings_and_translations_are_no_queries(collect, path, text, used):

@@ -24,6 +24,12 @@ _SQL = compile_lazily(
     r"\b(?:SELECT\b[^;]{1,2000}?\bFROM|INSERT\s+INTO|UPDATE\s+\S+\s+SET|DELETE\s+FROM|MERGE\s+INTO|COPY\s+\S+)\b[^;]{0,2000}",
     re.IGNORECASE,
 )
+_COMMENTS = {
+    **dict.fromkeys(("bash", "ex", "exs", "pl", "py", "rake", "rb", "sh", "toml", "yaml", "yml"), "#(?![{$])"),
+    **dict.fromkeys(("cs", "go", "java", "js", "jsx", "kt", "php", "rs", "scala", "ts", "tsx"), "//"),
+    "sql": "--",
+}
+"""Suffix -> the beginning of a comment. `#{` inserts a value into a text."""
 
 
 def is_code(path: str) -> bool:
@@ -47,9 +53,10 @@ def is_translation(path: str) -> bool:
 
 def code_in(path: str, text: str) -> str:
     """Return the part of a file that can use the database. For settings and Kubernetes resources, these are only SQL
-    statements."""
+    statements. Lines that contain only a comment are left out."""
     name = path.rpartition("/")[2]
     resource = name.endswith((".yaml", ".yml")) and _RESOURCE.search(text, 0, 64 * 1024) is not None
     if resource or _SETTINGS.fullmatch(name) is not None:
         return "\n".join(_SQL.findall(text))
-    return text
+    comment = _COMMENTS.get(name.rpartition(".")[2].lower())
+    return re.sub(rf"(?m)^[ \t]*{comment}.*", "", text) if comment else text

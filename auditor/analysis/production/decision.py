@@ -152,6 +152,8 @@ def _classify_by_names(touch: Touch, job: JobSigns) -> _Status:
         if stage != "other" and not has_target and not _has_access(touch, job):
             is_possible = touch.verb != "migrate" and (stage == "production" or _deploys(touch, job))
             return "question" if is_possible else "other"
+    if stage == "production" and touch.tool == "curl" and not _deploys(touch, job):
+        return "question"  # a request can also clear a cache or report an event
     if stage is not None:
         return "named" if stage == "production" else "other"
     if _deploys(touch, job):

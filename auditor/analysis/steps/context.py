@@ -51,6 +51,7 @@ UNRESOLVED = "\ue000"
 _VARIABLE = compile_lazily(r"\$(?:\{([A-Za-z_][A-Za-z0-9_]*)\}?|([A-Za-z_][A-Za-z0-9_]*))")
 _NAME = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*")
 _OUTPUT_OF_JOB = compile_lazily(r"\$\{\{ jobs\.(?:[^\s{}]*/)?")
+_STEP_OF_ACTION = compile_lazily(r"\bsteps\.(?:[\w -]{1,100}/){1,10}(?=[\w-]+\.)")
 TagKind = Literal["release", "candidate", "commit", "pull_request", "moving", "other"]
 _KUBE = compile_lazily(r"KUBE", re.IGNORECASE)
 _CLOUD = compile_lazily(
@@ -344,7 +345,8 @@ class JobContext(Struct, kw_only=True):
     def _value(self, reference: Reference) -> str:
         values = self.variables.get(reference.name, ())
         if reference.name in self.secrets or len(values) != 1 or not values[0]:
-            return f"${{{{ {reference.name} }}}}" if reference.text.startswith("${{") else reference.text
+            is_plain = not reference.text.startswith("${{") or reference.text == f"${{{{ secrets.{reference.name} }}}}"
+            return reference.text if is_plain else f"${{{{ {reference.name} }}}}"
         return values[0]
 
     def resolve_expression(self, text: str) -> str:
@@ -440,6 +442,7 @@ class JobContext(Struct, kw_only=True):
 def remove_marks(text: str) -> str:
     """Return a text without internal marks, as it is written in the file."""
     text = text.replace(UNRESOLVED, "").replace("\ue001", " ").replace(" \ue003", "").replace("\ue003", "")
+    text = _STEP_OF_ACTION.sub("steps.", text) if "steps." in text else text
     return _OUTPUT_OF_JOB.sub("${{ needs.", text) if "${{ jobs." in text else str(text)
 
 

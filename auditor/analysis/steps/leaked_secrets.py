@@ -17,6 +17,7 @@ from auditor.readers.text.word_lists import WordLists
 _LISTS = WordLists(__file__, "leaked_secrets.yaml")
 
 MAX_DISCLOSURES = 100
+MAX_COMMAND = 120
 MAX_WORD = 8192
 BUILTINS = _LISTS.words("shell_builtins")
 _TEXT_FILTERS = _LISTS.words("text_filters")
@@ -29,9 +30,9 @@ _IDENTIFIER = compile_lazily(
     r"(?:CLIENT|TENANT|PROJECT|ACCOUNT|KEY|SUBSCRIPTION|APP|CHAT|TEAM|ORG|SITE|ZONE|ROOM)_?ID$|PUBLIC|(?:^|_)PROJECT$|ROLE_ARN$",
     re.IGNORECASE,
 )
-# Names of resources, which commands take as arguments. Their keys are passed in files.
+# Names of resources, which commands take as arguments. Their keys are passed in files. A DSN of Sentry is public.
 _RESOURCE = compile_lazily(
-    r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|CLUSTER|SERVICE_ACCOUNT|REPOSITORY|ARN|IP|PATH|DIR)$",
+    r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|CLUSTER|SERVICE_ACCOUNT|REPOSITORY|ARN|IP|PATH|DIR|SENTRY_DSN)$",
     re.IGNORECASE,
 )
 _URL = compile_lazily(r"[a-zA-Z][a-zA-Z0-9+.-]*://")
@@ -135,8 +136,19 @@ def exposure_type(word: str, words: list[str], index: int, secret: str) -> str:
     return "url" if _URL.search(word) else "argument"
 
 
+def _shorten(command: str, secret: str) -> str:
+    """Return a command for a message. Of a long one, the beginning and the argument with the secret remain."""
+    if len(command) <= MAX_COMMAND:
+        return command
+    words = re.findall(r"(?:\$\{\{[^{}]*\}\}|\S)+", command[:MAX_WORD])
+    index = next((index for index, word in enumerate(words) if secret in word), 0)
+    kept = sorted({0, 1, 2, index - 1, index} & set(range(len(words))))
+    parts = [words[number] if number + 1 in {*kept, len(words)} else f"{words[number]} ..." for number in kept]
+    return " ".join(parts)[: 2 * MAX_COMMAND]
+
+
 def record_disclosure(secret: str, exposure: str, text: str, at: At, context: JobContext) -> None:
-    new_disclosure = Disclosure(secret=secret, where=exposure, command=remove_marks(text)[:120], at=at)  # type: ignore[arg-type]
+    new_disclosure = Disclosure(secret=secret, where=exposure, command=_shorten(remove_marks(text), secret), at=at)  # type: ignore[arg-type]
     if len(context.actions.disclosures) < MAX_DISCLOSURES and not any(
         (disclosure.secret, disclosure.at) == (secret, at) for disclosure in context.actions.disclosures
     ):

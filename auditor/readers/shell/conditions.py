@@ -183,6 +183,9 @@ def _evaluate_test(words: Sequence[Word], state: State, *, has_patterns: bool) -
 
 def _evaluate_comparison(words: Sequence[Word], state: State, *, has_patterns: bool) -> Truth:
     left, right, name = words[0], words[2], words[1].raw
+    sides = {word.raw_text() for word in (left, right)}
+    if sides == {"BASH_SOURCE", "0"} and name in {"=", "==", "!="} and not state.is_sourced:
+        return FALSE if name == "!=" else TRUE
     if name in _NUMERIC:
         numbers = [constants.single(constants.evaluate_word(word, state)) or "" for word in (left, right)]
         if not all(number.isdecimal() and len(number) < 10 for number in numbers):

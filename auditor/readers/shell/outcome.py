@@ -6,6 +6,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
+from auditor.readers.shell.expand import has_certain_count
 from auditor.readers.shell.state import Command, State
 from auditor.readers.shell.tree import Case, Function, Group, If, Item, Loop, SimpleCommand
 from auditor.readers.text.regex import compile_lazily
@@ -100,6 +101,10 @@ def mark_script_end(state: State) -> None:
     """Mark the commands that run at the end: traps after a failure. If the script ends with a failure, commands whose
     success would have ended it earlier can fail the job."""
     mark_early_successes(state, 0)
+    for wait in state.commands if state.background else ():
+        if wait.name == "wait" and wait.fails and has_certain_count(wait.words[-1]):  # it returns the last exit code
+            for command in state.background.get(wait.words[-1], ()):
+                command.fails, command.why, command.conditional = True, "", command.conditional or wait.conditional
     for command in state.commands:
         if command.fails:
             add_failure_handlers([command], state.trap_commands)

@@ -82,7 +82,7 @@ def _run_items(items: tuple[Item, ...], context: Context, state: State) -> str:
 
 def _run_item(item: Item, context: Context, state: State) -> str:
     if item.background:
-        context = replace(context.ignore_failures("it runs in the background"), exits=False)
+        return _run_in_background(item, context, state)
     printed = ""
     ranges: list[list[Command]] = []
     for index, pipe in enumerate(item.pipes):
@@ -105,7 +105,19 @@ def _run_item(item: Item, context: Context, state: State) -> str:
         ranges.append(state.commands[first:])
     if len(ranges) > 1:
         outcome.mark_chain(item, ranges)
-    state.ended = "" if item.background else state.ended
+    return printed
+
+
+def _run_in_background(item: Item, context: Context, state: State) -> str:
+    """Evaluate `COMMAND &`. Its failure counts only if `wait` receives its process ID."""
+    first = len(state.commands)
+    own = replace(context, strict=True, status=True, why="", stops=False, exits=True)
+    printed = _run_item(replace(item, background=False), own, state)
+    process = f"${{process_{first}}}"
+    state.background[process] = [command for command in state.commands[first:] if command.fails]
+    for command in state.commands[first:]:
+        command.fails, command.stops, command.why = False, False, command.why or "it runs in the background"
+    state.variables["!"], state.ended = (process,), ""
     return printed
 
 

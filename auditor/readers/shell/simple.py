@@ -422,7 +422,9 @@ def _run_source(path: str, context: Context, state: State) -> None:
         return
     state.in_files.append(script.text)
     first = len(state.left)
+    was_sourced, state.is_sourced = state.is_sourced, True
     _run_text(script.text, context, state, script.locate)
+    state.is_sourced = was_sourced
     branches.rejoin(state, "return", first=first)
     state.in_files.pop()
     state.ended = "" if state.ended == "return" else state.ended

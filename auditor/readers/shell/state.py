@@ -213,6 +213,10 @@ class State(Struct):
     """Commands that cannot be evaluated: a message for users, and the other arguments of `add_unread`."""
     sourced_files: list[str] = []
     """Files with variables that the script reads with `source`."""
+    is_sourced: bool = False
+    """Whether `source` runs the current script."""
+    background: dict[str, list[Command]] = {}
+    """The value of `$!` -> the commands whose failure `wait` returns."""
     aliases: dict[str, str] = {}
     saved_statuses: dict[str, list[Command]] = {}
     """Variable that contains an exit code -> the commands that it is from."""

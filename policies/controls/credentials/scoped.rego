@@ -173,10 +173,18 @@ _misuse(held) := {
 	"absent": data.lib.pipelines.unreviewed_unless(held.job),
 } if {
 	data.lib.pipelines.unreviewed[held.job_id]
-} else := {"text": "does not change production, but can use", "absent": []} if {
+} else := {"text": text, "absent": []} if {
 	_apart_from_production(held.job)
 	_does_not_need(held)
+	text := sprintf("does not change production%v, but can use", [_events(held.job)])
 }
+
+# The events of a workflow whose other events run other steps: `ci.yml (push)`.
+_events(job) := sprintf(" when `%v` starts it", [found[0][1]]) if {
+	data.lib.ci.is_github(job)
+	found := regex.find_all_string_submatch_n(`\.ya?ml \(([a-z_]+)\)$`, job.pipeline, 1)
+	count(found) == 1
+} else := ""
 
 _does_not_need(held) if {
 	held.credential.through != "job"

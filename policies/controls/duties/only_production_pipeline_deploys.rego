@@ -71,7 +71,7 @@ failures contains {"subject": id, "message": message, "at": job.at, "fix": fix} 
 	some id, job in data.lib.jobs.production
 	data.lib.ci.is_github(job)
 	data.lib.pipelines.pr[job.pipeline]
-	message := sprintf("A pull request starts production job `%v`.", [data.lib.fixes.name(id)])
+	message := sprintf("%v starts production job `%v`.", [_request(job.pipeline), data.lib.fixes.name(id)])
 	fix := _apart(id, job)
 }
 
@@ -100,6 +100,11 @@ failures contains {"subject": id, "message": message, "at": start.at, "fix": fix
 	])
 	fix := sprintf("Move the dispatch in job `%v` to a workflow that no pull request starts.", [start.sender])
 }
+
+_request(id) := "The merge queue" if {
+	starts := [start | some start in input.pipeline[id].starts; start.cause == "pull_request"]
+	{object.get(start, "event", "") | some start in starts} == {"merge_group"}
+} else := "A pull request"
 
 _runs_on_pushes_or_releases(id) if data.lib.pipelines.main[id]
 

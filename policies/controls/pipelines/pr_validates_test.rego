@@ -132,7 +132,7 @@ test_fail_tests_swallowed if {
 test_fail_no_build if {
 	doc := _with_job("pr/build", {"checks": []})
 	messages := _said(doc)
-	messages == {"No pull request pipeline builds the code."}
+	messages == {"No pull request pipeline has a build step."}
 }
 
 test_fail_only_for_some_paths if {

@@ -144,7 +144,12 @@ _cause(start) := sprintf("%v, through job `%v`,", [sender, start.sender]) if {
 	sender := object.get(_causes, start.sender_cause, "An event")
 } else := sprintf("Event `%v`", [start.event]) if {
 	start.cause == "event"
+} else := _events[start.event] if {
+	_events[start.event]
 } else := object.get(_causes, start.cause, start.cause)
+
+# Events of GitHub whose cause is named after another event.
+_events := {"release": "A release", "merge_group": "The merge queue"}
 
 _causes := {
 	"push": "A push",

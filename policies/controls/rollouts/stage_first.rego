@@ -3,6 +3,7 @@
 # description: |
 #   - The smoke test must run after the deployment to staging, and must call the deployed service.
 #   - Pipelines that only create a tag are not evaluated, if another pipeline builds the release.
+#   - Workflows of GitHub Actions are not evaluated if no job of the repository deploys.
 #   - Staging is defined in `scope.stage`.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
@@ -129,6 +130,27 @@ _publishing[id] := pipeline if {
 	some publication in data.lib.releases.publications
 	id := publication.pipeline
 	pipeline := data.lib.pipelines.release[id]
+	not _only_publishes(id, pipeline)
+}
+
+# A project on GitHub can publish images for others, and run no service itself.
+_only_publishes(id, pipeline) if {
+	data.lib.ci.is_github(pipeline)
+	repository := data.lib.scope.repository_of(id)
+	count([1 |
+		some name, job in input.job
+		data.lib.scope.repository_of(name) == repository
+		_may_deploy(job)
+	]) == 0
+}
+
+_may_deploy(job) if job.touches == null
+
+_may_deploy(job) if {
+	is_array(job.touches)
+	some touch in job.touches
+	touch.verb != "observe"
+	not touch.tool in {"gh-pages", "github-pages"}
 }
 
 # Jobs that deploy to staging, id -> job, for each pipeline that publishes a release, or in a pipeline that it

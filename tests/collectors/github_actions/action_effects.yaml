@@ -252,6 +252,10 @@ rows:
   - {uses: stackrox/kube-linter-action@v1, with: {directory: k8s}, effects: *configuration-scanned}
   - {uses: astral-sh/ruff-action@v3, effects: *linted}
   - {uses: psf/black@stable, effects: *linted}
+  - {uses: chartboost/ruff-action@v1, effects: *linted}
+  - {uses: DavidAnson/markdownlint-cli2-action@v20, effects: *linted}
+  - {uses: py-actions/flake8@v2, effects: *linted}
+  - {uses: tox-dev/action-pre-commit-uv@v1, effects: *linted}
   - {uses: pre-commit/action@v3.0.1, effects: *linted}
   - {uses: j178/prek-action@v1, effects: *linted}
   - {uses: super-linter/super-linter@v8, effects: *linted}
@@ -437,6 +441,7 @@ rows:
   - {uses: dflook/terraform-plan@v2, with: {path: infra}, effects: {touches: [{verb: observe}]}}
   - {uses: azure/k8s-create-secret@v5, with: {namespace: prod, secret-name: shop}, effects: {touches: [{verb: change, namespace: prod}]}}
   - {uses: superfly/flyctl-actions@1.1, with: {args: deploy}, effects: {touches: [{verb: deploy, namespace: null, waits: deployment}]}}
+  - {uses: w9jds/firebase-action@v14, with: {args: deploy}, effects: {touches: [{verb: deploy, namespace: null, waits: deployment}]}}
   - uses: serverless/github-action@v3
     with: {entrypoint: /bin/sh, args: '-c "cd api && serverless deploy --stage prod"'}
     effects: {touches: [{verb: deploy, namespace: null, waits: deployment}]}

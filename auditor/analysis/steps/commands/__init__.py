@@ -126,7 +126,7 @@ def interpret(command: Command, context: JobContext) -> None:
         interpret(started, context)
         return
     uploading.record_package_upload(command, context, launchers.own_arguments(command))
-    checks.record_framework_tests(command, context)
+    checks.record_check_command(command, context)
     handler = TOOLS.get(name) or TOOLS.get(_VERSION.sub("", name))
     if handler is not None:
         handler(command, context)
@@ -178,6 +178,12 @@ def _run_other_program(command: Command, context: JobContext) -> None:
     name, text = command.name, clip(" ".join(command.words))
     if command.is_expanded:
         return
+    if (
+        name not in HARMLESS
+        and not name.startswith("$")
+        and "/" not in command.words[0].replace("node_modules/.bin/", "")
+    ):
+        checks.record_unknown_check(command, context)
     if name in HTTP_CLIENTS:
         _record_request(command, context)
     elif _TESTS.search(name):

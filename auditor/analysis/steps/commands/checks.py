@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 
+from auditor.analysis.production.purposes import names_documentation
 from auditor.analysis.steps import exit_codes, ineffective_checks, options
-from auditor.analysis.steps.commands import smoke_tests
+from auditor.analysis.steps.commands import launchers, smoke_tests
 from auditor.analysis.steps.context import JobContext
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import Command
@@ -21,6 +22,15 @@ LINTERS = _LISTS.words("linters")
 TESTERS = _LISTS.words("test_runners")
 _RUNNERS = _LISTS.words("build_tools")
 _FRAMEWORKS = _LISTS.words("frameworks")
+_PHRASES = [
+    (kind, text.split()) for kind in ("lint", "tests", "build") for text in sorted(_LISTS.words(f"{kind}_commands"))
+]
+_KIND_OF_COMMAND = {"lint": "lint", "test": "tests", "build": "build"}
+_MANY_TASKS = frozenset({"just", "make", "nx", "rake", "sbt", "task", "turbo"})
+_TASK_OPTIONS = frozenset(
+    {"-C", "-F", "-f", "-p", "--base", "--directory", "--exclude", "--file", "--filter", "--projects"}
+)
+_SESSION_OPTIONS = frozenset({"-e", "-s", "--session", "--sessions"})
 _TEST_TASK = compile_lazily(r"(?:test|spec|parallel:spec|parallel:test)(?::(?!prepare|db)[\w:]+)?")
 _KIND_PATTERNS: tuple[tuple[str, re.Pattern[str]], ...] = (
     (
@@ -82,6 +92,10 @@ def record_check(command: Command, context: JobContext) -> bool:
         if words[0] in _JUDGING:
             _add_check("lint", command, context)
         return True
+    if name in {"nox", "tox"} and (sessions := options.parse(words, _SESSION_OPTIONS).all(*sorted(_SESSION_OPTIONS))):
+        for session in ",".join(sessions).split(","):
+            _add_check("lint" if _kinds(session) == ["lint"] or session == "pre-commit" else "tests", command, context)
+        return True
     if name in LINTERS | TESTERS:
         if "--version" not in words and words[:1] != ["version"] and (name not in _VERBS or _VERBS[name] & set(words)):
             _add_check("lint" if name in LINTERS else "tests", command, context)
@@ -94,7 +108,7 @@ def record_check(command: Command, context: JobContext) -> bool:
         return True
     if name not in _RUNNERS:
         return False
-    kinds = _check_kinds(name, words)
+    kinds = _check_kinds(name, launchers.own_arguments(command))
     if name in _GRADLE and "lint" not in kinds and _runs_gradle_linter(command, context):
         kinds.append("lint")
     if any(
@@ -111,20 +125,34 @@ def record_check(command: Command, context: JobContext) -> bool:
     if "lint" not in kinds and {"sonar", "sonarqube"} & {word.rsplit(":", 1)[-1] for word in words}:
         kinds.append("lint")
         _add_check("lint", command, context, tool="sonar")
-    if not kinds and any(_DEPLOYS.search(word) for word in words if not word.startswith("-")):
+    tasks = [word for word in words if not word.startswith("-")]
+    if not (_kinds(tasks[0]) if name in _MANY_TASKS and tasks[1:] and tasks[0] != "run" else kinds) and any(
+        map(_DEPLOYS.search, tasks)
+    ):
         return False
     return bool(kinds) or name in _HARMLESS_BUILDS
 
 
-def record_framework_tests(command: Command, context: JobContext) -> None:
-    """Record the tests of a web framework, such as `rails test`. The same program also runs migrations."""
+def record_check_command(command: Command, context: JobContext) -> None:
+    """Record the check of a program that also does other work, such as `rails test` or `terraform validate`."""
+    given = set(command.words[1:])
+    for kind, (program, *required) in _PHRASES:
+        if program == command.name and given.issuperset(required) and given.isdisjoint({"--version", "version"}):
+            _add_check(kind, command, context)
     if command.name in _FRAMEWORKS and any(map(_TEST_TASK.fullmatch, command.words[1:])):
         _add_check("tests", command, context)
 
 
+def record_unknown_check(command: Command, context: JobContext) -> None:
+    """Record the check that the command of an unknown program names, such as `ng test` or `vite build`."""
+    kind = _KIND_OF_COMMAND.get("".join(command.words[1:2]))
+    if kind is not None and not names_documentation(command.name):
+        _add_check(kind, command, context)
+
+
 def record_container_check(command: Command, context: JobContext) -> None:
     """Record a linter or test runner that runs in a container. Other commands there often prepare the tests."""
-    record_framework_tests(command, context)
+    record_check_command(command, context)
     if command.name in LINTERS | TESTERS or (
         command.name in _RUNNERS and {"lint", "tests"} & set(_check_kinds(command.name, command.words[1:]))
     ):
@@ -164,7 +192,15 @@ def _check_kinds(name: str, words: list[str]) -> list[str]:
         tasks = _gradle_tasks(words) if name in _GRADLE else [_maven_goal(word) for word in plain]
         runs_tests = _GRADLE_CHECKS & set(tasks) if name in _GRADLE else _MAVEN_CHECKS & set(plain)
         kinds = [kind for task in tasks for kind in _kinds(task)]
+        kinds += ["build"] if name not in _GRADLE and "verify" in plain else []
         return list(dict.fromkeys([*kinds, "tests"] if runs_tests else kinds))
+    if name in _MANY_TASKS:
+        tasks = options.parse(
+            [word for word in words if word not in {"-t", "--target", "--targets"}], _TASK_OPTIONS
+        ).positional
+        tasks += [word.partition("=")[2] for word in words if word.startswith(("--target=", "--targets="))]
+        names = [part.rsplit("/", 1)[-1] for task in tasks if "=" not in task for part in task.split(",")]
+        return list(dict.fromkeys(kind for part in names for kind in _kinds(part)))
     return _kinds(plain[0].rsplit("/", 1)[-1]) if plain else ["tests"] if name == "tox" else []
 
 

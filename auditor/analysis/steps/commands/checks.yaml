@@ -4,28 +4,38 @@
 linters:
   - actionlint
   - ansible-lint
+  - basedpyright
   - biome
   - black
   - buf
+  - cfn-lint
   - checkstyle
   - clippy
   - commitlint
   - detekt
+  - djlint
+  - erb_lint
+  - erblint
   - eslint
   - flake8
   - gofmt
   - golangci-lint
+  - haml-lint
   - helm-docs
   - isort
   - ktlint
   - kubeconform
   - kubeval
   - markdownlint
+  - markdownlint-cli2
   - mypy
+  - oxlint
   - phpcs
   - phpstan
   - prettier
   - psalm
+  - pycodestyle
+  - pyflakes
   - pylint
   - pyright
   - reviewdog
@@ -34,31 +44,49 @@ linters:
   - ruff
   - shellcheck
   - spectral
+  - standard
+  - standardrb
   - staticcheck
   - stylelint
+  - svelte-check
+  - swiftlint
   - tflint
   - tsc
+  - vue-tsc
+  - xo
   - yamllint
+  - zizmor
 
 # Programs that run tests. Add the test runner of a language or a framework.
 test_runners:
   - ava
   - bats
+  - behat
   - behave
   - ctest
+  - cucumber
   - cypress
+  - ginkgo
   - gotestsum
+  - jasmine
   - jest
   - k6
   - karma
   - mocha
   - newman
+  - nose2
   - nox
+  - parallel_rspec
+  - parallel_test
+  - paratest
+  - pest
   - phpunit
   - playwright
+  - py.test
   - pytest
   - rspec
   - tox
+  - unittest
   - vitest
 
 # Programs of web frameworks that run migrations and, with `test` or `spec`, tests. Add the program of such a framework.
@@ -121,3 +149,20 @@ harmless_build_tools:
   - poetry
   - uv
   - yarn
+
+# Programs that check code only with certain arguments: the program, and the words that its command must contain. Unknown
+# programs with the command `lint`, `test` or `build` need no entry.
+lint_commands: [
+  astro check, dart analyze, dprint check, flutter analyze, helm lint, lefthook run, mix credo,
+  php-cs-fixer --dry-run, php-cs-fixer check, pint --test, pre-commit run, prek run, terraform fmt -check,
+  terraform validate, tofu fmt -check, tofu validate, ty check,
+]
+tests_commands: [
+  cargo llvm-cov, cargo nextest run, cargo tarpaulin, codecept run, node --test, terraform test, tofu test,
+  xcodebuild test,
+]
+build_commands: [
+  cmake --build, docker buildx bake, docker compose --build, docker-compose --build, docker-compose build, eleventy,
+  goreleaser --snapshot, goreleaser build, hugo, nuxi generate, nuxt generate, rails assets:precompile,
+  rake assets:precompile, rollup, tsup, vercel build, webpack, wrangler deploy --dry-run,
+]

@@ -5,6 +5,7 @@ launchers:
   - bun x
   - bundle exec
   - bunx
+  - c8
   - composer exec
   - corepack
   - coverage run
@@ -14,6 +15,7 @@ launchers:
   - npm exec
   - npm x
   - npx
+  - nyc
   - pdm run
   - pipenv run
   - pipx run

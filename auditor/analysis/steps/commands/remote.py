@@ -6,6 +6,7 @@ import re
 
 from msgspec import UNSET
 
+from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.steps import options, terraform_variables
 from auditor.analysis.steps.commands import platforms, servers
 from auditor.analysis.steps.commands.nested import SSH_OPTIONS, nested_commands
@@ -76,7 +77,14 @@ def ansible(command: Command, context: JobContext) -> None:
             if {"--check", "-C", "--syntax-check", "--list-hosts", "--list-tasks", "--version"} & set(command.words)
             else "change"
         )
-        record_touch(context, command.at, verb, "ansible", credentials=context.secrets_like(_SSH))
+        credentials = context.secrets_like(_SSH)
+        playbooks = [word.rpartition("/")[2] for word in command.words if word.endswith((".yml", ".yaml"))]
+        if verb == "change" and any(map(names_deployment, [*playbooks, context.identity.rpartition("/")[2]])):
+            record_touch(
+                context, command.at, "deploy", "ansible", credentials=credentials, platform="source", waits="unknown"
+            )
+        else:
+            record_touch(context, command.at, verb, "ansible", credentials=credentials)
 
 
 def terraform(command: Command, context: JobContext) -> None:

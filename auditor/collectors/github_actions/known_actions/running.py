@@ -103,4 +103,5 @@ ACTIONS = {
     ),
     "serverless/github-action": run_program("serverless {args}"),
     "superfly/flyctl-actions": run_program("flyctl {args}"),
+    "w9jds/firebase-action": run_program("firebase {args}"),
 }

@@ -151,7 +151,9 @@ ACTIONS = {
     "ibiqlik/action-yamllint": run_program("yamllint"),
     "cypress-io/github-action": run_cypress,
     "stackrox/kube-linter-action": run_program("kube-linter lint"),
-    "astral-sh/ruff-action": run_program("ruff {args:check}"),
+    **dict.fromkeys(("astral-sh/ruff-action", "chartboost/ruff-action"), run_program("ruff {args:check}")),
+    "davidanson/markdownlint-cli2-action": run_program("markdownlint-cli2"),
+    "py-actions/flake8": run_program("flake8 {args}"),
     "reviewdog/*": run_reviewdog,
     "psf/black": run_program("black {options:--check}"),
     **dict.fromkeys(
@@ -164,6 +166,7 @@ ACTIONS = {
             "clowdhaus/terraform-composite-actions/pre-commit",
             "j178/prek-action",
             "erzz/dockle-action",
+            "tox-dev/action-pre-commit-uv",
         ),
         lint,
     ),

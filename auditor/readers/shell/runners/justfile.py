@@ -209,6 +209,8 @@ class _Run(Struct):
                 variable, comma, default = argument.partition(",")
                 default = f":-{self._evaluate(default, justfile, values, depth + 1)}" if comma else ""
                 parts.append("${" + variable.strip("'\" ") + default + "}")
+            elif term == "just_executable()":
+                parts.append("just")
             elif name == "quote":
                 parts.append(f'"{self._evaluate(argument, justfile, values, depth + 1)}"')
             elif term == "/" or name[:1].isalpha():

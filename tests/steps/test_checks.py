@@ -1,0 +1,48 @@
+"""Which commands lint, test or build, and whether their failure fails the job."""
+
+import pytest
+
+GUARD = 'set -e\nif [[ "${BASH_SOURCE[0]}" == "${0}" ]]; then\n  eslint .\nfi\n'
+FILES = {
+    "check.sh": GUARD,
+    "justfile": "image:\n    {{ just_executable() }} inner\ninner:\n    docker compose build\n",
+}
+
+
+@pytest.mark.parametrize(
+    ("script", "kinds"),
+    [
+        ("pre-commit run --all-files", "lint"),
+        ("pre-commit install", ""),
+        ("terraform fmt -check", "lint"),
+        ("terraform fmt", ""),
+        ("tox -e lint", "lint"),
+        ("tox -e lint,py312", "lint tests"),
+        ("python -m unittest", "tests"),
+        ("npx ng test", "tests"),
+        ("npx vite build", "build"),
+        ("mkdocs build", ""),
+        ("mkdir build", ""),
+        ("pnpm --filter web test", "tests"),
+        ("npx turbo run lint test --filter build", "lint tests"),
+        ("npx nx affected -t build", "build"),
+        ("docker compose up --build -d", "build"),
+        ("just image", "build"),
+        ("./check.sh", "lint"),
+        (". ./check.sh", ""),
+        ("pytest &\nwait $!", "tests"),
+        ("pytest &\nwait", ""),
+        ("pytest &\nwait $! || true", ""),
+        ("pytest || true &\nwait $!", ""),
+        ("pytest &\na=$!\neslint . &\nb=$!\nwait $a $b", "lint"),
+        ('for d in a b; do pytest $d &\nids+=("$!"); done\nfor i in "${ids[@]}"; do wait "$i"; done', "tests"),
+        ('for d in *; do pytest $d &\nids+=("$!"); done\nwait "${ids[@]}"', ""),
+    ],
+)
+def test_checks_that_can_fail_the_job(actions, script, kinds):
+    assert " ".join(sorted({check.of for check in actions(script, FILES).checks if check.blocks})) == kinds
+
+
+@pytest.mark.parametrize(("playbook", "verb"), [("ansible/deploy.yml", "deploy"), ("users.yml", "change")])
+def test_a_playbook_deploys_if_it_is_named_so(actions, playbook, verb):
+    assert [touch.verb for touch in actions(f"ansible-playbook {playbook}").touches] == [verb]
