@@ -49,3 +49,19 @@ def test_the_platform_of_an_evaluated_deployment_is_supported(tmp_path, jobs, pr
     write(tmp_path, jobs, MAIN)
     (tmp_path / "fly.toml").write_text("app = 'web'")
     assert [entry.product for entry in auditing.collect(tmp_path).unsupported] == products
+
+
+def test_a_request_beside_a_deployment_is_a_question(tmp_path):
+    request = job(step('curl -X POST https://example.com/api -H "Authorization: $API_TOKEN"'))
+    write(tmp_path, {"deploy-prod": DEPLOY, "reload-prod": request}, file="deploy")
+    assert statuses(tmp_path) == {"deploy-prod": "named", "reload-prod": "unknown"}
+
+
+def test_a_job_that_changes_production_only_for_another_event(tmp_path):
+    steps = [
+        step(f"flyctl deploy --app {app}", "FLY_API_TOKEN", **{"if": f"github.event_name == '{event}'"})
+        for app, event in (("shop-prod", "push"), ("shop-staging", "workflow_dispatch"))
+    ]
+    write(tmp_path, {"deploy": job(*steps)}, {**MAIN, "workflow_dispatch": {}})
+    (message,) = messages(tmp_path, "credentials.scoped")
+    assert "does not change production when `workflow_dispatch` starts it" in message

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from pathlib import Path
+from types import MappingProxyType
 
 from msgspec import Struct
 
@@ -67,14 +68,16 @@ class UnreadFiles(Struct):
         """Return whether a file belongs to a repository, given as `OWNER/NAME/`."""
         return len(self.checkouts) == 1 or path.startswith((prefix, prefix.partition("/")[2]))
 
-    def products(self, sources: Mapping[str, Source], jobs: Mapping[str, Job]) -> list[Unsupported]:
+    def products(
+        self, sources: Mapping[str, Source], jobs: Mapping[str, Job] = MappingProxyType({})
+    ) -> list[Unsupported]:
         """Return the files by product, CI systems first. Helmfiles count only if they are not among the `sources`, and
         the files of a platform only if no evaluated job deploys to it."""
         order = [*unsupported_ci.PRODUCTS, *unsupported_deployments.PRODUCTS]
         unread = {name for name in self.by_product.get("helmfile", ()) if source_id(name) not in sources}
         by_product = self.by_product | {"helmfile": unread}
         for identity, job in with_entries(jobs, "touches") if _PLATFORMS.keys() & by_product.keys() else ():
-            tools = {touch.tool.lower() for touch in job.touches or () if touch.verb == "deploy"}
+            tools = {touch.tool.partition("/")[0] for touch in job.touches or () if touch.verb != "observe"}
             prefix = f"{identity.partition('#')[0]}/"
             for product in (product for product, own in _PLATFORMS.items() if own & tools and product in by_product):
                 by_product[product] = {name for name in by_product[product] if not self._is_in(name, prefix)}

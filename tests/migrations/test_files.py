@@ -68,3 +68,14 @@ def test_a_large_dump_hides_only_its_own_content(collect, dump, unread):
         "parcel.label": False,
         "parcel.old": True,
     }
+
+
+def test_the_file_that_also_names_the_table_shows_the_use(collect):
+    files = {
+        "migrations/1_a.sql": "CREATE TABLE parcel (id int, value text);",
+        "migrations/2_b.sql": "ALTER TABLE parcel DROP COLUMN value;",
+        "a.py": "value = 1",
+        "b.py": 'query("SELECT value FROM parcel")',
+        "releases.yaml": "v1: [migrations/1_a.sql, a.py, b.py]\n",
+    }
+    assert collect(files)[0]["o/r/migrations/2_b.sql#drop parcel.value"].used_by == "b.py"

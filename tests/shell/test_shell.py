@@ -298,3 +298,10 @@ def test_hostile_scripts_are_bounded(script):
     with contextlib.suppress(ShellError):
         run(script, state())
     assert time.process_time() - begin < 80
+
+
+@pytest.mark.parametrize(("call", "conditional"), [("./check.sh", False), (". ./check.sh", True)])
+def test_the_main_part_of_a_script_runs_unless_it_is_sourced(call, conditional):
+    script = 'if [[ "${BASH_SOURCE[0]}" == "${0}" ]]; then\n  a\nfi\n'
+    found = commands(call, scripts={"./check.sh": script, "check.sh": script})
+    assert [command.conditional for command in found if command.name == "a"] == [conditional]

@@ -2,9 +2,7 @@
 
 import pytest
 
-GUARD = 'set -e\nif [[ "${BASH_SOURCE[0]}" == "${0}" ]]; then\n  eslint .\nfi\n'
 FILES = {
-    "check.sh": GUARD,
     "justfile": "image:\n    {{ just_executable() }} inner\ninner:\n    docker compose build\n",
 }
 
@@ -28,8 +26,6 @@ FILES = {
         ("npx nx affected -t build", "build"),
         ("docker compose up --build -d", "build"),
         ("just image", "build"),
-        ("./check.sh", "lint"),
-        (". ./check.sh", ""),
         ("pytest &\nwait $!", "tests"),
         ("pytest &\nwait", ""),
         ("pytest &\nwait $! || true", ""),

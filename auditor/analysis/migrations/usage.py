@@ -97,6 +97,7 @@ class ReleaseCode:
         """Search a release for removed objects. `searched_files`: the results for `names`, by the path and Git object
         of a file."""
         files: dict[str, str] = {}
+        certain: set[str] = set()  # a column such as `value` is best shown by a file that also names its table
         tables: set[str] = set()
         trouble = ""
         count = total = 0
@@ -111,9 +112,12 @@ class ReleaseCode:
                     trouble = f"the search ended at {file[0]}, because there is too much code"
                     break
                 tables |= file_usage.tables
-                for name in file_usage.names & searches.keys():
+                for name in (file_usage.names & searches.keys()) - certain:
+                    if name in file_usage.tables or not searches[name].column:
+                        certain.add(name)
+                        files[name] = file[0]
                     files.setdefault(name, file[0])
-                if len(files) == len(searches):
+                if len(certain) == len(searches):
                     break
         except Unreadable as error:
             trouble = error.reason

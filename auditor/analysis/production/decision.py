@@ -152,7 +152,7 @@ def _classify_by_names(touch: Touch, job: JobSigns) -> _Status:
         if stage != "other" and not has_target and not _has_access(touch, job):
             is_possible = touch.verb != "migrate" and (stage == "production" or _deploys(touch, job))
             return "question" if is_possible else "other"
-    if stage == "production" and touch.tool == "curl" and not _deploys(touch, job):
+    if stage == "production" and touch.tool == "curl" and not _requests_deployment(touch, job):
         return "question"  # a request can also clear a cache or report an event
     if stage is not None:
         return "named" if stage == "production" else "other"
@@ -161,6 +161,13 @@ def _classify_by_names(touch: Touch, job: JobSigns) -> _Status:
     is_request = touch.tool == "curl" and job.is_releasing and may_deploy_with(touch.credential)
     is_explained = any(map(names_other_work, [*job.clues(touch.at).titles, *job.telling_names]))
     return "question" if is_request and not is_explained else "other"
+
+
+def _requests_deployment(touch: Touch, job: JobSigns) -> bool:
+    """Return whether an HTTP request is named as a deployment. The name of the pipeline can describe another job."""
+    clues = job.clues(touch.at)
+    names = [*clues.titles, *clues.arguments, *job.names, *(() if job.has_deploying_neighbor else job.pipeline_names)]
+    return touch.verb == "deploy" or bool(touch.environment) or any(map(names_deployment, names))
 
 
 def _find_target_stage(touch: Touch) -> Stage | None:

@@ -94,6 +94,7 @@ def _words_from_settings(name: str, command: Command, context: JobContext) -> li
 def _reason_in_words(kind: str, name: str, words: list[str]) -> str:
     if name == "go" and "-c" in words:
         return "`-c` compiles the tests without running them"
+    words = [word for word in words if (name, word) != ("php-cs-fixer", "--dry-run")]  # it checks instead of fixing
     for word, following in zip(words, [*words[1:], ""], strict=False):
         pair = f"{word} {following}"
         if name in {"mvn", "mvnw"} and word in {"-fn", "--fail-never"}:

@@ -38,6 +38,7 @@ WRAPPERS: dict[str, frozenset[str]] = {
     "nice": frozenset({"-n"}),
     "ionice": frozenset({"-c", "-n"}),
     "stdbuf": frozenset({"-i", "-o", "-e"}),
+    "xvfb-run": frozenset({"-e", "-f", "-n", "-p", "-s", "-w", "--server-args"}),
     "flock": frozenset({"-w", "-E", "-c"}),
     **dict.fromkeys(
         ("nohup", "time", "command", "exec", "setsid", "builtin", "unbuffer", "tini", "dumb-init", "cross-env"),

@@ -179,9 +179,11 @@ _misuse(held) := {
 	text := sprintf("does not change production%v, but can use", [_events(held.job)])
 }
 
-# The events of a workflow whose other events run other steps: `ci.yml (push)`.
+# The event in `ci.yml (push)`, if the same job changes production for another event.
 _events(job) := sprintf(" when `%v` starts it", [found[0][1]]) if {
-	data.lib.ci.is_github(job)
+	some other in data.lib.jobs.production
+	other.name == job.name
+	split(other.pipeline, " (")[0] == split(job.pipeline, " (")[0]
 	found := regex.find_all_string_submatch_n(`\.ya?ml \(([a-z_]+)\)$`, job.pipeline, 1)
 	count(found) == 1
 } else := ""

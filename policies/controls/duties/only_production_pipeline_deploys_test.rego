@@ -176,3 +176,9 @@ test_pass_shared_workflow_opens_a_reviewed_pull_request if {
 	touches := [data.lib.github_sample_test.commit({})]
 	_github(_shared({"gates": [data.lib.github_sample_test.review_id], "touches": touches})) == []
 }
+
+test_fail_merge_queue if {
+	start := data.lib.github_sample_test.start("pull_request", "merge_group")
+	[failure] := _github(data.lib.github_sample_test.started_by([start]))
+	failure.message == "The merge queue starts production job `deploy`."
+}

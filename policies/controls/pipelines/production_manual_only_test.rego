@@ -220,3 +220,10 @@ test_not_applicable_other_pipeline_on_the_server if {
 		count(data.controls.pipelines.production_manual_only.subjects) == 0 with input as doc
 	}
 }
+
+test_fail_release if {
+	doc := data.lib.github_sample_test.started_by([data.lib.github_sample_test.start("tag", "release")])
+	ungated := object.union(doc, {"job": {"o/r#deploy.yml/deploy": {"gates": []}}})
+	some failure in data.controls.pipelines.production_manual_only.failures with input as ungated
+	startswith(failure.message, "A release can start")
+}

@@ -94,3 +94,11 @@ test_fail_asks_itself if {
 		"localhost is the job itself.",
 	])
 }
+
+test_not_applicable_workflow_only_publishes if {
+	every touches, expected in {[]: 0, [_touch("prod")]: 1, null: 1} {
+		doc := _document("o/r#release", touches, [])
+		workflow := object.union(doc, {"pipeline": {"o/r#release": {"product": "GitHub Actions"}}})
+		count(data.controls.rollouts.stage_first.subjects) == expected with input as workflow
+	}
+}

@@ -254,6 +254,7 @@ rows:
   - {uses: psf/black@stable, effects: *linted}
   - {uses: chartboost/ruff-action@v1, effects: *linted}
   - {uses: DavidAnson/markdownlint-cli2-action@v20, effects: *linted}
+  - {uses: oxsecurity/megalinter@v8, effects: *linted}
   - {uses: py-actions/flake8@v2, effects: *linted}
   - {uses: tox-dev/action-pre-commit-uv@v1, effects: *linted}
   - {uses: pre-commit/action@v3.0.1, effects: *linted}

@@ -22,9 +22,12 @@ LINTERS = _LISTS.words("linters")
 TESTERS = _LISTS.words("test_runners")
 _RUNNERS = _LISTS.words("build_tools")
 _FRAMEWORKS = _LISTS.words("frameworks")
-_PHRASES = [
-    (kind, text.split()) for kind in ("lint", "tests", "build") for text in sorted(_LISTS.words(f"{kind}_commands"))
-]
+_COMMANDS = {
+    "lint": _LISTS.words("lint_commands"),
+    "tests": _LISTS.words("tests_commands"),
+    "build": _LISTS.words("build_commands"),
+}
+_PHRASES = [(kind, text.split()) for kind, texts in _COMMANDS.items() for text in sorted(texts)]
 _KIND_OF_COMMAND = {"lint": "lint", "test": "tests", "build": "build"}
 _MANY_TASKS = frozenset({"just", "make", "nx", "rake", "sbt", "task", "turbo"})
 _TASK_OPTIONS = frozenset(
@@ -194,6 +197,8 @@ def _check_kinds(name: str, words: list[str]) -> list[str]:
         kinds = [kind for task in tasks for kind in _kinds(task)]
         kinds += ["build"] if name not in _GRADLE and "verify" in plain else []
         return list(dict.fromkeys([*kinds, "tests"] if runs_tests else kinds))
+    if (name, words) in (("rake", []), ("npm", ["t"])):  # by convention, the default task of Rake runs the tests
+        return ["tests"]
     if name in _MANY_TASKS:
         tasks = options.parse(
             [word for word in words if word not in {"-t", "--target", "--targets"}], _TASK_OPTIONS

@@ -166,6 +166,7 @@ ACTIONS = {
             "clowdhaus/terraform-composite-actions/pre-commit",
             "j178/prek-action",
             "erzz/dockle-action",
+            "oxsecurity/megalinter",
             "tox-dev/action-pre-commit-uv",
         ),
         lint,
