@@ -65,3 +65,9 @@ def test_a_job_that_changes_production_only_for_another_event(tmp_path):
     write(tmp_path, {"deploy": job(*steps)}, {**MAIN, "workflow_dispatch": {}})
     (message,) = messages(tmp_path, "credentials.scoped")
     assert "does not change production when `workflow_dispatch` starts it" in message
+
+
+@pytest.mark.parametrize(("secret", "count"), [("CDN_DISTRIBUTION_ID", 0), ("SENTRY_DSN", 0), ("VAULT_SECRET_ID", 1)])
+def test_public_values_can_be_arguments(tmp_path, secret, count):
+    write(tmp_path, {"go": job(step(f"zork up ${secret}", secret))})
+    assert len(messages(tmp_path, "credentials.not_on_argv")) == count

@@ -42,3 +42,8 @@ def test_checks_that_can_fail_the_job(actions, script, kinds):
 @pytest.mark.parametrize(("playbook", "verb"), [("ansible/deploy.yml", "deploy"), ("users.yml", "change")])
 def test_a_playbook_deploys_if_it_is_named_so(actions, playbook, verb):
     assert [touch.verb for touch in actions(f"ansible-playbook {playbook}").touches] == [verb]
+
+
+@pytest.mark.parametrize(("script", "count"), [("git checkout -b update-$VERSION", 0), ("git tag update-$VERSION", 1)])
+def test_a_new_branch_is_no_tag(actions, script, count):
+    assert len(actions(f"{script}\ngit push origin update-$VERSION").tag_creations) == count

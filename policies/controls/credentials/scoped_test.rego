@@ -176,3 +176,10 @@ test_pass_jobs_that_may_need_the_secret if {
 	count(_other("e2e", ["o/r#deploy.yml/deploy"], {}, {})) == 0
 	count(_other("purge", [], {"unread": [{}]}, {"through": "workflow"})) == 0
 }
+
+test_fail_same_job_for_another_event if {
+	name := data.lib.github_sample_test.sound.job["o/r#deploy.yml/deploy"].name
+	fields := {"name": name, "pipeline": "o/r#deploy.yml (schedule)", "unread": []}
+	some failure in _other("again", [], fields, {"through": "workflow"})
+	contains(failure.message, "does not change production when `schedule` starts it")
+}

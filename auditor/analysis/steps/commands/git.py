@@ -60,6 +60,8 @@ def _switch(words: list[str], checkout: Checkout, context: JobContext) -> None:
     name = arguments.last("-b", "-B", "-c", "-C", "--create")
     if not name and len(arguments.positional) == 1 and "--" not in words and not words[-1].endswith((".", "ml")):
         name = arguments.positional[0]
+    if created := arguments.last("-b", "-B", "-c", "-C", "--create"):
+        context.actions.current[f"branch {created}"] = "created"
     if name:
         context.actions.checkouts[checkout.folder] = checkout._replace(branch=repositories.branch_name(name))
 
@@ -104,6 +106,8 @@ def _is_tag(spec: str, index: int, specs: list[str], context: JobContext) -> boo
         return False
     if "refs/tags/" in spec or spec in context.actions.git_tags or (index and specs[index - 1] == "tag"):
         return True
+    if f"branch {spec}" in context.actions.current:  # its name can contain a version
+        return False
     return ":" not in spec and tags.tag_kind(spec, context) in {"release", "candidate"} and spec != "HEAD"
 
 
