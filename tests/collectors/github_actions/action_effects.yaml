@@ -473,10 +473,10 @@ rows:
     when: pull_request
     with: {apiToken: *secret, command: pages deploy dist}
     effects: &previewed {touches: [{verb: deploy, environment: preview, credential: SHOP_KEY}]}
-  - {uses: cloudflare/wrangler-action@v4, with: {command: deploy --dry-run, preCommands: npm test}, effects: *tested}
+  - {uses: cloudflare/wrangler-action@v4, with: {command: deploy --dry-run, preCommands: npm test}, effects: {checks: [{of: tests, blocks: true}, {of: build, blocks: true}]}}
   - uses: cloudflare/wrangler-action@v4
     with: {apiToken: *secret, command: deploy --dry-run, environment: production, secrets: KEY}
-    effects: {touches: [{verb: change, environment: production, credential: SHOP_KEY}]}
+    effects: {touches: [{verb: change, environment: production, credential: SHOP_KEY}], checks: [{of: build, blocks: true}]}
   - {uses: cloudflare/pages-action@v1, when: pull_request, with: {apiToken: *secret, branch: main}, effects: *site-deployed}
   - {uses: cloudflare/pages-action@v1, with: {apiToken: *secret, branch: next}, effects: *previewed}
   - {uses: amondnet/vercel-action@v42, with: {vercel-token: *secret, target: production}, effects: *site-deployed}
