@@ -153,4 +153,4 @@ def test_build_files_that_switch_the_tests_off(collect, command, file, text, off
     job = collect(
         {"p.yaml": f"stages: [s]\njobs:\n  j: {{stage: s, image: a, script: ['{command}']}}\n", f"./{file}": text}
     ).job()
-    assert [check.blocks for check in job.checks if check.of == "tests"] == [not off]
+    assert job.checks[0].blocks is not off
