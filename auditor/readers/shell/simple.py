@@ -38,6 +38,7 @@ WRAPPERS: dict[str, frozenset[str]] = {
     "nice": frozenset({"-n"}),
     "ionice": frozenset({"-c", "-n"}),
     "stdbuf": frozenset({"-i", "-o", "-e"}),
+    "xvfb-run": frozenset({"-e", "-f", "-n", "-p", "-s", "-w", "--server-args"}),
     "flock": frozenset({"-w", "-E", "-c"}),
     **dict.fromkeys(
         ("nohup", "time", "command", "exec", "setsid", "builtin", "unbuffer", "tini", "dumb-init", "cross-env"),
@@ -422,7 +423,9 @@ def _run_source(path: str, context: Context, state: State) -> None:
         return
     state.in_files.append(script.text)
     first = len(state.left)
+    was_sourced, state.is_sourced = state.is_sourced, True
     _run_text(script.text, context, state, script.locate)
+    state.is_sourced = was_sourced
     branches.rejoin(state, "return", first=first)
     state.in_files.pop()
     state.ended = "" if state.ended == "return" else state.ended
