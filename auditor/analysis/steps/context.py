@@ -38,6 +38,7 @@ from auditor.model.facts.actions import (
     Upload,
 )
 from auditor.model.facts.federation import CloudLogin
+from auditor.model.facts.inputs import Input
 from auditor.model.place import At
 from auditor.readers.shell.state import Command, Script
 from auditor.readers.text.files import Unreadable
@@ -198,6 +199,7 @@ class Actions(Struct):
     disclosures: list[Disclosure] = []
     dispatches: list[Dispatch] = []
     merges: list[Merge] = []
+    inputs: list[Input] = []
 
     outputs: dict[str, Trace] = {}
     """Output of the job -> origin of its value."""

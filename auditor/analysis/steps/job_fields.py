@@ -7,6 +7,8 @@ from collections.abc import Collection, Iterator, Mapping
 from operator import attrgetter
 from typing import Any
 
+from msgspec import UNSET
+
 from auditor.analysis.steps.context import REGISTRY, Actions
 from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
@@ -57,6 +59,7 @@ def action_fields(
         )
     fields = dict(zip(ACTIONS, _get_lists(actions), strict=True)) | dict.fromkeys(missing.intersection(ACTIONS))
     fields |= {"dispatches": actions.dispatches, "merges": actions.merges}
+    fields["inputs"] = list(dict.fromkeys(actions.inputs)) or UNSET
     return fields, [*gaps, *_find_detail_gaps(actions, identity), *_find_setting_gaps(identity, fields)]
 
 
