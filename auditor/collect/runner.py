@@ -15,7 +15,7 @@ from auditor.collect.unread_files import UnreadFiles
 from auditor.collectors import Collector
 from auditor.config import Configuration
 from auditor.errors import AuditorError, ConfigurationError, UsageError
-from auditor.evidence.collected import Archive, HostedRepository, Output, ReleaseTags, Search
+from auditor.evidence.collected import Archive, HostedRepository, Output, ReleaseTags, Search, SettingsReader
 from auditor.evidence.compressed import PackedRecords
 from auditor.evidence.consistency import ASPECTS, locations
 from auditor.evidence.context import CollectContext, FileServer, LabelReader
@@ -199,6 +199,8 @@ class EvidenceBuilder(Struct):
     """Repositories without a checkout, whose files are read after all others."""
     searches: list[Search] = []
     """Results of the parts of a divided collector. They become gaps after all parts were read."""
+    settings_readers: list[tuple[Task, SettingsReader]] = []
+    """The servers that provide the settings on which jobs depend."""
     unread: UnreadFiles = field(default_factory=UnreadFiles)
     """Files of products that are not supported."""
     unsupported_texts: list[tuple[str, str | None]] = []
@@ -220,6 +222,9 @@ class EvidenceBuilder(Struct):
         redactor = Redactor(context)
         try:
             for item in task.collector.collect(task.options, context):
+                if isinstance(item, SettingsReader):
+                    self.settings_readers.append((task, item))
+                    continue
                 if isinstance(item, Output):
                     self._add_output(item if isinstance(item, Archive | ReleaseTags) else redactor.record(item))
                     continue
@@ -288,6 +293,7 @@ class EvidenceBuilder(Struct):
         self.tags |= other.tags
         self.archives += other.archives
         self.searches += other.searches
+        self.settings_readers += other.settings_readers
         for path, kinds in other.observed.items():
             self.observed.setdefault(path, set()).update(kinds)
         return all(

@@ -66,7 +66,7 @@ def connect_sources(plan: Plan, context: CollectContext, gathered: EvidenceBuild
     if remaining := [task for task in plan.tasks if task.needs_images]:
         context = with_attestation_sources(with_production_images(context, gathered), plan.selected)
         run_collectors(remaining, context, gathered)
-    resolve_references(context, gathered, declared=plan.configuration.path is not None, workers=workers)
+    resolve_references(plan, context, gathered, workers)
     return context
 
 
@@ -104,9 +104,9 @@ def with_attestation_sources(context: CollectContext, tasks: Sequence[Task]) -> 
     return msgspec.structs.replace(context, attestation_sources=sources)
 
 
-def resolve_references(context: CollectContext, gathered: EvidenceBuilder, *, declared: bool, workers: Workers) -> None:
-    """Connect analyses with their templates, and cloud trust policies with pipelines and branches. `declared`: the
-    scope is configured and not assumed."""
+def resolve_references(plan: Plan, context: CollectContext, gathered: EvidenceBuilder, workers: Workers) -> None:
+    """Connect analyses with their templates, and cloud trust policies with pipelines and branches."""
+    declared = plan.configuration.path is not None
     facts, containers = gathered.facts, {*context.by_name, *gathered.hosted_repositories}
     if not declared:
         gathered.gaps = [_mark_unconfigured(gap) for gap in gathered.gaps]
@@ -135,7 +135,11 @@ def resolve_references(context: CollectContext, gathered: EvidenceBuilder, *, de
     gathered.replace_facts(resolve.resolve_unprotected_branches(facts, list(gathered.gaps), context.scope, containers))
     if not declared or any(assumption.what == "scope.production.namespaces" for assumption in gathered.assumed):
         gathered.replace_facts(resolve.mark_uncertain_scope(facts, list(gathered.gaps), context.scope))
-    gathered.replace_facts(resolve.resolve_production_credentials(facts["job"], context.scope))
+    if has_workflows and gathered.hosted_repositories:
+        from auditor.collect import job_settings
+
+        job_settings.add_settings(plan, context, gathered)
+    gathered.replace_facts(resolve.resolve_production_credentials(facts["job"], context.scope, facts["stored_names"]))
     resolve_services(context, gathered, hosting, workers)
 
 

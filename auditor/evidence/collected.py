@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
 
 from msgspec import Struct
@@ -10,6 +10,7 @@ from msgspec import Struct
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap
+from auditor.model.record import Fact
 from auditor.readers.http.response_store import StoredResponse
 from auditor.readers.text.files import Unreadable
 
@@ -59,6 +60,25 @@ class Archive(Struct, frozen=True):
         return f"{self.remote}@{self.commit}"
 
 
+class WantedSettings(Struct, frozen=True):
+    """The settings of a repository on which its jobs depend."""
+
+    secrets: tuple[str, ...] = ()
+    """Environments whose secrets are listed, together with those of the repository and the organization."""
+    variables: tuple[str, ...] = ()
+    """The same for variables."""
+    apps: bool = False
+    deploy_keys: bool = False
+    runners: bool = False
+
+
+class SettingsReader(Struct, frozen=True):
+    """Reads further settings of repositories from a server, after all jobs are known."""
+
+    read: Callable[[Mapping[str, WantedSettings], CollectContext], Iterable[tuple[str, Fact] | Gap]]
+    """Yields the facts for settings by repository. A gap is `unconfigured` if a recording lacks the request."""
+
+
 class Search(Struct, frozen=True):
     """The result of a search in one repository, for something that at least one of several repositories must contain."""
 
@@ -74,4 +94,4 @@ def gaps_of_searches(searches: Sequence[Search]) -> list[Gap]:
     return [gap for search in searches if search.key not in found for gap in search.gaps]
 
 
-Output = Assumed | HostedRepository | ReleaseTags | Archive | Search
+Output = Assumed | HostedRepository | ReleaseTags | Archive | Search | SettingsReader

@@ -21,6 +21,7 @@ from auditor.model.facts import (
     pipelines,
     rollouts,
     services,
+    settings,
 )
 from auditor.model.facts import ci_server as servers
 from auditor.model.facts import repository as repositories
@@ -107,6 +108,10 @@ class Facts(Record, frozen=True, kw_only=True):
     hosted_repository: Mapping[str, hosting.HostedRepository] = {}
     repository_access: Mapping[str, hosting.RepositoryAccess] = {}
     team: Mapping[str, hosting.Team] = {}
+    stored_names: Mapping[str, settings.StoredNames] = {}
+    installed_apps: Mapping[str, settings.InstalledApps] = {}
+    deploy_keys: Mapping[str, settings.DeployKeys] = {}
+    available_runners: Mapping[str, settings.AvailableRunners] = {}
     hosted_code_owners: Mapping[str, hosting.HostedCodeOwners] = {}
     branch: Mapping[str, hosting.Branch] = {}
     branch_rule: Mapping[str, hosting.BranchRule] = {}
@@ -224,6 +229,7 @@ AUDIT_KINDS = frozenset({"schedule", "waiver"})
 
 ORGANIZATION_KINDS = AUDIT_KINDS | {
     "image", "image_signature", "image_attestation", "signer", "scope", "ci_server", "server_group", "team",
+    "installed_apps",
 }  # fmt: skip
 """Fact types that belong to no repository or cluster, and settings that apply to all of them."""
 
@@ -231,12 +237,12 @@ ORGANIZATION_KINDS = AUDIT_KINDS | {
 def can_be_in_files(kind: str) -> bool:
     """Return whether files can contain facts of this type. Those about GitHub, registries and the gocdnext server
     always come from a server."""
-    return KINDS[kind].__module__ not in {hosting.__name__, deployments.__name__, images.__name__, servers.__name__}
+    return not is_from_github(kind) and KINDS[kind].__module__ not in {images.__name__, servers.__name__}
 
 
 def is_from_github(kind: str) -> bool:
     """Return whether GitHub provides the facts of this type, for each repository."""
-    return KINDS[kind].__module__ in {hosting.__name__, deployments.__name__}
+    return KINDS[kind].__module__ in {hosting.__name__, deployments.__name__, settings.__name__}
 
 
 @functools.cache

@@ -48,6 +48,8 @@ NAME_FIELDS = frozenset(
         "deployment.authors",
         "deployment.other_reviews.by",
         "deployment.started_by",
+        "deploy_keys.keys.added_by",
+        "deploy_keys.keys.title",
         "environment.reviews.reviewers",
         "environment.reviews.machine_accounts",
         "gate.approvers",
@@ -283,7 +285,7 @@ class _Anonymizer:
             return value
         if path in TEXT_FIELDS:
             return f"change: {OMITTED}" if _TITLE.match(value) else OMITTED
-        if path == "repository_access.deploy_keys.title":
+        if path in {"repository_access.deploy_keys.title", "deploy_keys.keys.title"}:
             return self.pseudonym(_DEPLOY_KEY + value)
         if path == "cluster_user.account":
             return self._replace_account(value)

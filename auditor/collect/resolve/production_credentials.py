@@ -15,6 +15,7 @@ from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ProductionCredential
 from auditor.model.facts.pipelines import Job
+from auditor.model.facts.settings import StoredNames, StoreLevel, names_id
 from auditor.model.gap import Gap
 from auditor.readers.text.regex import compile_lazily
 
@@ -32,16 +33,20 @@ class _Use(Struct, frozen=True):
     authenticates: bool = True
 
 
-def resolve_production_credentials(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str, Job] | Gap]:
+def resolve_production_credentials(
+    jobs: Mapping[str, Job], scope: Scope, stored: Mapping[str, StoredNames]
+) -> Iterator[tuple[str, Job] | Gap]:
     """Yield the jobs that receive a production credential, and a gap if it may only have the same name."""
     groups: dict[tuple[str, str], list[str]] = {}
     for identity, job in with_entries(jobs, "secrets", "cloud_logins", single="all_secrets"):
         groups.setdefault((identity.partition("#")[0], job.product), []).append(identity)
     for identities in groups.values():
-        yield from _resolve_repository({identity: jobs[identity] for identity in identities}, scope)
+        yield from _resolve_repository({identity: jobs[identity] for identity in identities}, scope, stored)
 
 
-def _resolve_repository(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str, Job] | Gap]:
+def _resolve_repository(
+    jobs: Mapping[str, Job], scope: Scope, stored: Mapping[str, StoredNames]
+) -> Iterator[tuple[str, Job] | Gap]:
     uses: dict[tuple[str, str], list[_Use]] = {}
     for identity, job in jobs.items():
         for use in _list_uses(identity, job, scope):
@@ -50,7 +55,7 @@ def _resolve_repository(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple
         found = [
             credential
             for candidates in uses.values()
-            if (credential := _find_credential(identity, job, candidates, jobs, scope)) is not None
+            if (credential := _find_credential(identity, job, candidates, jobs, scope, stored)) is not None
         ]
         if found:
             yield identity, replace(job, production_credentials=found)
@@ -87,7 +92,7 @@ def _normalize(name: str, job: Job) -> str:
 
 
 def _find_credential(
-    identity: str, job: Job, uses: list[_Use], jobs: Mapping[str, Job], scope: Scope
+    identity: str, job: Job, uses: list[_Use], jobs: Mapping[str, Job], scope: Scope, stored: Mapping[str, StoredNames]
 ) -> ProductionCredential | None:
     """Return a credential if the job receives it. `uses`: the jobs that change production with one of this name."""
     received = _find_received(job, uses[0])
@@ -96,7 +101,11 @@ def _find_credential(
     received = replace(received, authenticates=any(use.authenticates for use in uses))
     if any(use.identity == identity for use in uses):
         return replace(received, used_by=identity)
-    results = [(use, same) for use in uses if (same := _is_same(job, use, received, jobs, scope)) is not False]
+    results = []
+    for use in uses:
+        same = _is_same_secret(job, use, stored)
+        same = _is_same(job, use, received, jobs, scope) if same is None else same
+        results += [(use, same)] if same is not False else []
     use, same = min(results, key=lambda result: (not result[1], bool(result[0].job.environment)), default=(None, False))
     return None if use is None else replace(received, used_by=use.identity, same=same)
 
@@ -115,6 +124,26 @@ def _find_received(job: Job, use: _Use) -> ProductionCredential | None:
     if not job.all_secrets or "[" in name:
         return None
     return replace(found, through="inherit" if "inherit" in job.all_secrets.name else "context", at=job.all_secrets.at)
+
+
+def _is_same_secret(job: Job, use: _Use, stored: Mapping[str, StoredNames]) -> bool | None:
+    """Return whether GitHub's lists show that a job gets the same secret as the production job, None if they do not
+    settle it."""
+    environment, repository = use.job.environment.lower(), use.identity.partition("#")[0]
+    if use.kind != "secret" or job.product != _GITHUB or "[" in use.name or job.environment.lower() == environment:
+        return None
+
+    def has_secret(level: StoreLevel, name: str = "") -> bool | None:
+        fact = stored.get(names_id(repository, "secrets", level, name))
+        return None if fact is None else any(entry.name == use.name.upper() for entry in fact.names)
+
+    shared = {has_secret("repository"), has_secret("organization")}
+    if job.unknown_environment or use.job.unknown_environment:
+        return None
+    if shared == {False}:  # another environment can still have a copy
+        return None if job.environment and has_secret("environment", job.environment) is not False else False
+    own = [has_secret("environment", name) for name in (environment, job.environment) if name]
+    return True if True in shared and all(has is False for has in own) else None
 
 
 def _is_same(job: Job, use: _Use, received: ProductionCredential, jobs: Mapping[str, Job], scope: Scope) -> bool | None:

@@ -7,13 +7,14 @@ import json
 import re
 from collections.abc import Collection, Iterator, Mapping
 from datetime import UTC, datetime, timedelta
+from functools import partial
 from typing import TYPE_CHECKING, Any, Literal
 
 import msgspec
 
 from auditor.collectors import Access, Notice, Template, Yielded
 from auditor.errors import UsageError
-from auditor.evidence.collected import HostedRepository, Output
+from auditor.evidence.collected import HostedRepository, Output, SettingsReader
 from auditor.evidence.context import AttestationReader, CollectContext, FileServer, LabelReader
 from auditor.model.evidence import Assumed, Period
 from auditor.model.record import Record
@@ -27,7 +28,7 @@ if TYPE_CHECKING:
     from auditor.collectors.github.writing import GithubWriter
     from auditor.model.readings import Interruption, Reading, Wanted
 
-KINDS = (
+REPOSITORY_KINDS = (
     "hosted_repository",
     "repository_access",
     "team",
@@ -42,6 +43,8 @@ KINDS = (
     "bypass_use",
     "deployment",
 )
+"""Fact types that are read for each repository."""
+KINDS = (*REPOSITORY_KINDS, "stored_names", "installed_apps", "deploy_keys", "available_runners")
 ASPECTS = ("implementation", "operation")
 HOST = "https://api.github.com"
 MAX_DAYS = 365
@@ -129,7 +132,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[Yielded | Outpu
     from auditor.collectors.github.listing import list_with_all
     from auditor.collectors.github.pool import Pool, Run
     from auditor.collectors.github.repositories import ConfiguredRepository, group_by_owner
-    from auditor.collectors.github.scheduling import read_repositories
+    from auditor.collectors.github.scheduling import read_repositories, read_settings
     from auditor.collectors.github.steps import unread_repository
 
     if config.days > MAX_DAYS:
@@ -155,6 +158,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[Yielded | Outpu
         repositories = [entry for entry in configured if isinstance(entry, ConfiguredRepository)]
         yield from read_repositories(pool, repositories, seen, config)
     run.report()
+    yield SettingsReader(partial(read_settings, config, run, frozenset(seen)))
 
 
 def read_changes(config: Config, context: CollectContext, wanted: Wanted) -> Iterator[Reading | Interruption]:

@@ -16,6 +16,7 @@ from auditor.collectors.github import attempts, limits
 from auditor.collectors.github.auth import Credentials
 from auditor.collectors.github.granting import find_missing_permissions, is_permission_error, permission_hint
 from auditor.collectors.github.quota import Quota
+from auditor.collectors.github.variable_values import without_values
 from auditor.evidence.context import CollectContext
 from auditor.readers.http.client import RETRY_HINT, Client, Server, Transport
 from auditor.readers.http.errors import RequestError
@@ -108,8 +109,9 @@ class Api:
     ) -> Iterator[ResponseDocument]:
         total, seen = 0, 0
         recorded = None
-        target = f"{path}?{urlencode({**parameters, 'per_page': _PAGE_SIZE})}"
-        for answer in self.client.pages(target, max_pages=max_pages, page_size=_PAGE_SIZE):
+        size = int(parameters.get("per_page", _PAGE_SIZE))
+        target = f"{path}?{urlencode({**parameters, 'per_page': size})}"
+        for answer in self.client.pages(target, max_pages=max_pages, page_size=size):
             recorded = self._record_response(answer, needs, page)
             if not isinstance(recorded.value, list):
                 if "total_count" not in recorded.value:
@@ -189,6 +191,8 @@ class Api:
 
     def _record_response(self, answer: StoredResponse, needs: str, page: str) -> ResponseDocument:
         self.used_permissions.add(needs)
+        body = without_values(answer.request, answer.body)  # other programs can write recordings too
+        answer = answer if body is answer.body else msgspec.structs.replace(answer, body=body)
         value = self.client.decode(answer)
         context, attempt = self.context, attempts.current()
         if attempt is not None and answer.request in attempt.reused:

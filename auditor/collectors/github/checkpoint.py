@@ -20,6 +20,7 @@ class Checkpoint:
         self._stored = self._answers.find(self._key) if self._is_used else None
         self._answers.checkpoints[self._key] = True
         self._times: dict[str, str] = {}
+        self._cleared: dict[str, str] = {}
         if self._stored is not None:
             with contextlib.suppress(msgspec.MsgspecError):
                 self._times = msgspec.json.decode(self._stored.body, type=dict[str, str])
@@ -52,6 +53,11 @@ class Checkpoint:
 
     def clear(self) -> None:
         """Make the next run read everything again."""
-        self._times, self._answers.checkpoints[self._key] = {}, False
+        self._cleared, self._times, self._answers.checkpoints[self._key] = self._times, {}, False
         if self._stored is not None and self._stored.body != b"{}":
             self.save()
+
+    def restore(self) -> None:
+        """Undo `clear`, so that the next run has its requests left for what this run could not read."""
+        self._times, self._answers.checkpoints[self._key] = self._cleared, True
+        self.save()

@@ -7,7 +7,9 @@ into "does not exist".
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 
 from auditor.collectors.github import attempts
 from auditor.collectors.github.api import Api, query_key
@@ -47,6 +49,13 @@ def previous_reader(pool: Pool, name: str) -> Api | None:
 def read_with_any(pool: Pool, repository: ConfiguredRepository, *, files: bool, since: str = "") -> Result:
     """Read a repository. `since`: responses that were received from this time on can be reused. Raises UsageError if
     GitHub rejects all credentials."""
+    return read_part(pool, repository, partial(read_repository, configured=repository, files=files), files, since)
+
+
+def read_part(
+    pool: Pool, repository: ConfiguredRepository, read: Callable[[Api], Content], files: bool = False, since: str = ""
+) -> Result:
+    """Call `read` with the best credential for a repository, like `read_with_any`."""
     candidates = _rank(pool, repository.name)
     gaps: dict[Api, frozenset[str]] = {}
     start, used = times.now(), pool.context.answers.used
@@ -60,7 +69,7 @@ def read_with_any(pool: Pool, repository: ConfiguredRepository, *, files: bool, 
             replaced |= {key: used.pop(key) for key in result.attempt.requested if key in used}
         api = _choose(pool, available, gaps) if available else next(filter(pool.is_accepted, candidates), candidates[0])
         attempt_start = times.now()
-        result = _attempt(pool, api, repository, files, since, start)
+        result = _attempt(pool, api, repository, read, files, since, start)
         since = result.attempt.since or attempt_start  # after a change, earlier responses are outdated
         if not available or (result.attempt.lacks_organization and not result.attempt.is_stopped):
             break
@@ -81,10 +90,18 @@ def read_with_any(pool: Pool, repository: ConfiguredRepository, *, files: bool, 
     return result
 
 
-def _attempt(pool: Pool, api: Api, repository: ConfiguredRepository, files: bool, since: str, start: str) -> Result:
+def _attempt(
+    pool: Pool,
+    api: Api,
+    repository: ConfiguredRepository,
+    read: Callable[[Api], Content],
+    files: bool,
+    since: str,
+    start: str,
+) -> Result:
     attempt = Attempt(since, has_free_checks=not api.credentials.app)
     with attempts.observing(attempt), pool.tolerating_rejection(api):
-        content = read_repository(api, repository, files=files)
+        content = read(api)
         return Result(content, attempt, min([start, *attempt.reused.values()]))
     attempt.is_stopped = True
     error = RequestError(f"GitHub rejected {api.credentials.label}.", "Run `auditor doctor`.")

@@ -26,7 +26,7 @@ def read(repository: GithubRepository) -> Iterator[Item]:
         yield build_gap("repository_access.administrators_complete", identity, collaborators.administrators_error)
     keys: list[DeployKey] | None = None
     try:
-        keys = list(_list_keys(repository)) if DEPLOY_KEYS in repository.listed_actors else []
+        keys = list(list_keys(repository)) if DEPLOY_KEYS in repository.listed_actors else []
     except RequestError as error:
         yield build_gap("repository_access.deploy_keys", identity, error)
     writers, maintainers, administrators = (
@@ -47,7 +47,7 @@ def read(repository: GithubRepository) -> Iterator[Item]:
     )
 
 
-def _list_keys(repository: GithubRepository) -> Iterator[DeployKey]:
+def list_keys(repository: GithubRepository) -> Iterator[DeployKey]:
     """Yield the deploy keys with write access. Raises RequestError."""
     for at, key in repository.writing_keys():
         title = redact.remove_secrets(str(key.get("title") or key["id"]))

@@ -43,6 +43,8 @@ class Run:
     """Whether the rate limit prevented listing the repositories of an owner."""
     reset: float = 0
     """The end of a rate limit that the run did not wait for, or 0."""
+    to_resume: list[Callable[[], None]] = field(default_factory=list)
+    """Functions that restore the checkpoints of the finished owners, if later requests reach the limit."""
 
     def wait_until(self, reset: float) -> bool:
         """Wait for the end of a rate limit. Return False at once if `max_wait` does not allow that."""

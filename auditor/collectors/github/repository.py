@@ -150,7 +150,7 @@ class GithubRepository:
             return error
 
     @functools.cached_property
-    def _key_pages(self) -> list[ResponseDocument]:
+    def key_pages(self) -> list[ResponseDocument]:
         """Return the list of deploy keys. Raises RequestError."""
         return list(self.pages("/keys", needs="Administration: read", page="/settings/keys"))
 
@@ -158,7 +158,7 @@ class GithubRepository:
         """Return the deploy keys with write access. An organization can disable its keys. Raises RequestError."""
         return [
             (at, key)
-            for page in self._key_pages
+            for page in self.key_pages
             for at, key in page.each(show="title")
             if key.get("read_only") is not True and (with_disabled or key.get("enabled") is not False)
         ]

@@ -4,19 +4,22 @@ from __future__ import annotations
 
 import sys
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 
 from auditor.collectors.github import Config
 from auditor.collectors.github.checkpoint import Checkpoint
-from auditor.collectors.github.handover import Result, previous_reader, read_with_any
-from auditor.collectors.github.pool import Pool, notes
+from auditor.collectors.github.handover import Result, previous_reader, read_part, read_with_any
+from auditor.collectors.github.pool import Pool, Run, notes
 from auditor.collectors.github.quota import GRAPHQL, REST, Cost
-from auditor.collectors.github.repositories import ConfiguredRepository
+from auditor.collectors.github.repositories import ConfiguredRepository, group_by_owner
 from auditor.collectors.github.repository import Item
 from auditor.collectors.github.steps import arrange
-from auditor.evidence.collected import Output
+from auditor.evidence.collected import Output, WantedSettings
+from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed
+from auditor.model.gap import Gap
 
 AT_ONCE = 2
 """Repositories that are read in parallel. GitHub recommends sequential requests, and more parallel ones would only
@@ -48,17 +51,9 @@ def read_repositories(
             checkpoint.forget(repository.name)  # the changed response is stored, so the next run would find no change
         return result
 
-    threads = ThreadPoolExecutor(AT_ONCE, thread_name_prefix="github")
-    try:
-        each = map if sys.platform == "emscripten" else threads.map  # `verify.html` has no threads
-        for repository, result in zip(queue, each(read, queue), strict=True):
-            results[repository] = result
-            forecast.record(repository, result)
-    except BaseException:
-        pool.run.stopped.set()
-        raise
-    finally:
-        threads.shutdown(cancel_futures=True)
+    for repository, result in _read_in_parallel(pool.run, read, queue):
+        results[repository] = result
+        forecast.record(repository, result)
     unread = sum(not result.is_complete for result in results.values())
     pool.run.total += len(results)
     pool.run.unread += unread
@@ -66,6 +61,7 @@ def read_repositories(
         checkpoint.save()
     elif results:
         checkpoint.clear()
+        pool.run.to_resume.append(checkpoint.restore)
     if resumed := [result.since for one, result in results.items() if since[one] and result.attempt.reused]:
         yield Assumed(
             what=f"settings of {len(resumed):,} repositories of {pool.owner}, from a run that reached the rate limit",
@@ -73,6 +69,43 @@ def read_repositories(
             line="sources: {github: {resume: false}}",
         )
     yield from arrange(((one, results.pop(one).content) for one in repositories), seen)
+
+
+def read_settings(
+    config: Config, run: Run, names: Collection[str], wanted: Mapping[str, WantedSettings], context: CollectContext
+) -> Iterator[Item]:
+    """Yield the settings on which jobs depend, for the repositories in `names`."""
+    from auditor.collectors.github import job_settings
+
+    def read(pool: Pool, repository: ConfiguredRepository) -> Result:
+        return read_part(pool, repository, partial(job_settings.read, repository.name, wanted[repository.name]))
+
+    unread = 0
+    for owner, selected in group_by_owner(name for name in wanted if name in names):
+        pool, queue = Pool(config.api_url, owner, context, run), [ConfiguredRepository(name) for name in selected]
+        for number, (_, result) in enumerate(_read_in_parallel(run, partial(read, pool), queue), 1):
+            context.progress(f"github: secrets and runners of {number} of {len(queue)} repositories")
+            unread += not result.is_complete
+            yield from (item for item in result.content[1] or () if isinstance(item, tuple | Gap))
+    for restore in run.to_resume if unread else ():
+        restore()
+    if unread and not run.unread:
+        run.unread = unread
+        run.report()
+
+
+def _read_in_parallel(
+    run: Run, read: Callable[[ConfiguredRepository], Result], queue: Sequence[ConfiguredRepository]
+) -> Iterator[tuple[ConfiguredRepository, Result]]:
+    threads = ThreadPoolExecutor(AT_ONCE, thread_name_prefix="github")
+    try:
+        each = map if sys.platform == "emscripten" else threads.map  # `verify.html` has no threads
+        yield from zip(queue, each(read, queue), strict=True)
+    except BaseException:
+        run.stopped.set()
+        raise
+    finally:
+        threads.shutdown(cancel_futures=True)
 
 
 class _Forecast:

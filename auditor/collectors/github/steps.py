@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import TypeVar
 
 from auditor.collectors.github import (
-    KINDS,
+    REPOSITORY_KINDS,
     archives,
     branches,
     changes,
@@ -81,7 +81,7 @@ def unread_repository(
     yield ReleaseTags(f"{api.host}/{repository.name}".lower(), Unreadable(error.reason, error.hint))
     if files:
         yield archives.unreadable_archive(repository, error)
-    yield from _build_gaps(KINDS, repository.name, error)
+    yield from _build_gaps(REPOSITORY_KINDS, repository.name, error)
 
 
 def _build_gaps(kinds: tuple[str, ...], repository: str, error: RequestError) -> Iterator[Gap]:
@@ -106,15 +106,15 @@ def _without_repeated_teams(items: list[Item | Output], seen: set[str]) -> Itera
 def read_repository(api: Api, configured: ConfiguredRepository, *, files: bool) -> Content:
     """Return what GitHub returns about a repository. `files`: also its archive."""
     try:
-        repository = _check_format(lambda: find_repository(api, configured, files=files))
+        repository = check_format(lambda: find_repository(api, configured, files=files))
     except RequestError as error:
         return configured.name, list(unread_repository(api, configured, error, files=files))
-    if _check_format(lambda: repository.is_empty):
+    if check_format(lambda: repository.is_empty):
         return repository.name, None
     items: list[Item] = []
     for step, kinds in STEPS:
         try:
-            items += _check_format(lambda step=step: list(step(repository)))  # type: ignore[misc]
+            items += check_format(lambda step=step: list(step(repository)))  # type: ignore[misc]
         except RequestError as error:
             items += _build_gaps(kinds, repository.name, error)
     commits = _read_tags(repository, items)
@@ -123,7 +123,7 @@ def read_repository(api: Api, configured: ConfiguredRepository, *, files: bool) 
     ]
     if files:
         try:
-            output.append(_check_format(lambda: archives.repository_archive(repository)))
+            output.append(check_format(lambda: archives.repository_archive(repository)))
         except RequestError as error:
             output.append(archives.unreadable_archive(configured, error))
     return repository.name, [*output, *items]
@@ -135,7 +135,7 @@ def _read_tags(repository: GithubRepository, items: list[Item]) -> dict[str, lis
     if tag_gap is not None:
         return Unreadable(tag_gap.reason, tag_gap.hint)
     try:
-        return _check_format(lambda: settings.tag_commits(repository.overview))
+        return check_format(lambda: settings.tag_commits(repository.overview))
     except RequestError as error:
         return Unreadable(error.reason, error.hint)
 
@@ -159,7 +159,7 @@ def find_repository(api: Api, configured: ConfiguredRepository, *, files: bool) 
     return GithubRepository(api, name, response, configured.exactly, files)
 
 
-def _check_format(read: Callable[[], T]) -> T:
+def check_format(read: Callable[[], T]) -> T:
     """Call `read`, and raise RequestError if GitHub's response does not have the documented format."""
     try:
         return read()

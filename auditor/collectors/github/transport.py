@@ -8,6 +8,7 @@ from typing import Any
 from urllib.parse import urljoin, urlsplit
 
 from auditor.collectors.github.auth import Credentials
+from auditor.collectors.github.variable_values import without_values
 from auditor.readers.http.address import path_on_server
 from auditor.readers.http.errors import TransportError
 from auditor.readers.http.redirects import MAX_REDIRECTS
@@ -64,7 +65,7 @@ class GithubTransport:
             if response.status == 202 and method == "GET":
                 raise TransportError("the response is not ready yet")
             if response.status != 301 or "location" not in response.headers:
-                return response
+                return response._replace(body=without_values(path, response.body))
             path = path_on_server(urljoin(self._url + path, response.headers["location"]), self._url)
             if not path:
                 raise TransportError("the request was redirected to another server")

@@ -23,7 +23,7 @@ from msgspec.structs import replace
 
 from auditor import collectors, config
 from auditor import evidence as documents
-from auditor.collect import resolve, steps
+from auditor.collect import job_settings, resolve, steps
 from auditor.collect.runner import EvidenceBuilder, create_tasks
 from auditor.compare.facts import Changes
 from auditor.errors import AuditorError
@@ -50,7 +50,7 @@ WITHOUT_GIT = (
 SERVER_KINDS = tuple(kind for kind in KINDS if not can_be_in_files(kind))
 """Fact types that only servers provide."""
 _PROJECT_KINDS = ("server_group", "server_project", "server_secret", "server_pipeline", "server_gate")
-LATER_KINDS = frozenset({"deployment", "repository_access", "team"})
+LATER_KINDS = frozenset({"deployment", "repository_access", "team", *job_settings.KINDS})
 """Fact types that earlier versions did not read."""
 _ACCESS_FIELDS = frozenset(
     {
@@ -163,6 +163,8 @@ def _collect(
             images = resolve.production_images(workloads, evidence.chart, evidence.job, evidence.gaps, evidence.scope)
             context = replace(context, scope=evidence.scope, images=list(images))
         builder.run(task, context)
+    wanted = job_settings.list_wanted(evidence.job, evidence.scope, builder)
+    job_settings.read_wanted(wanted, context, builder)
     return builder
 
 

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from typing import Literal, NamedTuple
+from typing import Any, Literal, NamedTuple, get_args
 
 from auditor.analysis.people.permissions import Unread
-from auditor.collect.resolve.services.audit import Audit
+from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.branches import Branches
+from auditor.model.facts.hosting import DeployKey
+from auditor.model.facts.settings import Installation, RunnerGroup, StoreLevel, StoreType, apps_id, names_id
 from auditor.model.place import At
 
-Place = Literal["environment", "repository", "organization", "nowhere", "unknown", "not recorded"]
+Place = Literal["environment", "repository", "organization", "unknown", "not recorded", "nowhere"]
+_SHARED: tuple[StoreLevel, ...] = ("repository", "organization")
 
 
 class Stored(NamedTuple):
@@ -30,6 +33,8 @@ class App(NamedTuple):
     writes: frozenset[str]
     """Permissions with write access, such as `contents` and `pull_requests`."""
     at: At
+    unread: Unread = ()
+    """Why it may not be installed for this repository."""
 
 
 class Apps(NamedTuple):
@@ -48,13 +53,63 @@ class Settings:
 
     def find_secret(self, name: str, environment: str) -> Stored:
         """Return the least protected place of a secret that a job in this environment can read. A copy in the
-        repository or organization is available to every branch."""
-        return Stored("unknown", self._branches.unhosted) if self._branches.unhosted else Stored("not recorded")
+        repository or organization is available to every branch. `name` can be `*` for any secret."""
+        shared = _combine([self._find("secrets", level, name) for level in _SHARED])
+        if shared.place != "nowhere" or not environment:
+            return shared
+        own = self._find("secrets", "environment", name, environment)
+        return own if own.place == "nowhere" else Stored("environment", at=own.at)  # no other place remains
 
     def find_variable(self, name: str, environment: str) -> Stored:
-        """Return the place of the value that a job in this environment gets. That of the environment counts first."""
-        return Stored("unknown", self._branches.unhosted) if self._branches.unhosted else Stored("not recorded")
+        """Return the place of the value that a job in this environment gets. That of the environment counts first.
+        `unknown` without `unread`: the environment lacks it, and the other lists were not read."""
+        own = self._find("variables", "environment", name, environment) if environment else Stored("nowhere")
+        if own.place != "nowhere":
+            return own
+        shared = _combine([self._find("variables", level, name) for level in _SHARED])
+        return Stored("unknown") if environment and shared.place in {"unknown", "not recorded"} else shared
 
     def list_apps(self) -> Apps:
-        """Return the Apps that are installed for the repository."""
-        return Apps(unread=self._branches.unhosted)
+        """Return the Apps that are or may be installed for the repository."""
+        fact, unread = self._look_up("installed_apps", apps_id(self._branches.repository))
+        if fact is None:
+            return Apps(unread=unread, is_recorded=bool(unread) and not self._branches.unhosted)
+        apps = (
+            App(app.slug, app.number, app.client_id, frozenset(app.writes), app.at, self._doubt_selection(app))
+            for app in fact.apps
+        )
+        return Apps(tuple(apps), is_recorded=True)
+
+    def list_deploy_keys(self) -> tuple[list[DeployKey] | None, Unread]:
+        """Return the deploy keys with write access, or None and the reason. There is none if they are not recorded."""
+        fact, unread = self._look_up("deploy_keys", f"{self._branches.repository}#deploy-keys")
+        return fact and fact.keys, unread
+
+    def list_runner_groups(self) -> tuple[list[RunnerGroup], Unread, bool]:
+        """Return the runners that the repository can use, why there may be more, and whether all lists are recorded."""
+        lists = [self._look_up("available_runners", f"{self._branches.repository}#runners/{name}") for name in _SHARED]
+        groups = [group for fact, _ in lists if fact is not None for group in fact.groups]
+        return groups, tuple(gap for _, unread in lists for gap in unread), all(map(any, lists))
+
+    def _doubt_selection(self, app: Installation) -> Unread:
+        reason = f"GitHub does not show whether the App `{app.slug}` is installed for {self._branches.repository}."
+        hint = "Store its key in an environment that only production branches can use."
+        return () if app.all_repositories else doubt(reason, hint, app.at)
+
+    def _find(self, store: StoreType, level: StoreLevel, name: str, environment: str = "") -> Stored:
+        fact, unread = self._look_up("stored_names", names_id(self._branches.repository, store, level, environment))
+        if fact is None:
+            return Stored("unknown", unread) if unread else Stored("not recorded")
+        at = next((entry.at for entry in fact.names if name.upper() in {entry.name, "*"}), None)
+        return Stored("nowhere") if at is None else Stored(level, at=at)
+
+    def _look_up(self, kind: str, identity: str) -> tuple[Any, Unread]:
+        """Return a fact, or None and why it is missing."""
+        fact = self._audit.facts[kind].get(identity)
+        return fact, () if fact is not None else self._branches.unhosted or self._audit.gaps_around(identity, kind)
+
+
+def _combine(results: list[Stored]) -> Stored:
+    """Return the first list that contains a name, or why one of them may contain it."""
+    best = min(results, key=lambda result: get_args(Place).index(result.place))
+    return best._replace(unread=tuple(gap for result in results for gap in result.unread)) if best.unread else best

@@ -1,0 +1,118 @@
+"""Decide which further settings on GitHub the jobs depend on, and read them after all files."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from functools import partial
+
+from msgspec.structs import replace
+
+from auditor.analysis.production.declared import on_production
+from auditor.collect.plan import Plan
+from auditor.collect.resolve.hosting import ENVIRONMENTS
+from auditor.collect.runner import EvidenceBuilder
+from auditor.evidence.collected import SettingsReader, WantedSettings
+from auditor.evidence.context import CollectContext
+from auditor.model.configuration import Scope
+from auditor.model.facts.pipelines import Job
+from auditor.model.facts.settings import apps_id, names_id
+from auditor.model.gap import Gap
+from auditor.model.record import Fact, prefixes
+from auditor.readers.text.regex import compile_lazily
+
+KINDS = ("stored_names", "installed_apps", "deploy_keys", "available_runners")
+_GITHUB = "GitHub Actions"
+_APP_KEY = compile_lazily(r"(?i)app[-_]?token|github[-_]app|application[-_]token|app\w*_(?:key|pem)|claude")
+_SSH_KEY = compile_lazily(r"(?i)ssh|deploy_?key")
+
+
+def add_settings(plan: Plan, context: CollectContext, gathered: EvidenceBuilder) -> None:
+    """Add the facts in KINDS. A request that a recording does not contain gives neither a fact nor a gap."""
+    wanted, start = list_wanted(gathered.facts["job"], context.scope, gathered), len(gathered.gaps)
+    read_wanted(wanted, context, gathered)
+    gaps = [gap for gap in dict.fromkeys(gathered.gaps[start:]) if not gap.unconfigured]
+    gaps = [gap for gap in gaps if gap.kind not in KINDS or gap.path not in gathered.facts[gap.kind]]
+    # without auditor.yaml, the exit code must not depend on the permissions of the token
+    gathered.gaps[start:] = [replace(gap, unconfigured=plan.configuration.path is None) for gap in gaps]
+    if plan.earlier is not None and KINDS[0] in plan.earlier.document.readable:
+        gathered.gaps += _explain_new_needs(wanted, plan, gathered)
+
+
+def read_wanted(wanted: Mapping[str, WantedSettings], context: CollectContext, gathered: EvidenceBuilder) -> None:
+    """Read the settings of these repositories from the servers that contain them."""
+
+    def collect(reader: SettingsReader, _: object, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:
+        yield from reader.read(wanted, context)
+
+    for task, reader in gathered.settings_readers if wanted else ():
+        gathered.run(replace(task, collector=replace(task.collector, collect=partial(collect, reader))), context)
+
+
+def list_wanted(jobs: Mapping[str, Job], scope: Scope, gathered: EvidenceBuilder) -> dict[str, WantedSettings]:
+    """Return the settings that matter, for each repository on GitHub that has any."""
+    hosted = {name.lower(): name for name in gathered.facts["hosted_repository"]}
+    names = {identity.lower(): fact.name for identity, fact in gathered.facts["environment"].items()}
+    by_repository: dict[str, list[str]] = {}
+    for identity in jobs:
+        folders = prefixes(identity.partition("#")[0].lower())
+        by_repository.setdefault(next((hosted[name] for name in folders if name in hosted), ""), []).append(identity)
+    wanted = {}
+    for repository, identities in by_repository.items():
+        own = [job for identity in identities if repository and (job := jobs[identity]).product == _GITHUB]
+        settings = _select(own, scope, partial(_name_environments, repository, names))
+        if settings != WantedSettings():
+            wanted[repository] = settings
+    return wanted
+
+
+def _select(jobs: list[Job], scope: Scope, name_environments: partial[tuple[str, ...]]) -> WantedSettings:
+    """Return the settings on which the jobs of one repository depend."""
+    with_secrets = [job for job in jobs if job.secrets or job.all_secrets]
+    with_app = [job for job in with_secrets if any(map(_APP_KEY.search, _list_names(job)))]
+    with_ssh = [job for job in with_secrets if not job.touches and any(map(_SSH_KEY.search, _list_names(job)))]
+    deploying = [job for job in jobs if _may_change_production(job, scope)]
+    holders = [*with_app, *with_ssh, *(job for job in with_secrets if deploying or job.merges or job.tag_creations)]
+    inputs = [(job, each) for job in jobs for each in job.inputs or () if deploying or job.publishes]
+    return WantedSettings(
+        secrets=name_environments(holders),
+        variables=name_environments(job for job, each in inputs if each.origin == "variable"),
+        apps=bool(with_app),
+        deploy_keys=bool(with_ssh),
+        runners=any(each.origin == "runner" for _, each in inputs),
+    )
+
+
+def _list_names(job: Job) -> list[str]:
+    return [*(secret.name for secret in job.secrets), *(image.name for image in job.images)]
+
+
+def _may_change_production(job: Job, scope: Scope) -> bool:
+    if job.touches is None or job.dispatches:
+        return True
+    changes = (touch for touch in job.touches if touch.verb != "observe")
+    return any(touch.namespace is None or touch.commits or on_production(touch, scope) for touch in changes)
+
+
+def _name_environments(repository: str, names: Mapping[str, str], jobs: Iterable[Job]) -> tuple[str, ...]:
+    """Return the environments of jobs as GitHub spells them. "" stands for those that the files do not show."""
+    written = {job.environment.lower(): job.environment for job in jobs if job.environment or job.unknown_environment}
+    return tuple(names.get(f"{repository.lower()}{ENVIRONMENTS}{key}", written[key]) for key in sorted(written))
+
+
+def _explain_new_needs(wanted: Mapping[str, WantedSettings], plan: Plan, gathered: EvidenceBuilder) -> Iterator[Gap]:
+    """Yield a gap for each list that the earlier document lacks, because no job depended on it then."""
+    assert plan.earlier is not None
+    before = list_wanted(plan.earlier.document.job, plan.earlier.document.scope, gathered)
+    reason = f"{plan.earlier.reference.name} does not contain these settings, because no job depended on them."
+    hint = "Run `auditor audit` for this branch with a token for GitHub."
+    for name, settings in wanted.items():
+        old = before.get(name, WantedSettings())
+        added = sorted(set(settings.variables) - set(old.variables))
+        lists = [("stored_names", names_id(name, "variables", "environment", each)) for each in added]
+        lists += [("stored_names", f"{name}#secrets")] if settings.secrets and not old.secrets else []
+        lists += [("installed_apps", apps_id(name))] if settings.apps > old.apps else []
+        lists += [("deploy_keys", f"{name}#deploy-keys")] if settings.deploy_keys > old.deploy_keys else []
+        lists += [("available_runners", f"{name}#runners")] if settings.runners > old.runners else []
+        for kind, path in lists:
+            if path not in gathered.facts[kind]:
+                yield Gap(kind=kind, path=path, reason=reason, hint=hint, origin="live")

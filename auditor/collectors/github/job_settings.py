@@ -1,0 +1,171 @@
+"""Read the settings on which the jobs of a repository depend: the names of secrets and variables, installed Apps, deploy
+keys and runners (GitHub Docs, REST, "Actions" and "List app installations for an organization")."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import cached_property, partial
+from typing import Any
+
+import msgspec
+
+from auditor.collectors.github.api import Api, encode_path
+from auditor.collectors.github.granting import is_missing_in_plan
+from auditor.collectors.github.permissions import list_keys
+from auditor.collectors.github.repository import GithubRepository, Item, build_gap
+from auditor.collectors.github.steps import Content, check_format
+from auditor.evidence.collected import Output, WantedSettings
+from auditor.model.facts import settings as facts
+from auditor.model.place import At
+from auditor.model.record import Fact
+from auditor.readers.http.errors import RequestError
+from auditor.readers.text.json_locations import ResponseDocument
+
+_RUNNERS = "Self-hosted runners: read (of the organization)"
+_PAGE_SIZES = {"secrets": 100, "variables": 30}
+_Request = tuple[str, str, Callable[[], Fact]]
+"""The type and ID of a fact, and the function that reads it."""
+
+
+def read(name: str, wanted: WantedSettings, api: Api) -> Content:
+    """Return a fact or a gap for each wanted list of a repository."""
+    items: list[Item | Output] = []
+    for kind, identity, read_fact in _Lists(api, name).select(wanted):
+        try:
+            items.append((identity, check_format(read_fact)))
+        except RequestError as error:
+            items.append(msgspec.structs.replace(build_gap(kind, identity, error), unconfigured=bool(error.unrecorded)))
+    return name, items
+
+
+class _Lists:
+    """The lists of one repository. Each function that reads one raises RequestError."""
+
+    def __init__(self, api: Api, name: str) -> None:
+        stored = api.context.answers.find_with_audience(f"GET /repos/{name}")  # this run has requested it
+        value = api.client.decode(stored[0]) if stored is not None and stored[0].status == 200 else {}
+        self._repository = GithubRepository(api, name, ResponseDocument("", value))
+        self._api, self._organization = api, f"/orgs/{name.partition('/')[0]}"
+        self._readable: set[str] = set()
+        """The types of which the repository's list was read."""
+
+    def select(self, wanted: WantedSettings) -> Iterator[_Request]:
+        """Yield the wanted lists."""
+        name = self._repository.name
+        stores: dict[facts.StoreType, tuple[str, ...]] = {"secrets": wanted.secrets, "variables": wanted.variables}
+        for store, environments in stores.items():
+            places: list[tuple[facts.StoreLevel, str]] = [("repository", ""), ("organization", "")]
+            places += [("environment", environment) for environment in environments if environment]
+            for place in places if environments else ():
+                yield "stored_names", facts.names_id(name, store, *place), partial(self._read_names, store, *place)
+        if wanted.apps:
+            yield "installed_apps", facts.apps_id(name), self._read_apps
+        if wanted.deploy_keys:
+            yield "deploy_keys", f"{name}#deploy-keys", self._read_keys
+        if wanted.runners:
+            yield "available_runners", f"{name}#runners/repository", self._read_own_runners
+            yield "available_runners", f"{name}#runners/organization", self._read_groups
+
+    def _read_names(self, store: facts.StoreType, level: facts.StoreLevel, environment: str) -> facts.StoredNames:
+        path, needs, page = f"/actions/{store}", f"{store.title()}: read", f"/settings/{store}/actions"
+        if level == "environment":
+            path = f"/environments/{encode_path(environment)}/{store}"
+            needs, page = "Environments: read", "/settings/environments"
+        elif level == "organization" and not self._repository.is_personal:
+            path = f"/actions/organization-{store}"
+        try:
+            pages = list(self._repository.pages(path, needs=needs, page=page, per_page=_PAGE_SIZES[store]))
+        except RequestError as error:
+            if not (level == "environment" and error.status == 404 and store in self._readable):
+                raise
+            # GitHub creates the environment when a job first uses it
+            return facts.StoredNames(at=At(source=error.source), origin="live", type=store, level=level, names=[])
+        self._readable.add(store)
+        entries = [] if level == "organization" and self._repository.is_personal else _list_entries(pages, store)
+        names = [facts.StoredName(name=entry["name"].upper(), at=at) for at, entry in entries]
+        return facts.StoredNames(at=pages[0].at("total_count"), origin="live", type=store, level=level, names=names)
+
+    def _read_apps(self) -> facts.InstalledApps:
+        if self._repository.is_personal:
+            raise RequestError("GitHub does not list the Apps of a personal account.")
+        needs = "Administration: read (of the organization)"
+        pages = self._api.shared_pages(f"{self._organization}/installations", needs=needs)
+        apps = [
+            facts.Installation(
+                slug=str(entry["app_slug"]),
+                number=int(entry["app_id"]),
+                client_id=str(entry.get("client_id") or ""),
+                writes=sorted(name for name, level in entry["permissions"].items() if level != "read"),
+                all_repositories=entry.get("repository_selection") == "all",
+                at=at,
+            )
+            for at, entry in _list_entries(pages, "installations", "app_slug")
+            if not entry.get("suspended_at")
+        ]
+        return facts.InstalledApps(at=pages[0].at("total_count"), origin="live", apps=apps)
+
+    def _read_keys(self) -> facts.DeployKeys:
+        keys = list(list_keys(self._repository))
+        return facts.DeployKeys(at=self._repository.key_pages[0].at(), origin="live", keys=keys)
+
+    @cached_property
+    def _own_runners(self) -> list[ResponseDocument]:
+        page = "/settings/actions/runners"
+        return list(self._repository.pages("/actions/runners", needs="Administration: read", page=page))
+
+    def _read_own_runners(self) -> facts.AvailableRunners:
+        at = self._own_runners[0].at("total_count")
+        group = facts.RunnerGroup(name="", runners=_list_runners(self._own_runners), at=at)
+        return facts.AvailableRunners(at=at, origin="live", groups=[group])
+
+    def _read_groups(self) -> facts.AvailableRunners:
+        if self._repository.is_personal:
+            return facts.AvailableRunners(at=self._own_runners[0].at(), origin="live", groups=[])
+        pages = self._shared_pages("")
+        groups = [
+            facts.RunnerGroup(
+                name=str(entry["name"]),
+                runners=[*_list_runners(self._shared_pages(f"/{int(entry['id'])}/runners")), *self._list_hosted(entry)],
+                restricted=entry.get("restricted_to_workflows") is True,
+                workflows=[str(workflow) for workflow in entry.get("selected_workflows") or ()],
+                at=at,
+            )
+            for at, entry in _list_entries(pages, "runner_groups", "restricted_to_workflows")
+            if self._can_use(entry)
+        ]
+        return facts.AvailableRunners(at=pages[0].at("total_count"), origin="live", groups=groups)
+
+    def _shared_pages(self, path: str) -> list[ResponseDocument]:
+        return self._api.shared_pages(f"{self._organization}/actions/runner-groups{path}", needs=_RUNNERS)
+
+    def _can_use(self, group: dict[str, Any]) -> bool:
+        if self._repository.settings.value.get("private") is False and group.get("allows_public_repositories") is False:
+            return False
+        if group["visibility"] != "selected":
+            return True
+        pages, name = self._shared_pages(f"/{int(group['id'])}/repositories"), self._repository.name.lower()
+        return any(entry["full_name"].lower() == name for page in pages for entry in page.value["repositories"])
+
+    def _list_hosted(self, group: dict[str, Any]) -> list[facts.Runner]:
+        """Return the larger runners of a group. Enterprise Server and some plans have none."""
+        try:
+            pages = self._shared_pages(f"/{int(group['id'])}/hosted-runners") if "hosted_runners_url" in group else []
+        except RequestError as error:
+            if error.status != 404 and not is_missing_in_plan(error):
+                raise
+            return []
+        entries = _list_entries(pages, "runners")
+        return [facts.Runner(labels=[entry["name"].lower()], hosted=True, at=at) for at, entry in entries]
+
+
+def _list_entries(pages: list[ResponseDocument], key: str, show: str = "name") -> list[tuple[At, Any]]:
+    return [entry for page in pages for entry in page.each(key, show=show)]
+
+
+def _list_runners(pages: list[ResponseDocument]) -> list[facts.Runner]:
+    """Return one self-hosted runner for each set of labels. The runners of a scale set have none."""
+    runners: dict[object, facts.Runner] = {}
+    for at, entry in _list_entries(pages, "runners"):
+        labels, ephemeral = sorted(label["name"].lower() for label in entry["labels"]), entry.get("ephemeral") is True
+        runners.setdefault((*labels, ephemeral), facts.Runner(labels=labels, ephemeral=ephemeral, at=at))
+    return list(runners.values())

@@ -1,0 +1,31 @@
+"""Remove the values from GitHub's lists of variables, before a response is stored or quoted."""
+
+from __future__ import annotations
+
+import msgspec
+
+from auditor.readers.text.regex import compile_lazily
+
+_LIST = compile_lazily(r"/(?:actions/(?:organization-)?|environments/[^/]+/)variables(?:\?|$)")
+
+
+class _Variable(msgspec.Struct):
+    name: str
+
+
+class _Page(msgspec.Struct, omit_defaults=True):
+    """The fields that are kept. `message` is that of an error."""
+
+    total_count: int | None = None
+    variables: list[_Variable] | None = None
+    message: str | None = None
+
+
+def without_values(path: str, body: bytes) -> bytes:
+    """Return the body of a response. Only the names remain of a list of variables, and nothing of an invalid one."""
+    if "variables" not in path or not _LIST.search(path):
+        return body
+    try:
+        return msgspec.json.encode(msgspec.json.decode(body, type=_Page))
+    except (msgspec.MsgspecError, RecursionError):
+        return b""
