@@ -11,6 +11,7 @@ from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.collect.resolve.services.audit import Audit, doubt
+from auditor.collect.resolve.services.settings import is_shared_secret
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ProductionCredential, Secret, Touch
 from auditor.model.facts.federation import FederationTrust
@@ -108,6 +109,7 @@ def _select_holders(others: Mapping[str, Job], jobs: Mapping[str, Job], audit: A
             for secret in job.secrets
             if matches_any(audit.scope.production.secrets, secret.name)
             and not (secret.name in signing or secret.name.startswith(_SIGNING_PREFIX) or is_public_name(secret.name))
+            and (job.environment or job.unknown_environment or _is_shared(identity, secret, audit) is not False)
         ]
         for of_kind in ([item for item in found if item.role is None], [item for item in found if item.role]):
             yield from sorted(of_kind, key=lambda item: bool(item.unread))[:1]
@@ -124,9 +126,15 @@ def _select_holder(
         return SelectedJob(identity, job, role=credential, unread=unread)
     secret, user = Secret(name=credential.name, at=credential.at), jobs.get(credential.used_by)
     may_be_empty = credential.through == "workflow" and user is not None and user.environment != job.environment
+    may_be_empty = may_be_empty and not _is_shared(identity, secret, audit)
     if may_be_empty and not matches_any(audit.scope.production.secrets, secret.name):  # it may be in the environment
         unread = _doubt_secret(identity, job, secret, audit)
     return SelectedJob(identity, job, secret=secret, unread=unread)
+
+
+def _is_shared(identity: str, secret: Secret, audit: Audit) -> bool | None:
+    is_on_github = audit.facts["job"][identity].product == "GitHub Actions"
+    return is_shared_secret(audit, identity.partition("#")[0], secret.name) if is_on_github else None
 
 
 def _doubt_secret(identity: str, job: Job, secret: Secret, audit: Audit) -> Unread:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any, Literal, NamedTuple, get_args
 
 from auditor.analysis.people.permissions import Unread
+from auditor.analysis.steps.secret_names import gives_no_access
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.branches import Branches
 from auditor.model.facts.hosting import DeployKey
@@ -12,6 +13,8 @@ from auditor.model.facts.settings import Installation, RunnerGroup, StoreLevel, 
 from auditor.model.place import At
 
 Place = Literal["environment", "repository", "organization", "unknown", "not recorded", "nowhere"]
+ANY_SECRET = "*"
+"""Stands for each secret that may give access to production."""
 _SHARED: tuple[StoreLevel, ...] = ("repository", "organization")
 
 
@@ -53,7 +56,7 @@ class Settings:
 
     def find_secret(self, name: str, environment: str) -> Stored:
         """Return the least protected place of a secret that a job in this environment can read. A copy in the
-        repository or organization is available to every branch. `name` can be `*` for any secret."""
+        repository or organization is available to every branch."""
         shared = _combine([self._find("secrets", level, name) for level in _SHARED])
         if shared.place != "nowhere" or not environment:
             return shared
@@ -100,13 +103,26 @@ class Settings:
         fact, unread = self._look_up("stored_names", names_id(self._branches.repository, store, level, environment))
         if fact is None:
             return Stored("unknown", unread) if unread else Stored("not recorded")
-        at = next((entry.at for entry in fact.names if name.upper() in {entry.name, "*"}), None)
+        at = next((entry.at for entry in fact.names if _matches(name, entry.name)), None)
         return Stored("nowhere") if at is None else Stored(level, at=at)
 
     def _look_up(self, kind: str, identity: str) -> tuple[Any, Unread]:
         """Return a fact, or None and why it is missing."""
         fact = self._audit.facts[kind].get(identity)
         return fact, () if fact is not None else self._branches.unhosted or self._audit.gaps_around(identity, kind)
+
+
+def is_shared_secret(audit: Audit, repository: str, name: str) -> bool | None:
+    """Return whether the repository or organization stores a secret, None if this is unknown."""
+    hosted = audit.hosted_name(repository)
+    lists = [audit.facts["stored_names"].get(names_id(hosted, "secrets", level)) for level in _SHARED]
+    if any(_matches(name, entry.name) for fact in lists if fact is not None for entry in fact.names):
+        return True
+    return None if None in lists or not name.isidentifier() else False
+
+
+def _matches(wanted: str, name: str) -> bool:
+    return not gives_no_access(name) if wanted == ANY_SECRET else wanted.upper() == name
 
 
 def _combine(results: list[Stored]) -> Stored:

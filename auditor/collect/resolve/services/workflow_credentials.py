@@ -13,10 +13,10 @@ from auditor.collect.resolve.services.entrances import Entrance
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
+from auditor.collect.resolve.services.stored_secrets import list_exposures
 from auditor.model.facts.actions import ProductionCredential
 
 TRUST_POLICIES = "cloud trust policies"
-ENVIRONMENT_SECRETS = "secrets that are stored outside of the environment of their job"
 _TRUST_HINT = "Add the Terraform files with the trust policy to `sources.terraform`."
 
 
@@ -27,9 +27,18 @@ class Credentials:
         self._audit = audit
         self._roles = CloudRoles(audit)
 
-    def find(self, item: SelectedJob, repository: Repository, own_refs: list[str]) -> tuple[list[Entrance], str]:
+    def find(self, item: SelectedJob, repository: Repository, own_refs: list[str]) -> tuple[list[Entrance], list[str]]:
         """Return the runs that get the credentials of a job, and what was not evaluated for them. `own_refs`: the
         references that start the job."""
+        entrances, limit = self._find_intended(item, repository, own_refs)
+        has_environment = item.role is None and (item.job.environment or item.job.unknown_environment)
+        exposures, unrecorded = list_exposures(item, repository) if has_environment else ([], "")
+        return [*entrances, *exposures], [text for text in (limit, unrecorded) if text]
+
+    def _find_intended(
+        self, item: SelectedJob, repository: Repository, own_refs: list[str]
+    ) -> tuple[list[Entrance], str]:
+        """Like `find`, if the environment of the job stores its secrets."""
         job = item.job
         own = [Entrance(ref) for ref in own_refs]
         if item.role is not None:
@@ -40,7 +49,7 @@ class Credentials:
             return self._by_identity(item, repository, own_refs)
         if job.environment:  # a job with a stored key can also use a role
             by_role = self._roles.list_entrances(item, repository) if item.secret is None else []
-            return [Entrance(ANY_REF, job.environment), *by_role], ENVIRONMENT_SECRETS if job.secrets else ""
+            return [Entrance(ANY_REF, job.environment), *by_role], ""
         keys = {key.name for touch in item.changes for key in touch.access or () if key.kind == "key"}
         keys = keys or {touch.credential for touch in item.changes}
         secret = item.secret or next((secret for secret in job.secrets if secret.name in keys), None)

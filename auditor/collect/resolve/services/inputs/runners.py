@@ -1,13 +1,127 @@
-"""The people who can run a job on the self-hosted runner of a production job."""
+"""The people who can run a job on the self-hosted runner of a production job. They get its access, and can leave code
+for later jobs."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
-from auditor.collect.resolve.services.inputs.members import list_unknown
-from auditor.collect.resolve.services.inputs.writes import Use, Write
+from msgspec.structs import replace
+
+from auditor.analysis.people.permissions import Unread
+from auditor.analysis.production.declared import matches_any
+from auditor.collect.resolve.services.audit import doubt
+from auditor.collect.resolve.services.inputs.writes import Use, Write, by_any_writer, describe
+from auditor.model.facts.settings import Runner, RunnerGroup
+from auditor.readers.text.regex import compile_lazily
+
+RUNNERS = "who can use the self-hosted runners of production jobs"
+_GROUP = "group:"
+_FIX = (
+    "Use a runner that GitHub hosts, or move the runner to a group that only this workflow on a protected branch can use "
+    '("Selected workflows").'
+)
+_PROVIDER = compile_lazily(r"(blacksmith|buildjet|depot|namespace(?=-profile)|ubicloud|warp)(?:-|$)")
+"""Labels of services that start a new machine for each job."""
+_COMMIT = compile_lazily(r"[0-9a-f]{40}")
 
 
 def list_runner_users(use: Use) -> Iterator[Write]:
-    """Yield the people who can run a job on a runner. It can stay compromised for later jobs."""
-    yield from list_unknown(use, "The runners were not read.")
+    """Yield the people who can run a job on a runner that `runs-on` selects."""
+    written = use.input.name.lower().split(", ")
+    labels = {label for label in written if not label.startswith(_GROUP)}
+    named = next((label.removeprefix(_GROUP) for label in written if label.startswith(_GROUP)), "")
+    groups, unread, is_recorded = use.repository.settings.list_runner_groups()
+    groups = [group for group in groups if named in {"", group.name.lower()}]
+    matching = [(group, runners) for group in groups if (runners := _match(group, labels, is_named=bool(named)))]
+    for group, runners in matching:
+        if own := [runner for runner in runners if not runner.hosted]:
+            yield from _list_workflow_writers(use, group) if group.restricted else [_by_writer(use, _doubt(use, own))]
+    if unread:
+        yield _by_writer(use, unread)
+    elif not is_recorded:
+        use.not_evaluated.add(RUNNERS)
+    elif not matching:
+        yield from _list_unregistered(use, groups, labels)
+
+
+def _match(group: RunnerGroup, labels: set[str], *, is_named: bool) -> list[Runner]:
+    """Return the runners that have all labels. A scale set does not show its labels, and can be empty."""
+    runners = [runner for runner in group.runners if labels <= set(runner.labels)]
+    return runners or ([Runner(labels=[], ephemeral=True, at=group.at)] if is_named else [])
+
+
+def _doubt(use: Use, runners: list[Runner]) -> Unread:
+    """Return why a job on these runners may get nothing from the production job."""
+    has_access = use.job is not None and use.job.authentication is None and bool(use.job.touches)
+    if has_access or not all(runner.ephemeral for runner in runners):
+        return ()
+    reason = f"Every writer can use {describe(use)}. It is unknown whether each job gets a new, isolated machine."
+    return doubt(reason, _FIX, runners[0].at)
+
+
+def _by_writer(use: Use, unread: Unread) -> Write:
+    action = f"run{{s}} a job from a new branch on {describe(use)}"
+    return replace(by_any_writer(use, use.repository, action, use.fix(_FIX), unread), is_visible=False)
+
+
+def _list_unregistered(use: Use, groups: list[RunnerGroup], labels: set[str]) -> Iterator[Write]:
+    """Yield the possible users of a runner that is not in GitHub's lists, such as one that starts on demand."""
+    provider = next((match[1] for label in sorted(labels) if (match := _PROVIDER.match(label))), "")
+    shared = [group for group in groups if group.name]
+    if provider:
+        reason = f"`{provider}` operates {describe(use)}, and can change what its jobs do."
+        hint = f'Use a runner that GitHub hosts, or add "{provider}" to `scope.trusted_owners` in auditor.yaml.'
+        if not matches_any(map(str.lower, use.repository.audit.scope.trusted_owners or ()), provider):
+            write = _by_writer(use, doubt(reason, hint, use.input.at))
+            yield replace(write, actor="third_party", action=f"`{provider}` changes {describe(use)}")
+    else:
+        reason = f"It is unknown who can use {describe(use)}, because GitHub lists no runner with these labels."
+        hint = "Name a runner group with selected workflows in `runs-on.group`." if shared else _FIX
+        yield _by_writer(use, doubt(reason, hint, use.input.at))
+
+
+def _list_workflow_writers(use: Use, group: RunnerGroup) -> Iterator[Write]:
+    """Yield the people who can change a workflow that a group admits, or what its jobs run."""
+    for workflow in group.workflows:
+        path, _, ref = workflow.partition("@")
+        name, _, file = path.partition("/.github/workflows/")
+        repository = use.find_repository(name)
+        text = f"Remove `{workflow}` from runner group `{group.name}`, or require a review for each change of it."
+        fix = replace(use.fix(text), at=group.at)
+        unread = repository.branches.unhosted
+        ref = f"tag {ref[10:]}" if ref.startswith("refs/tags/") else f"branch {ref.removeprefix('refs/heads/') or '*'}"
+        for branch in () if _COMMIT.fullmatch(ref[7:]) else repository.branches.resolve(ref):
+            yield Write(use=use, branch=branch, owner=repository, fix=fix, unread=unread)
+        pipelines = {
+            identity
+            for identity, pipeline in repository.pipelines.items()
+            if pipeline.file.endswith(f"/{file}") and all(start.cause != "call" for start in pipeline.starts or ())
+        }
+        if pipelines:
+            yield from _follow_jobs(use, repository.name, pipelines)
+        elif not _is_guarded_call(use, path):
+            reason = f"Runner group `{group.name}` admits `{path}`, which a workflow on any branch may be able to call."
+            yield _by_writer(use, doubt(reason, "Admit only workflows that cannot be called.", group.at))
+
+
+def _is_guarded_call(use: Use, path: str) -> bool:
+    """Return whether the job is in this called workflow, and needs an environment there."""
+    job = use.job
+    if job is None or not job.environment:
+        return False
+    uri = use.repository.audit.repositories.uri(job.at.source)
+    return job.isolated.lower().startswith(f"{path.lower()}@") or uri.endswith(path[path.find(".github/workflows/") :])
+
+
+def _follow_jobs(use: Use, repository: str, pipelines: set[str]) -> Iterator[Write]:
+    """Yield the members who can change an input of another job on the runner."""
+    from auditor.collect.resolve.services.inputs import list_writes
+
+    for identity, job in use.repository.audit.select("job", f"{repository}#"):
+        is_on_runner = any(each.origin == "runner" for each in job.inputs or ())
+        if job.pipeline in pipelines and is_on_runner and job != use.job and f"runner {identity}" not in use.followed:
+            use.followed.add(f"runner {identity}")
+            uses = replace(use, followed=set(use.followed)).of_job(identity, job)
+            for write in list_writes(other for other in uses if other.input.origin != "runner"):
+                if write.actor != "third_party":
+                    yield replace(write, is_visible=False, through=use)
