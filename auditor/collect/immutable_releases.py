@@ -32,13 +32,15 @@ def mark_immutable_releases(jobs: Mapping[str, Job], context: CollectContext) ->
         if (at := server.find_immutable_release(*release, context)) is not None
     }
     context.ledger.quote(at for (at,) in found.values())
-    for identity, job in users.items():
+    locked = {image.reference.strip() for job in users.values() for image in job.images if _release_of(image) in found}
+    for identity, job in jobs.items() if found else ():  # the jobs of a called workflow have it only as an input
         images = [
             replace(image, immutable_release=found[release]) if (release := _release_of(image)) in found else image
             for image in job.images
         ]
-        if images != job.images:
-            yield identity, replace(job, images=images)
+        inputs = [replace(each, origin="pinned") if each.name in locked else each for each in job.inputs or ()]
+        if images != job.images or inputs != (job.inputs or []):
+            yield identity, replace(job, images=images, inputs=inputs or job.inputs)
 
 
 def _release_of(image: JobImage) -> tuple[str, str] | None:

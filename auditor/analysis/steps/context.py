@@ -242,6 +242,8 @@ class Actions(Struct):
     """File that the job wrote -> its text."""
     storage: Storage = field(default_factory=Storage)
     """The files of the job by their full paths, and its artifacts."""
+    artifact_names: list[tuple[str, At]] = []
+    """Patterns for the artifacts of the same run that the job downloads, each with its step."""
     sboms: dict[str, Sbom] = {}
     """File -> the SBOM in it."""
     sbom_file_texts: dict[str, str] = {}

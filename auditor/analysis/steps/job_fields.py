@@ -42,9 +42,10 @@ def action_fields(
 ) -> tuple[dict[str, Any], list[Gap]]:
     """Return the lists of actions, None for each unknown one, and the gaps. Some gaps are about a single field of an
     action."""
+    inputs = {"inputs": list(dict.fromkeys(actions.inputs)) or UNSET}
     if actions.unreadable_reason:
         location = actions.unreadable_at or at
-        return dict.fromkeys(ACTIONS), [
+        return dict.fromkeys(ACTIONS) | inputs, [
             job_gap(identity, name, actions.unreadable_reason, actions.unreadable_hint, location) for name in ACTIONS
         ]
     missing = set(actions.unknown_lists)
@@ -58,8 +59,7 @@ def action_fields(
             job_gap(identity, "publishes", unpublished.message, "Specify the images in the pipeline.", unpublished.at)
         )
     fields = dict(zip(ACTIONS, _get_lists(actions), strict=True)) | dict.fromkeys(missing.intersection(ACTIONS))
-    fields |= {"dispatches": actions.dispatches, "merges": actions.merges}
-    fields["inputs"] = list(dict.fromkeys(actions.inputs)) or UNSET
+    fields |= {"dispatches": actions.dispatches, "merges": actions.merges} | inputs
     return fields, [*gaps, *_find_detail_gaps(actions, identity), *_find_setting_gaps(identity, fields)]
 
 

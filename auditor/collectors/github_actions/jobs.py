@@ -14,6 +14,8 @@ from auditor.analysis.production.unread_steps import find_unread_steps, record_u
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.job_fields import action_fields, job_gap, remove_duplicates
+from auditor.analysis.steps.path_patterns import matches
+from auditor.analysis.steps.sources import describe_job_result
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions import PRODUCT, DeclaredAction
 from auditor.collectors.github_actions.authentication import (
@@ -27,6 +29,7 @@ from auditor.collectors.github_actions.cancellation import mark_cancelled_waitin
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.images import list_job_images
 from auditor.collectors.github_actions.job_files import JobFiles
+from auditor.collectors.github_actions.job_inputs import list_code_inputs, list_used_jobs
 from auditor.collectors.github_actions.job_outputs import (
     Variant,
     call_outputs,
@@ -43,6 +46,7 @@ from auditor.collectors.github_actions.other_repositories import OtherRepositori
 from auditor.collectors.github_actions.permissions import list_token_writes, permissions_of
 from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_branches, running_jobs
 from auditor.collectors.github_actions.references import TAG_VARIABLES, reference_finder
+from auditor.collectors.github_actions.runners import list_runner_inputs, list_runners
 from auditor.collectors.github_actions.secrets import find_all_secrets, list_secrets, mark_unused_secrets
 from auditor.collectors.github_actions.step_values import StepValues
 from auditor.collectors.github_actions.steps import StepReader
@@ -93,6 +97,8 @@ class AnalyzedJob(Struct, kw_only=True):
     secrets: list[Secret]
     has_identity: bool
     """Whether the job can request OIDC tokens."""
+    runners: list[tuple[str, ...]]
+    """The labels of each runner that it can select."""
 
 
 def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> list[AnalyzedJob]:
@@ -208,6 +214,7 @@ def _analyze(
         signs=signs,
         secrets=secrets,
         has_identity=permissions_of(node).allows_write("id-token"),
+        runners=list_runners(legs.lookups),
     )
 
 
@@ -283,6 +290,7 @@ def _build_job(
     node, actions, at = job.node, job.actions, job.node.job.at
     runner = describe_runner(job.lookup, has_identity=job.has_identity)
     actions.touches = [add_access(touch, job.reader.credentials, runner) for touch in actions.touches]
+    _add_inputs(job, by_node, pipeline)
     lists, gaps = action_fields(actions, job.id, at, [secret.name for secret in job.secrets])
     yield from gaps
     if job.signs.question is not None and lists["touches"] is not None:
@@ -360,6 +368,7 @@ def _build_job(
             docker=False,
             isolated=find_other_workflow(node, repository.name),
             images=job.reader.images,
+            runner=list(dict.fromkeys(label for labels in job.runners for label in labels)) or msgspec.UNSET,
             secrets=job.secrets,
             all_secrets=find_all_secrets([job.lookup], repository.find_action),
             id_tokens=[IdentityToken(name="id-token", audiences=[], at=at)] if job.has_identity else [],
@@ -369,6 +378,25 @@ def _build_job(
             **lists,
         ),
     )
+
+
+def _add_inputs(job: AnalyzedJob, by_node: Mapping[str, list[AnalyzedJob]], pipeline: Pipeline) -> None:
+    """Add the inputs that do not depend on the order of the steps."""
+    inputs = job.actions.inputs
+    inputs += [*list_code_inputs(job.node, job.reader.images), *list_runner_inputs(job.runners, job.lookup)]
+    for name, at in list_used_jobs(job.node, pipeline.graph.nodes):
+        inputs += [describe_job_result(other.id, at) for other in by_node.get(name, ())]
+    others = [other for jobs in by_node.values() for other in jobs if other is not job]
+    for pattern, at in dict.fromkeys(job.actions.artifact_names):
+        earlier = [other for other in others if job.node.id not in pipeline.graph.preceding_jobs(other.node.id)]
+        inputs += [describe_job_result(other.id, at) for other in _select_uploaders(pattern, earlier)]
+
+
+def _select_uploaders(pattern: str, jobs: list[AnalyzedJob]) -> list[AnalyzedJob]:
+    """Return the jobs that upload matching artifacts. Without one, return those whose artifacts are unknown."""
+    files = [(job, variant.files) for job in jobs for variant in job.variants]
+    known = [job for job, stored in files if any(matches(pattern, artifact.name) for artifact in stored.artifacts)]
+    return known or [job for job, stored in files if stored.has_unknown_artifacts or job.node.is_call]
 
 
 def _runs_request_code(job: AnalyzedJob, pipeline: Pipeline) -> bool:

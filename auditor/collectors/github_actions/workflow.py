@@ -157,6 +157,9 @@ class Job(Struct, frozen=True, kw_only=True):
     matrix: Matrix | None = None
     continue_on_error: Text | None = None
     runs_on: tuple[Text, ...] = ()
+    runner_group: Text | None = None
+    """The entry of `runs_on` that names a group."""
+    cache_mode: Text | None = None
     images: tuple[tuple[Literal["image", "service"], Text], ...] = ()
     """The images of `container` and `services`."""
     shell: Text | None = None
@@ -186,6 +189,7 @@ class Workflow(Struct, frozen=True, kw_only=True):
     triggers: tuple[Trigger, ...] = ()
     permissions: Permissions | None = None
     concurrency: Concurrency | None = None
+    cache_mode: Text | None = None
     env: dict[str, Text] = {}
     jobs: dict[str, Job] = {}
     origin: Revision | None = None

@@ -172,6 +172,8 @@ class Builder:
             matrix=build_matrix(matrix, self.text, diagnostics) if matrix is not None else None,
             continue_on_error=self.text(node.get("continue-on-error")),
             runs_on=tuple(self._runner(node.get("runs-on"))),
+            runner_group=self.text(node.get("runs-on", "group")),
+            cache_mode=self.text(node.get("cache-mode")),
             images=tuple(self._images(node)),
             shell=self._default("shell", own, defaults),
             folder=self._default("working-directory", own, defaults),

@@ -115,6 +115,7 @@ def _decode_workflow(root: Node, path: str, diagnostics: Diagnostics) -> Workflo
         triggers=read_triggers(events, builder, diagnostics),
         permissions=builder.permissions(root.get("permissions")),
         concurrency=builder.concurrency(root.get("concurrency")),
+        cache_mode=builder.text(root.get("cache-mode")),
         env=builder.text_map(root.get("env")),
         jobs={
             key: builder.job(key, node, diagnostics.key_location(jobs, key), defaults, diagnostics)

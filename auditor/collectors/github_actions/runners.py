@@ -1,0 +1,44 @@
+"""Determine the runners of a job."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Iterable, Iterator
+
+from auditor.collectors.github_actions.lookup import Lookup
+from auditor.model.facts.inputs import Input
+from auditor.readers.text.located import Text
+from auditor.readers.text.regex import compile_lazily
+
+MAX_RUNNERS = 16
+_STANDARD = compile_lazily(
+    r"(?i)(?:ubuntu|windows|macos)-(?:latest|slim|\d[\d.]*)(?:-(?:arm|intel|vs\d+))?|macos-(?:latest|\d+)-x?large"
+)
+
+
+def list_runners(lookups: Iterable[Lookup]) -> list[tuple[str, ...]]:
+    """Return the labels of each runner that the variants of a job can select."""
+    runners: list[tuple[str, ...]] = []
+    for lookup in lookups:
+        job = lookup.node.job
+        choices = [_list_labels(text, lookup, "group:" if text == job.runner_group else "") for text in job.runs_on]
+        selected = itertools.islice(itertools.product(*choices), MAX_RUNNERS)
+        runners += [tuple(label for labels in choice for label in labels) for choice in selected]
+    return [labels for labels in dict.fromkeys(runners) if labels]
+
+
+def _list_labels(text: Text, lookup: Lookup, prefix: str) -> list[list[str]]:
+    """Return the alternatives for an entry of `runs-on`. An unknown one is the expression."""
+    alternatives = []
+    for option in lookup.value_of(text).options:
+        labels = option if isinstance(option, list) else [option]
+        known = [prefix + label for label in labels if isinstance(label, str)]
+        alternatives.append(known if len(known) == len(labels) else [prefix + lookup.fill(text.text)])
+    return alternatives
+
+
+def list_runner_inputs(runners: Iterable[tuple[str, ...]], lookup: Lookup) -> Iterator[Input]:
+    """Yield the runners other than the standard ones of GitHub, which are new for each job."""
+    for labels in runners:
+        if not all(map(_STANDARD.fullmatch, labels)):
+            yield Input(type="runner", name=", ".join(labels), origin="runner", at=lookup.node.job.runs_on[0].at)
