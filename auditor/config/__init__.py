@@ -191,6 +191,7 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         lines={str(n): line[:400] for n, line in enumerate(redacted, 1)},
     )
     _check_people(root.scope, node)
+    _check_credentials(root.scope, node)
     declared = msgspec.structs.asdict(root.scope) | {
         "hotfix_labels": [label.lower() for label in root.scope.hotfix_labels],
         "production": _expand_patterns(root.scope.production, node),
@@ -200,7 +201,8 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
     places = dict(_setting_locations(node, identity))
     if _EMPTY_IMAGES.search(decode(data)) and "production.images" in places and not root.scope.production.images:
         places[UNEDITED_IMAGES] = places["production.images"]
-    scope = Scope(**declared, organization=root.organization, places=places)
+    standard = (root.changes and root.changes.standard) or msgspec.UNSET
+    scope = Scope(**declared, organization=root.organization, places=places, standard_authors=standard)
     resolved = Resolved(
         controls=root.controls,
         waivers=list(_waivers(root, node, identity)),
@@ -265,6 +267,17 @@ def _check_people(scope: _Scope, node: Node) -> None:
                     "Use one name for each person. If several people hold its key, add it to `scope.machine_accounts`."
                 )
                 raise Mismatch(message, location, hint)
+
+
+def _check_credentials(scope: _Scope, node: Node) -> None:
+    """Raise Mismatch for an entry of `scope.credentials` that is not a secret with one account."""
+    for secret, account in (scope.credentials or {}).items():
+        if not re.fullmatch(r"\w+", secret) or not re.fullmatch(rf"[\w.-]+(?:\[bot\])?|{DEPLOY_KEY}.+", account):
+            hint = (
+                f"Write the name of the secret with a login, `NAME[bot]` or `{DEPLOY_KEY}TITLE`: `TOKEN: release-user`."
+            )
+            message = f"scope.credentials: `{secret}: {account}` is not a secret with its account"
+            raise Mismatch(message, node.get("scope", "credentials", secret) or node, hint)
 
 
 def _builders(scope: _Scope, node: Node) -> dict[str, Any]:

@@ -102,6 +102,9 @@ class CommonScope(Record, frozen=True, kw_only=True):
     people: dict[str, list[str]] = {}
     """Name of a person -> all their accounts: logins on GitHub, e-mail addresses in Git and gocdnext, user names in
     clusters, and the machine accounts, Apps (`NAME[bot]`) and deploy keys (`deploy-key:TITLE`) whose key they hold."""
+    credentials: dict[str, str] | msgspec.UnsetType = msgspec.UNSET
+    """Name of a secret -> the account on GitHub that it acts as: a login, `NAME[bot]` for an App, or
+    `deploy-key:TITLE`. Everyone who can read the secret has the permissions of this account."""
     trusted_owners: list[str] | msgspec.UnsetType = msgspec.UNSET
     """Owners on GitHub and in registries, and hosts of downloads, whose mutable code production jobs may run. Names or
     globs. Without this key: the makers of the clouds, Docker, Helm and Sigstore. GitHub is always trusted."""
@@ -123,6 +126,8 @@ class Scope(CommonScope, frozen=True, kw_only=True):
     """Name of the organization."""
     places: dict[str, At] = {}
     """Location of each setting, by its path (`production.namespaces`)."""
+    standard_authors: list[str] | msgspec.UnsetType = msgspec.UNSET
+    """`changes.standard`. Missing if it is empty."""
     built_images: list[str] | msgspec.UnsetType = msgspec.UNSET
     """Images that a folder without `auditor.yaml` builds. `*/NAME` if a variable sets the account."""
 

@@ -263,6 +263,9 @@ class _Anonymizer:
         """Replace the names and accounts in `people`, and remove the locations of its entries, which contain names."""
         people = {self.replace_actor(name): [*map(self._replace_account, own)] for name, own in scope.people.items()}
         places = {key: at for key, at in scope.places.items() if not key.startswith("people.")}
+        credentials = {name: self._replace_account(account) for name, account in (scope.credentials or {}).items()}
+        standard = [*map(self.replace_actor, scope.standard_authors or ())]
+        scope = replace(scope, credentials=credentials or msgspec.UNSET, standard_authors=standard or msgspec.UNSET)
         return replace(scope, people=people, places=places)
 
     def replace_names(self, text: str) -> str:

@@ -8,6 +8,7 @@ from auditor.analysis.people.permissions import (
     Gate,
     Group,
     Job,
+    Machine,
     People,
     Permissions,
 )
@@ -47,6 +48,11 @@ def bypass(members, *requirements):
 def gate(approvers, required=1, name="approve", **options):
     approvers = approvers if isinstance(approvers, Group) else group(approvers)
     return Gate(name=name, required=required, approvers=approvers, at=AT, **options)
+
+
+def machine(account, holders, *rights):
+    fix = Fix(control="credentials.scoped", text=f"Protect the key of {account} from {holders.name}.", at=AT)
+    return Machine(account=account, holders=holders, rights=frozenset(rights), action="has its key", fix=fix, at=AT)
 
 
 def job(source, *gates, name="main/deploy", **options):

@@ -1,8 +1,11 @@
 """Plays single permitted actions of single people. It shares no logic with the count, and needs complete evidence."""
 
+from functools import cache
 from typing import NamedTuple
 
 WORKFLOW = "workflow"
+OWNER = "owner "
+"""Marks an approval that also counts as that of a code owner."""
 
 
 class State(NamedTuple):
@@ -24,15 +27,30 @@ class State(NamedTuple):
 class Attempt:
     """An attempt to change production through one job and file, or through one direct access."""
 
-    def __init__(self, people, gates, starters, branch=None, owners=None):
+    def __init__(self, people, gates, starters, branch=None, owners=None, machines=()):
         self.people, self.gates, self.starters, self.branch, self.owners = people, gates, starters, branch, owners
+        self.machines = machines
         if branch:
-            self.writers = branch.writers.accounts
-            groups = [branch.writers, branch.pushers, *(bypass.group for bypass in branch.bypasses)]
-            self.can_push = {account for group in groups if group for account in group.accounts}
+            self.reviewers = self.users(branch.writers, "approve")
+            self.owning = {*self.users(owners)} & {*self.users(branch.writers)}
+            groups = [branch.pushers, *(bypass.group for bypass in branch.bypasses)]
+            listed = [user for group in groups for user in self.users(group)]
+            self.editors = sorted({*self.users(branch.writers, "push"), *listed})
+            self.mergers = sorted({*self.users(branch.writers, "merge"), *listed})
 
-    def users(self, accounts):
-        return [(p, a) for a in sorted(accounts) for p in sorted(self.people.holders.get(a, [a]))]
+    def holders(self, accounts):
+        return {(person, account) for account in accounts for person in self.people.holders.get(account, [account])}
+
+    @cache  # noqa: B019
+    def users(self, group, right=None):
+        """Return each person who can act as a member of a group or with a right, and the account for it."""
+        users = self.holders(group.accounts) if group else set()
+        for machine in self.machines if group else ():
+            is_member = "account" in machine.rights and machine.account in group.accounts
+            can_be_member = "any account" in machine.rights and group.accounts and group.system == "github"
+            if right in machine.rights or is_member or can_be_member:
+                users |= {(person, machine.account) for person, _ in self.holders(machine.holders.accounts)}
+        return sorted(users)
 
     def actions(self, state):
         """Yield the name of each permitted action, and the state after it."""
@@ -41,33 +59,35 @@ class Attempt:
             return state._replace(acted=state.acted | {person} if state.final else state.acted, **changes)
 
         if state.stage == "new" and not self.branch:
-            for person, account in self.users(self.starters.accounts):
+            for person, account in self.users(self.starters):
                 yield "apply", State("running", "", account, True, starter=account, acted=frozenset([person]))
         elif state.stage == "new":
-            for person, account in self.users(self.writers):
+            for person, account in self.reviewers:
                 yield "open", State("open", account, account)
                 yield "open", State("open", account, account, True, acted=frozenset([person]))
             if self.branch.workflows_approve:
                 yield "open", State("open", WORKFLOW)
-            for person, account in self.users(self.can_push):
-                if self.may_update(account) and not self.applies("pull request", account):
+            for person, account in self.mergers:
+                if self.may_update((person, account)) and not self.applies("pull request", (person, account)):
                     yield "push", State("merged", "", account, True, merger=account, acted=frozenset([person]))
         elif state.stage == "open":
-            for person, account in self.users(self.writers - {state.author} - state.approvals):
-                yield "approve", by(person, approvals=state.approvals | {account})
+            for person, account in self.reviewers:
+                if account != state.author and account not in state.approvals:
+                    is_owner = (person, account) in self.owning
+                    yield "approve", by(person, approvals=state.approvals | {account, *[OWNER + account][:is_owner]})
             if self.branch.workflows_approve and WORKFLOW not in {state.author, *state.approvals}:
                 yield "workflow", state._replace(approvals=state.approvals | {WORKFLOW})
-            for person, account in self.users(self.can_push):
+            for person, account in self.mergers if state.final else self.editors:
                 if not state.final:
                     old = state.old_approvals | state.approvals
                     yield "push", State("open", state.author, account, True, old, acted=frozenset([person]))
-                elif self.may_merge(account, state):
+                elif self.may_merge((person, account), state):
                     acted = state.acted | {person}
                     yield "merge", State("merged", "", state.pusher, True, merger=account, acted=acted)
         elif state.stage == "merged":
             if not self.starters:
                 yield "start", state._replace(stage="running", starter=state.merger, merger="")
-            for person, account in self.users(self.starters.accounts if self.starters else ()):
+            for person, account in self.users(self.starters, "start"):
                 yield "start", by(person, stage="running", starter=account, merger="")
         elif state.stage == "running" and state.gate == len(self.gates):
             yield "deploy", state._replace(stage="deployed")
@@ -78,46 +98,49 @@ class Attempt:
                 yield "continue", state._replace(**passed)
                 return
             excluded = {"starter": state.starter, "author": state.pusher}.get(gate.excludes)
-            for person, account in self.users(gate.approvers.accounts - state.approvals - {excluded}):
-                yield "approve gate", by(person, approvals=state.approvals | {account})
-            for person, _ in self.users(gate.bypass.accounts if gate.bypass else ()):
+            for person, account in self.users(gate.approvers):
+                if account != excluded and account not in state.approvals:
+                    yield "approve gate", by(person, approvals=state.approvals | {account})
+            for person, _ in self.users(gate.bypass):
                 yield "bypass gate", by(person, **passed)
 
-    def may_update(self, account):
-        pushers = self.branch.pushers
-        return not pushers or account in pushers.accounts or account.startswith("key:")
+    def may_update(self, user):
+        return not self.branch.pushers or user in self.users(self.branch.pushers) or user[1].startswith("key:")
 
-    def applies(self, requirement, account):
+    def applies(self, requirement, user):
         return self.branch.pull_request and not any(
-            account in bypass.group.accounts and bypass.requirements & {requirement, "pull request"}
+            user in self.users(bypass.group) and bypass.requirements & {requirement, "pull request"}
             for bypass in self.branch.bypasses
         )
 
-    def may_merge(self, account, state):
+    def may_merge(self, user, state):
         branch, current = self.branch, set(state.approvals)
-        if branch.last_push and self.applies("last push approved", account):
-            current.discard(state.pusher)
+        if branch.last_push and self.applies("last push approved", user):
+            current -= {state.pusher, OWNER + state.pusher}
             if not current:
                 return False
-        dismissed = branch.dismisses_stale and self.applies("fresh approvals", account)
+        dismissed = branch.dismisses_stale and self.applies("fresh approvals", user)
         valid = current if dismissed else current | state.old_approvals
-        if self.applies("approvals", account) and len(valid) < branch.approvals:
+        by_owners = {approval for approval in valid if approval.startswith(OWNER)}
+        if self.applies("approvals", user) and len(valid - by_owners) < branch.approvals:
             return False
-        owners = self.owners.accounts & self.writers if self.owners else None
-        if owners and branch.code_owner_review and self.applies("code owner review", account) and not valid & owners:
+        has_owners = self.owners and self.owners.accounts & branch.writers.accounts
+        if has_owners and branch.code_owner_review and self.applies("code owner review", user) and not by_owners:
             return False
-        return self.may_update(account)
+        return self.may_update(user)
 
 
 def list_attempts(permissions):
     people = permissions.people
     attempts = [Attempt(people, access.gates, access.group) for access in permissions.direct]
     for job in permissions.jobs:
-        attempts += [Attempt(people, job.gates, job.starters, job.source, owners) for owners in job.owners]
+        attempts += [
+            Attempt(people, job.gates, job.starters, job.source, owners, job.machines) for owners in job.owners
+        ]
         kept = [gate for gate in job.gates if gate.kept_by_server]
         for owners in job.definition_owners if job.definition else ():
             for starters in dict.fromkeys([None, job.starters]):
-                attempts.append(Attempt(people, kept, starters, job.definition, owners))
+                attempts.append(Attempt(people, kept, starters, job.definition, owners, job.machines))
     return attempts
 
 

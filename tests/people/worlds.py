@@ -5,7 +5,17 @@ from itertools import count
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Branch, Bypass, DirectAccess, Gate, Group, Job, People, Permissions
+from auditor.analysis.people.permissions import (
+    Branch,
+    Bypass,
+    DirectAccess,
+    Gate,
+    Group,
+    Job,
+    Machine,
+    People,
+    Permissions,
+)
 from tests.people.building import (
     AT,
     REQUIREMENTS,
@@ -16,14 +26,20 @@ from tests.people.building import (
     gate,
     group,
     job,
+    machine,
     service,
     unread,
 )
 
 NAMES = ["ana", "ben", "cho", "dan"]
+RIGHTS = [
+    ("push",), ("start",), ("approve",), ("account",), ("push", "merge", "account"),
+    ("push", "approve", "merge", "account"), ("push", "approve", "merge", "start", "any account"),
+]  # fmt: skip
 NESTED = {
     Permissions: ("jobs", "direct"),
-    Job: ("source", "owners", "protected", "starters", "gates", "definition", "definition_owners"),
+    Job: ("source", "owners", "protected", "starters", "gates", "definition", "definition_owners", "machines"),
+    Machine: ("holders",),
     DirectAccess: ("group", "gates"),
     Branch: ("writers", "pushers", "bypasses"),
     Bypass: ("group",),
@@ -45,8 +61,11 @@ def create_world(random):
         if chance(0.3):
             holders[f"{system}:bot"] = " ".join(random.sample(NAMES, random.randint(0, 2)))
 
+    holders["github:app"] = ""
+
     def team(system="github", sizes=(1, 2, 2, 3), among=None):
         logins = sorted(name.partition(":")[2] for name in among or holders if name.startswith(system + ":"))
+        logins = [login for login in logins if login != "app" or among or chance(0.2)]
         return group(random.sample(logins, min(len(logins), random.choice(sizes))), system, f"team {next(numbers)}")
 
     def owners():
@@ -82,6 +101,11 @@ def create_world(random):
         workflows_approve=AT if chance(0.15) else None,
         bypasses=tuple(some_bypass() for _ in range(random.choice((0, 0, 0, 1, 1, 2)))),
     )
+    accounts = [name for name in ("github:app", "github:app", "github:bot", "github:dan", "key:ci") if name in holders]
+    machines = tuple(
+        machine(account, team(), *(random.choice(RIGHTS) if account != "key:ci" else ("push", "account")))
+        for account in random.choices(accounts, k=random.choice((0, 0, 0, 1, 1, 2)))
+    )
     parts = []
     for number in range(random.choice((1, 1, 2))):
         source = any_branch(writers) if chance(0.12) else main
@@ -89,6 +113,7 @@ def create_world(random):
             "starters": team(random.choice(("github", "gocdnext"))) if chance(0.4) else None,
             "definition": random.choice((None, main, source)),
             "owners": owners(),
+            "machines": machines,
             "definition_owners": owners(),
         }
         parts.append(job(source, *gates(), name=f"prod/job{number}", protected=main, **options))
@@ -146,7 +171,7 @@ def list_restrictions(part, world, random):
         yield {"excludes": part.excludes or random.choice(("starter", "author"))}
     elif isinstance(part, Job):
         yield {"gates": (*part.gates, gate(random.sample(NAMES, 2), name="added"))}
-        yield {"definition": None}
+        yield from ({"definition": None}, {"machines": part.machines[1:]})
         yield {"definition_owners": tuple(owner or part.source.writers for owner in part.definition_owners)}
 
 
@@ -158,6 +183,10 @@ def list_rights(part, world, random):
     elif isinstance(part, Branch):
         yield {"bypasses": (*part.bypasses, bypass(random.choice(NAMES), random.choice(REQUIREMENTS)))}
         yield {"workflows_approve": AT}
+    elif isinstance(part, Machine) and part.account != "key:ci":
+        yield {"rights": part.rights.union(random.choice(RIGHTS))}
+    elif isinstance(part, Job):
+        yield {"machines": (*part.machines, machine("github:app", part.source.writers, *random.choice(RIGHTS)))}
     elif isinstance(part, Gate) and not part.bypass:
         yield {"bypass": group(random.choice(NAMES), part.approvers.system)}
     elif isinstance(part, Permissions):
@@ -185,7 +214,7 @@ def list_losses(part, world, random):
         yield {"unread": gap, "approvals": 0, "last_push": False}
         yield {"workflows_approve": None, "workflows_unread": gap}
         yield {"bypasses": (*part.bypasses, bypass(replace(group(""), unread=gap)))}
-    elif isinstance(part, (Gate, Job)):
+    elif isinstance(part, (Gate, Job, Machine)):
         yield {"unread": gap}
     elif isinstance(part, Permissions):
         for name in NAMES:
@@ -214,6 +243,8 @@ def fill_in(world, random):
                 part = replace(part, approvals=part.approvals + random.randint(0, 2), unread=())
         if isinstance(part, Gate) and part.unread:
             return replace(part, required=random.randint(0, 2), unread=())
+        if isinstance(part, Machine) and part.unread:
+            return replace(part, rights=random.choice((part.rights, frozenset())), unread=())
         if isinstance(part, Permissions):
             jobs = [replace(job, unread=()) for job in part.jobs if not job.unread or random.random() < 0.5]
             return replace(part, jobs=tuple(jobs))

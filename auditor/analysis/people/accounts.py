@@ -48,6 +48,21 @@ def unite(first: Accounts, second: Accounts) -> Accounts:
     return tuple(sorted(masks.items()))
 
 
+def subtract(first: Accounts, second: Accounts) -> Accounts:
+    """Return the accounts that are only in the first set. Unnamed people remain."""
+    masks = dict(second)
+    rest = ((layer, mask if mask == ANYBODY else mask & ~masks.get(layer, 0)) for layer, mask in first)
+    return tuple([(layer, mask) for layer, mask in rest if mask])
+
+
+def share(account: Account, holders: Accounts) -> Accounts:
+    """Return one account that all people of a set can use."""
+    shared: Accounts = ()
+    for layer, mask in holders:
+        shared = unite(shared, ((Layer(account, 0, system_of(account), layer.home), mask),))
+    return shared
+
+
 def count_accounts(accounts: Accounts) -> int:
     """Return the size of a set, or at least `UNLIMITED` if it includes unnamed people."""
     shared, total = set(), 0

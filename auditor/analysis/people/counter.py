@@ -8,7 +8,7 @@ from auditor.analysis.people.accounts import directory_of
 from auditor.analysis.people.permissions import People, Permissions, Unread
 from auditor.analysis.people.plans import Plan, list_plans
 from auditor.analysis.people.routes import Route, list_routes
-from auditor.analysis.people.runs import UNDECLARED, Run, list_unread
+from auditor.analysis.people.runs import UNDECLARED, Run, list_runs, list_unread
 from auditor.analysis.people.search import Cast, can_cast, find_cast
 from auditor.model.facts.services import MOST_PEOPLE
 from auditor.model.gap import Gap
@@ -109,8 +109,8 @@ class Counter:
         key = (route, opened)
         best = self._solutions.get(key)
         if not best and most > self._not_enough.get(key, 0):
-            run = Run(self.directory, opened)
-            for plan in list_plans(route, run):
+            runs = list_runs(route, self.directory, opened)
+            for run, plan in ((each, plan) for each in runs if size_of(best) > 1 for plan in list_plans(route, each)):
                 cast, undecided = find_cast(plan.roles, run.opens(UNDECLARED), min(most, size_of(best) - 1))
                 if undecided:
                     self._undecided[route] = min(undecided[0], self._undecided.get(route, TOO_MANY))

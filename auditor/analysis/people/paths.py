@@ -11,7 +11,7 @@ from auditor.analysis.people.counter import TOO_MANY, Counter, Solution, size_of
 from auditor.analysis.people.permissions import DirectAccess, Job, JobInput, Permissions
 from auditor.analysis.people.plans import Plan
 from auditor.analysis.people.routes import Change, Path, list_paths
-from auditor.analysis.people.steps import list_actors, list_steps, name_target
+from auditor.analysis.people.steps import list_actors, list_machines, list_steps, name_target
 from auditor.analysis.people.words import conjugate, quote
 from auditor.model.facts.services import UNREAD_FILES, ProductionPath
 from auditor.words import capitalize, join_words, plural
@@ -54,11 +54,16 @@ def _trigger(path: Path) -> str:
 def _describe(path: Path, other_jobs: int, least: int, solution: Solution, proven: bool) -> ProductionPath:
     target, change, plan = path.target, path.route.change, solution.plan
     summary, used = _summarize(path, plan, other_jobs), _input_of(path)
-    if _uses_second_account(solution):
+    machines = list_machines(solution)
+    actor = used.actor if used and used.actor != "person" else "machine" if machines else "person"
+    if machines:
+        causes = join_words([f"{machine.holders.name} {machine.action}" for machine in machines])
+        summary = f"{summary.removesuffix('.')}, because {causes}."
+    elif _uses_second_account(solution):
         summary = f"{summary.removesuffix('.')} (one person uses two accounts)."
     return ProductionPath(
         type=path.type,
-        actor=UNSET if used is None or used.actor == "person" else used.actor,
+        actor=UNSET if actor == "person" else actor,
         input=UNSET if used is None else used.name,
         entry=change.entry if change and not (used and used.action) else "",
         name=target.name,
@@ -68,7 +73,7 @@ def _describe(path: Path, other_jobs: int, least: int, solution: Solution, prove
         least=least,
         most=size_of(solution) if proven else 0,
         steps=list_steps(path, solution),
-        closed_by=list(dict.fromkeys(filter(None, _list_controls(path, plan)))),
+        closed_by=list(dict.fromkeys(filter(None, [*(m.fix.control for m in machines), *_list_controls(path, plan)]))),
         at=target.at if isinstance(target, Job) else target.group.at,
     )
 

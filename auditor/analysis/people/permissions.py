@@ -21,6 +21,10 @@ name that starts with `?` stands for a person who is known to exist, but not by 
 Unread = tuple[Gap, ...]
 """Reasons why something is not fully known. Empty if it is."""
 Requirement = Literal["pull request", "approvals", "code owner review", "fresh approvals", "last push approved"]
+Right = Literal["push", "approve", "merge", "start", "account", "any account"]
+"""What a person can do as a machine account. `push`: to a pull request; `approve`: also open one; `merge`: unless pushes
+are restricted; `start`: the job; `account`: everything that its groups permit; `any account`: the same for all groups
+of its system, because the account is unknown."""
 
 
 class People(Struct, frozen=True, eq=False):
@@ -49,6 +53,8 @@ class Group(Struct, frozen=True, kw_only=True, cache_hash=True):
     """Accounts that are known to have the permission. Services share equal sets, so their hashes are computed once."""
     unread: Unread = ()
     """If not empty, every account of the system can have the permission in the open run, including unnamed ones."""
+    repository: str = ""
+    """For a role on GitHub, the repository."""
     at: At
 
 
@@ -59,6 +65,22 @@ class Fix(Struct, frozen=True, kw_only=True):
     """ID of the control that requires it. Empty if there is none."""
     text: str
     """What to change, as an instruction."""
+    at: At
+
+
+class Machine(Struct, frozen=True, kw_only=True, cache_hash=True):
+    """A machine account that acts for a group of people: they can read its key, or cause a workflow that uses it."""
+
+    account: Account
+    """It must be in `People.holders`, unless it is the account of a person."""
+    holders: Group
+    rights: frozenset[Right]
+    action: str
+    """What a holder can do, such as "can read the secret `KEY` and act as the App `release`"."""
+    unread: Unread = ()
+    """If not empty, the account acts for the holders only in the open run."""
+    fix: Fix
+    """How to take the account from the holders."""
     at: At
 
 
@@ -171,6 +193,8 @@ class Job(Struct, frozen=True, kw_only=True, cache_hash=True):
     """Whether no trigger starts the job for `source`, so that the change must add one to the pipeline file."""
     input: JobInput | None = None
     """The input that `source` determines. None if this is the commit of the run."""
+    machines: tuple[Machine, ...] = ()
+    """Machine accounts with rights in the repository of `source`."""
     unread: Unread = ()
     """If not empty, the job exists only in the open run."""
     at: At

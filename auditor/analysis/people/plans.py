@@ -51,7 +51,7 @@ def list_plans(route: Route, run: Run) -> Iterator[Plan]:
     for review in list_reviews(change, run) if change else [Review()]:
         merging = _change_roles(change, review, excludes_author, run) if change else []
         for starters in route.starters:
-            roles = [*merging, Role(START, run.members(starters))] if starters else merging
+            roles = [*merging, Role(START, run.members(starters, "start"))] if starters else merging
             excluded = {"": (), "starter": (START if starters else MERGE,), "author": (EDIT if change else START,)}
             for passages in product(*choices):
                 gates = [
@@ -71,13 +71,13 @@ def _change_roles(change: Change, review: Review, excludes_author: bool, run: Ru
         roles.append(Role(OWNER, eligible_owners(review.owner, branch.writers, run), 1, excluded))
         excluded += (OWNER,)
     if others := review.fresh - review.owner_is_fresh:
-        roles.append(Role(REVIEW, run.members(branch.writers), others, excluded))
+        roles.append(Role(REVIEW, run.members(branch.writers, "approve"), others, excluded))
     return [*roles, Role(MERGE, _mergers(change, run))]
 
 
 def _editors(branch: Branch, run: Run) -> Accounts:
     """Return the accounts that can push to a pull request. Apps and deploy keys can do so without being writers."""
-    editors = run.members(branch.writers)
+    editors = run.members(branch.writers, "push")
     for group in (branch.pushers, *(bypass.group for bypass in branch.bypasses)):
         if group:
             editors = unite(editors, run.members(group))
@@ -87,7 +87,7 @@ def _editors(branch: Branch, run: Run) -> Accounts:
 def _mergers(change: Change, run: Run) -> Accounts:
     """Return the accounts that can merge. A bypass does not lift push restrictions, which do not apply to keys."""
     branch, pushers = change.branch, change.branch.pushers
-    mergers = run.members(pushers or branch.writers)
+    mergers = run.members(pushers) if pushers else run.members(branch.writers, "merge")
     for bypass in branch.bypasses:
         if not pushers or bypass.group.system != branch.writers.system:
             mergers = unite(mergers, run.members(bypass.group))

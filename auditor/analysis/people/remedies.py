@@ -39,6 +39,8 @@ def list_remedies(path: Path, solution: Solution, permissions: Permissions) -> I
     branch = change.branch
     if target.input:
         yield (_remove_input(target.input.fix),)
+    for machine in solution.run.machines:
+        yield (_remove_machine(machine.fix),)
     for bypass in change.bypasses:
         yield (_remove_bypass(branch, bypass),)
     if branch.fix and target.protected:
@@ -115,6 +117,10 @@ def _remove_input(fix: Fix) -> Edit:
         )
 
     return Edit(fix, apply)
+
+
+def _remove_machine(fix: Fix) -> Edit:
+    return edit_jobs(fix, lambda job: replace(job, machines=tuple(m for m in job.machines if m.fix != fix)))
 
 
 def _remove_bypass(branch: Branch, bypass: Bypass) -> Edit:

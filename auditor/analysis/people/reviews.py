@@ -6,8 +6,9 @@
   pushed cannot approve that state.
 - The approval of a code owner is also one of the required approvals, and is needed even if there are 0 of them.
 - A workflow can give one approval, but not as a code owner. It can open the pull request instead.
+- A machine account is one more account of each of its holders (`Run.members`).
 
-Not modeled: pull requests from forks, auto-merge, and workflows that push to a pull request.
+Not modeled: pull requests from forks, and a workflow that a writer adds in order to push to a pull request.
 """
 
 from __future__ import annotations
@@ -41,7 +42,7 @@ def list_reviews(change: Change, run: Run) -> Iterator[Review]:
     if not change.rules.requires_review:
         yield Review()
         return
-    writers = count_accounts(run.members(branch.writers))
+    writers = count_accounts(run.members(branch.writers, "approve"))
     has_workflow = branch.workflows_approve or run.opens(branch.workflows_unread)
     workflows: tuple[Workflow, ...] = ("", "approves", "opens") if has_workflow else ("",)
     for group in change.owners or (None,):

@@ -15,6 +15,7 @@ from auditor.analysis.people.permissions import (
     Gate,
     Group,
     Job,
+    Machine,
     Owners,
     Permissions,
     Requirement,
@@ -66,6 +67,7 @@ class Route(Struct, frozen=True, kw_only=True, cache_hash=True):
     starters: tuple[Group | None, ...] = (None,)
     """Alternatives for who starts the job or uses the direct access. None: the merge starts the job."""
     gates: tuple[Gate, ...] = ()
+    machines: tuple[Machine, ...] = ()
     unread: Unread = ()
 
 
@@ -94,7 +96,7 @@ def list_routes(permissions: Permissions) -> list[Route]:
 def paths_through(job: Job) -> tuple[Path, ...]:
     """Return the paths through a job. The first one is the regular deployment, if there is one."""
     routes = [
-        Route(change=change, starters=(job.starters,), gates=job.gates, unread=job.unread)
+        Route(change=change, starters=(job.starters,), gates=job.gates, machines=job.machines, unread=job.unread)
         for change in (() if job.needs_edit else _list_changes(job.source, job.owners))
     ]
     paths = [Path("input" if job.input else "job", route, job) for route in routes]
@@ -105,7 +107,7 @@ def paths_through(job: Job) -> tuple[Path, ...]:
         keeps_start = job.starters and any(gate.excludes == "starter" for gate in gates)
         starters = (None, job.starters) if keeps_start else (None,)
         for change in _list_changes(job.definition, job.definition_owners):
-            route = Route(change=change, starters=starters, gates=gates, unread=job.unread)
+            route = Route(change=change, starters=starters, gates=gates, machines=job.machines, unread=job.unread)
             if route not in routes:
                 paths.append(Path("job file", route, job))
     return tuple(paths)

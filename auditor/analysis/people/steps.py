@@ -7,7 +7,7 @@ from string import ascii_uppercase
 
 from auditor.analysis.people.accounts import ANYBODY, Accounts, Actor, unnamed
 from auditor.analysis.people.counter import Solution
-from auditor.analysis.people.permissions import Branch, DirectAccess, Group, Job, JobInput
+from auditor.analysis.people.permissions import Branch, DirectAccess, Group, Job, JobInput, Machine
 from auditor.analysis.people.plans import EDIT, MERGE, OWNER, REVIEW, START
 from auditor.analysis.people.reviews import eligible_owners
 from auditor.analysis.people.routes import Change, Path
@@ -25,8 +25,17 @@ def list_actors(solution: Solution) -> dict[str, list[Actor]]:
         for seat, layer in parts:
             bit = solution.cast.seats[seat][layer.home]
             actor = unnamed(layer.system, f"seat{seat}") if bit == ANYBODY else solution.run.directory.actor(layer, bit)
-            actors.setdefault(role, []).append(Actor(names.setdefault(seat, actor.person), actor.account))
+            account = layer.shared or actor.account
+            actors.setdefault(role, []).append(Actor(names.setdefault(seat, actor.person), account))
     return actors
+
+
+def list_machines(solution: Solution) -> dict[Machine, Actor]:
+    """Return the machine accounts that act in a solution, each with a holder."""
+    if not solution.run.machines:
+        return {}
+    actors = {actor.account: actor for actors in list_actors(solution).values() for actor in actors}
+    return {machine: actors[machine.account] for machine in solution.run.machines if machine.account in actors}
 
 
 def list_steps(path: Path, solution: Solution) -> list[PathStep]:
@@ -49,11 +58,17 @@ class _Steps:
     def __init__(self, path: Path, solution: Solution) -> None:
         self.path, self.plan, self.run = path, solution.plan, solution.run
         self.actors = list_actors(solution)
+        self.machines = list_machines(solution)
         self.letters: dict[str, str] = {}
         self.accounts: dict[tuple[str, str], str] = {}
 
     def all(self) -> Iterator[PathStep]:
         target, change = self.path.target, self.path.route.change
+        for machine, holder in self.machines.items():
+            name = self.name(holder.person)
+            who = name if holder.person in self.letters else f"`{name}`"
+            text = capitalize(f"{who} ({machine.holders.name}) {machine.action}.")
+            yield PathStep(type="earlier", text=text, people=[name], at=machine.at)
         if isinstance(target, DirectAccess):
             action = (
                 f"change{{s}} a workload in the cluster {quote(target.name)}"
@@ -87,7 +102,7 @@ class _Steps:
         review, branch = self.plan.review, change.branch
         if not (review.fresh or review.earlier):
             return
-        writers = self.run.members(branch.writers)
+        writers = self.run.members(branch.writers, "approve")
         used = {actor.account for role in (OWNER, REVIEW) for actor in self.actors.get(role, ())}
         editor = self.actors.get(EDIT, self.actors[MERGE])[0]
 
@@ -109,6 +124,7 @@ class _Steps:
             yield PathStep(type="earlier", text="A workflow opens a pull request.", at=self.workflow_at(change))
         else:
             is_writer = editor.account in branch.writers.accounts or self.run.opens(branch.writers.unread)
+            is_writer |= any(m.account == editor.account and "approve" in m.rights for m in self.machines)
             is_free = is_writer and editor.account not in used
             author = editor if is_free else take(writers)
             if author and (author != editor or any(approvers)):
@@ -168,7 +184,7 @@ class _Steps:
         one = len(actors) == 1
         action = conjugate(action, is_singular=one)
         who = join_words([self.introduce(actor) for actor in actors])
-        if group:
+        if group and not any(actor.account == machine.account for actor in actors for machine in self.machines):
             is_known = all(actor.account in group.accounts for actor in actors)
             if not (is_known and all(_is_obvious(actor, group) for actor in actors)):
                 who += f" ({'' if one else 'each '}{'' if is_known else 'possibly '}{group.name})"
@@ -186,6 +202,8 @@ class _Steps:
         name = self.name(actor.person)
         text = name if actor.person in self.letters else f"`{name}`"
         system, _, login = actor.account.partition(":")
+        if login.startswith("?") and any(machine.account == actor.account for machine in self.machines):
+            return f"{text} with this account"
         first = self.accounts.setdefault((actor.person, system), login)
         if login.startswith("?") or (login == first and login.partition("@")[0] == name.lower().partition("@")[0]):
             return text

@@ -39,6 +39,7 @@ from auditor.model.facts.actions import (
 )
 from auditor.model.facts.federation import CloudLogin
 from auditor.model.facts.inputs import Input
+from auditor.model.facts.machines import AccountAction
 from auditor.model.place import At
 from auditor.readers.shell.state import Command, Script
 from auditor.readers.text.files import Unreadable
@@ -144,6 +145,19 @@ class Checkout(NamedTuple):
     """The secrets with which the job can push."""
 
 
+class GithubWrite(NamedTuple):
+    """A change of a repository or pull request on GitHub."""
+
+    action: AccountAction
+    by: Literal["git", "api", "any"]
+    """Which credentials it uses."""
+    repository: str
+    """OWNER/NAME, "" for the repository of the job."""
+    branch: str
+    """The branch of a push, "" for that of the run."""
+    at: At
+
+
 class Edit(NamedTuple):
     """A change of a file."""
 
@@ -235,6 +249,8 @@ class Actions(Struct):
     """Whether the job cloned another repository."""
     checkouts: dict[str, Checkout] = {}
     """Folder -> the repository in it."""
+    github_writes: list[GithubWrite] = []
+    """The changes on GitHub that the current step makes."""
     edits: list[Edit] = []
     """Changes of files, with paths relative to the workspace."""
 

@@ -14,6 +14,7 @@ from auditor.analysis.steps.digest_origin import output_origin
 from auditor.analysis.steps.job_fields import ACTIONS
 from auditor.analysis.steps.scripts import read_outputs, run_script
 from auditor.collectors.github_actions import DeclaredAction, known_actions, other_actions, request_code
+from auditor.collectors.github_actions.account_uses import AccountUses
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS
 from auditor.collectors.github_actions.conditions import FAILED, SUCCEEDED, can_be_skipped, is_possible, may_run
 from auditor.collectors.github_actions.declared_actions import find_declaration, record_declaration, suggest_declaration
@@ -65,6 +66,7 @@ class StepReader(Struct, kw_only=True):
     notifications: list[Notification] = []
     values: StepValues
     credentials: StepCredentials = msgspec.field(default_factory=StepCredentials)
+    accounts: AccountUses = msgspec.field(default_factory=AccountUses)
     unread_action: Text | None = None
     """The first local action that could not be read."""
     unread_scan: Text | None = None
@@ -112,6 +114,7 @@ class StepReader(Struct, kw_only=True):
                 before = count_effects(self.context.actions)
                 self._run_step(step, inner, level, ordered[position + 1 :])
                 self.credentials.add(step, inner, self.context.actions, before)
+                self.accounts.add(step, inner, self.context)
 
     def _run_step(self, step: Step, lookup: Lookup, level: int, later_steps: list[Step]) -> None:
         actions = self.context.actions

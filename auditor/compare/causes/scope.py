@@ -18,7 +18,18 @@ from auditor.model.gap import contains_kind
 from auditor.model.report import Report
 from auditor.policy.selection import matches_any
 
-_TRUSTED = frozenset({"signers", "releasers", "bypass_actors", "builders", "hotfix_labels", "deployers"})
+_TRUSTED = frozenset(
+    {
+        "signers",
+        "releasers",
+        "bypass_actors",
+        "builders",
+        "hotfix_labels",
+        "deployers",
+        "standard_authors",
+        "trusted_owners",
+    }
+)
 """Lists in which an additional entry weakens the rules."""
 _CHECKED = frozenset(
     {
@@ -44,6 +55,8 @@ def scope_settings(scope: dict[str, Any], path: str = "") -> Iterator[tuple[str,
     for key, value in scope.items():
         if key == "people":
             yield key, [f"{name}: {account}" for name, accounts in value.items() for account in accounts]
+        elif key == "credentials":  # each change can weaken the rules: a wrong account replaces an unknown result
+            yield key, [f"{secret}: {account}" for secret, account in value.items()]
         elif not isinstance(value, dict):
             yield path + key, value
         elif key != "places":
@@ -53,13 +66,15 @@ def scope_settings(scope: dict[str, Any], path: str = "") -> Iterator[tuple[str,
 def scope_changes(audits: Audits) -> Iterator[RuleChange]:
     """Yield a change for each setting of `scope`, for each replaced key of a signer, and for each source."""
     before, after = _lists(audits.old.scope), _lists(audits.new.scope)
-    for name, new in after.items():
+    before = {name: [] for name in after} | before  # optional settings are missing if they are not set
+    for name, new in (after | {name: [] for name in before if name not in after}).items():
         added, removed = compare_lists(before[name], new)
         if not added and not removed:
             continue
         if name == "builder_rules" and before["builders"] != after["builders"] and not removed:
             continue
         setting = ["scope", *("builders" if name == "builder_rules" else name).split(".")]
+        setting = ["changes", "standard"] if name == "standard_authors" else setting
         names = ([_entry_name(entry) for entry in entries] for entries in (added, removed))
         text = describe_entries(".".join(setting), *names)
         renamed = [rename_id(entry, audits.renamed) if isinstance(entry, str) else entry for entry in before[name]]
@@ -99,6 +114,8 @@ def _weakens(name: str, old: list[Any], new: list[Any]) -> bool:
     if name == "production.clusters" and not (old and new):  # an empty list stands for all
         return bool(new)
     if name in _DETECTED_IF_EMPTY and not (old and new):
+        return True
+    if name == "trusted_owners" and not new:  # the default applies
         return True
     if name in _TRUSTED:
         return bool(added)

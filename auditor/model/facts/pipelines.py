@@ -32,6 +32,7 @@ from auditor.model.facts.actions import (
 )
 from auditor.model.facts.federation import CloudLogin
 from auditor.model.facts.inputs import Input
+from auditor.model.facts.machines import AccountUse
 from auditor.model.place import At
 from auditor.model.record import Fact, Record, Remark, deprecated
 
@@ -202,6 +203,9 @@ class Job(Fact, frozen=True, kw_only=True):
     for a called workflow that was not read. Missing otherwise."""
     production_credentials: list[ProductionCredential] | UnsetType = UNSET
     """Its secrets and cloud roles with which this or another job changes production. Missing if there are none."""
+    accounts: list[AccountUse] | UnsetType = UNSET
+    """Its credentials for accounts on GitHub, and what its steps do with them. Missing if there are none, and for
+    gocdnext."""
     id_tokens: list[IdentityToken] = []
     """OIDC tokens that the job receives."""
     cloud_logins: list[CloudLogin] = []

@@ -7,7 +7,8 @@
 4. `handovers` adds the paths through other repositories, `gitops` the branches that Argo CD or Flux deploys, and
    `clusters` the permissions in clusters.
 5. `inputs` adds the paths through all other inputs of these jobs and branches, such as actions and variables.
-6. `paths` combines them, and `auditor/analysis/people` counts the people.
+6. `machines` adds the machine accounts that act for people.
+7. `paths` combines them, and `auditor/analysis/people` counts the people.
 
 Evidence that is configured but unread becomes `unread` in the permissions. A source that is not configured becomes a
 line in `not_evaluated`, except for GitHub, because every path through Git depends on its rules.

@@ -64,12 +64,19 @@ class Accounts:
 
     def add_people(self, people: People) -> None:
         """Add the accounts of the groups that another process has created."""
-        self._holders.update(people.holders)
+        self._holders.update({key: own for key, own in people.holders.items() if own or key not in self._holders})
         self._undeclared |= people.undeclared
 
     def has_unheld_account(self, group: Group) -> bool:
         """Return whether a group contains a machine account or App that no person lists."""
         return not self._unheld.isdisjoint(group.accounts)
+
+    def machine(self, name: str) -> Account:
+        """Return the account of a login, or of a deploy key `key:REPOSITORY/TITLE`, whose key is in a secret."""
+        if not name.startswith("key:"):
+            return self._account(GITHUB, name)
+        self._holders.setdefault(name, frozenset())
+        return name
 
     def unknown(self, name: str, system: str, unread: Unread, at: At) -> Group:
         """Return a group whose members were not read."""
@@ -116,7 +123,7 @@ class Accounts:
         audit = self._audit
         unread = audit.explain_unhosted(repository) or audit.gaps(f"{repository}#access", "repository_access")
         unread = unread or doubt(f"The collaborators of {repository} were not read.", "Collect the evidence again.")
-        return replace(self.group(_ROLES[role], GITHUB, ["?1"], at), unread=unread)
+        return replace(self.group(_ROLES[role], GITHUB, ["?1"], at), unread=unread, repository=repository)
 
     def team(self, name: str, at: At) -> Group:
         """Return the members of the team `OWNER/SLUG`."""
@@ -178,6 +185,7 @@ class Accounts:
             role: replace(
                 self.group(name, GITHUB, [*members.get(role, access.writers), *unnamed], access.at),
                 unread=unread_administrators if role == "admin" else unread,
+                repository=repository,
             )
             for role, name in _ROLES.items()
         }
@@ -211,10 +219,10 @@ class Accounts:
         for key in access.deploy_keys or () if access is not None else ():
             adder = self._account(GITHUB, key.added_by)
             holders = self._declared.get(DEPLOY_KEY + key.title.lower())
+            account = self.machine(f"key:{repository}/{key.title}".lower())
+            accounts.add(account)
             if holders or key.added_by:
-                account = f"key:{repository}/{key.title}".lower()
                 self._holders[account] = holders or self._holders.get(adder, frozenset({adder}))
-                accounts.add(account)
             else:
                 hint = f"Add `{DEPLOY_KEY}{key.title}` to its holder in `scope.people`."
                 unread += doubt(f"It is unknown who holds `{DEPLOY_KEY}{key.title}` of {repository}.", hint, key.at)

@@ -16,6 +16,7 @@ from auditor.collect.resolve.services.gocdnext_tokens import select_token_holder
 from auditor.collect.resolve.services.handovers import Handovers
 from auditor.collect.resolve.services.inputs import add_input_paths
 from auditor.collect.resolve.services.inputs.writes import list_uses
+from auditor.collect.resolve.services.machines import Machines
 from auditor.collect.resolve.services.production_jobs import SelectedJob, rate_as_deployment, select_jobs
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
@@ -43,6 +44,7 @@ class PathFinder:
         self._handovers = Handovers(audit, self.accounts)
         self._clusters = clusters.Clusters(audit, self.accounts)
         self._gitops = GitOps(audit, self._handovers)
+        self._machines = Machines(audit, self.accounts, self._handovers)
 
     def find(self, name: str) -> ServicePaths:
         """Return the paths of a repository. It is a service if they have a location."""
@@ -67,6 +69,7 @@ class PathFinder:
             source = repository.branches.resolve(ANY_REF)[0]
             paths.add(Job(name=UNREAD_FILES, source=source, trigger=ON_PUSH, unread=unread, at=repository.at))
         _add_tag_creations(paths, jobs, repository)
+        self._machines.add_to(paths, jobs, repository)
         paths.unread = self._explain_possible(name, [*selected, *(item for item, _ in dispatches)], unread)
         if paths.at is not None and paths.namespaces:
             paths.direct += self._clusters.list_access(paths.namespaces, paths.at)

@@ -1,0 +1,129 @@
+"""Determine who can read the key of a machine account alone, or cause a job to use it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from auditor.analysis.people.permissions import Branch, Group, Right, Unread
+from auditor.collect.resolve.services.audit import doubt
+from auditor.collect.resolve.services.handovers import Handovers
+from auditor.collect.resolve.services.inputs import list_writes
+from auditor.collect.resolve.services.inputs.writes import describe, list_uses
+from auditor.collect.resolve.services.refs import ANY_REF
+from auditor.collect.resolve.services.repository import Repository
+from auditor.model.facts import pipelines
+from auditor.model.facts.machines import AccountUse
+from auditor.model.place import At
+from auditor.words import capitalize
+
+NOT_RECORDED = "keys of machine accounts that are stored outside of the environment of their job"
+OTHER_STORES = "keys of machine accounts that jobs get from other systems than GitHub"
+_ON_REQUEST = frozenset({"pull_request", "comment"})
+
+
+class Holding(NamedTuple):
+    """People for whom a machine account acts."""
+
+    holders: Group
+    action: str
+    """What they can do, with `{}` for the account."""
+    fix: str
+    at: At
+    unread: Unread = ()
+    limit: frozenset[Right] | None = None
+    """The rights that a workflow uses for them. None if they have the key."""
+
+
+def list_holdings(
+    use: AccountUse, job: pipelines.Job | None, repository: Repository, others: Handovers, limits: set[str]
+) -> Iterator[Holding]:
+    """Yield for whom the credential of a job acts. `limits` receives what is not evaluated."""
+    environment = job.environment if job is not None else ""
+    stored = repository.settings.find_secret(use.secret, environment) if use.secret else None
+    if stored is not None and stored.place == "nowhere":  # such as a secret that only Dependabot has
+        return
+    if job is not None:
+        yield from _list_services(use, job, repository)
+    if stored is None:
+        limits.update([OTHER_STORES] if use.type in {"app key", "token", "deploy key"} else [])
+        return
+    secret, writers = f"the secret `{use.secret}` of {repository.name}", repository.branches.writers
+    action = f"can read {secret} and act as {{}}"
+    fix = f"Store {secret} only in an environment that only production branches can use."
+    if stored.place in {"repository", "organization"} or (job and not environment and not job.unknown_environment):
+        yield Holding(writers, action, fix, use.at)
+    elif job is not None:
+        limits.update([NOT_RECORDED] if stored.place == "not recorded" else [])
+        unread = stored.unread or (() if environment else doubt(f"It is unknown who can read {secret}.", fix, use.at))
+        if unread:
+            yield Holding(writers, action, fix, use.at, unread)
+        if environment:
+            fix = f"Allow only branches with required reviews to use environment `{environment}` of {repository.name}."
+            for group, unread in _list_environment_users(environment, repository):
+                yield Holding(group, action, fix, use.at, unread)
+            yield from _list_input_writers(use, job, repository, others, secret)
+
+
+def _list_services(use: AccountUse, job: pipelines.Job, repository: Repository) -> Iterator[Holding]:
+    """Yield what a job does for the pull requests of people who cannot read its credential."""
+    name, writers = f"job `{name_job(job)}`", repository.branches.writers
+    can_push = use.type != "workflow token" or not {"contents", "*", "default"}.isdisjoint(job.token_writes)
+    if use.action == "push to pull request" and can_push:
+        action = f"can have {name} make the last push to a pull request as {{}}"
+        fix = f"Do not let {name} push to pull requests."
+        yield Holding(writers, action, fix, use.at, limit=frozenset({"push"}))
+    is_requested = any(start.cause in _ON_REQUEST for start in repository.list_starts(job))
+    if use.action in {"approve", "merge"} and use.type != "workflow token" and is_requested and not use.repository:
+        reason = f"{capitalize(name)} may {use.action} a pull request that a person has changed."
+        fix = f"Do not let {name} {use.action} pull requests."
+        limit: frozenset[Right] = frozenset(
+            {"approve" if use.action == "approve" else "merge", "account", "any account"}
+        )
+        action = f"can have {name} {use.action} a pull request as {{}}"
+        yield Holding(writers, action, fix, use.at, doubt(reason, fix, use.at), limit)
+
+
+def name_job(job: pipelines.Job) -> str:
+    """Return the name of a job with that of its pipeline."""
+    return f"{job.pipeline.partition('#')[2]}/{job.name}"
+
+
+def _list_environment_users(environment: str, repository: Repository) -> Iterator[tuple[Group, Unread]]:
+    """Yield the people who can run their own code in an environment without a second person."""
+    protection = repository.environments.find(environment)
+    refs = [*((ref, ()) for ref in protection.refs), *([(ANY_REF, protection.unread)] if protection.unread else [])]
+    for ref, unread in refs:
+        for branch in repository.branches.resolve(ref):
+            groups = list(_list_single_writers(branch))
+            for gate in (gate for gate in protection.gates if not gate.unread):
+                passers = [group for group in (None if gate.excludes else gate.approvers, gate.bypass) if group]
+                groups = [(repository.accounts.intersection(a, b), why) for a in passers for b, why in groups]
+            doubts = tuple(gap for gate in protection.gates for gap in gate.unread)
+            yield from ((group, tuple(dict.fromkeys((*unread, *why, *doubts)))) for group, why in groups)
+
+
+def _list_input_writers(
+    use: AccountUse, job: pipelines.Job, repository: Repository, others: Handovers, secret: str
+) -> Iterator[Holding]:
+    """Yield the members who can change an input of a job that has the key."""
+    gates = repository.environments.find(job.environment).gates
+    for write in list_writes(list_uses(job.inputs or (), job, repository, others, set())):
+        if write.actor == "person" and not (write.is_visible and any(gate.excludes for gate in gates)):
+            action = f"can change {describe(write.use)}, read {secret} and act as {{}}"
+            for group, unread in _list_single_writers(write.branch):
+                yield Holding(group, action, write.fix.text, write.fix.at, (*unread, *write.unread))
+
+
+def _list_single_writers(branch: Branch) -> Iterator[tuple[Group, Unread]]:
+    """Yield the people who can change a branch alone, and why this is unknown."""
+    fresh = branch.approvals if branch.dismisses_stale else min(branch.approvals, branch.last_push)
+    if not branch.pull_request or fresh + branch.last_push - bool(branch.workflows_approve) <= 1:
+        reason = f"It is unknown whether a code owner must review each change of {branch.name}."
+        by_owners = (
+            doubt(reason, "Require an approval of the last push.", branch.at) if branch.code_owner_review else ()
+        )
+        yield branch.pushers or branch.writers, branch.unread or branch.reviews_unread or by_owners
+    for bypass in branch.bypasses:
+        if not bypass.requirements.isdisjoint({"pull request", "approvals"}):
+            yield bypass.group, branch.unread

@@ -1,0 +1,151 @@
+"""Determine which account a credential belongs to, and what this account can do in a repository."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from auditor.analysis.people.permissions import Right, Unread
+from auditor.collect.resolve.services.audit import Audit, doubt
+from auditor.collect.resolve.services.repository import Repository
+from auditor.collect.resolve.services.settings import App
+from auditor.model.configuration import DEPLOY_KEY
+from auditor.model.facts.machines import AccountUse
+
+APPS_NOT_RECORDED = "the permissions of Apps whose keys workflows use"
+_GRANTS: dict[str, tuple[Right, ...]] = {"contents": ("push", "merge", "account"), "actions": ("start",)}
+"""Permission of an App -> its rights."""
+_ALL: frozenset[Right] = frozenset({"push", "approve", "merge", "start", "any account"})
+_PUBLIC_APPS = frozenset(
+    {
+        "autofix-ci", "chatgpt-codex-connector", "claude", "codecov", "coderabbitai", "copilot-swe-agent", "cursor",
+        "dependabot", "devin-ai-integration", "imgbot", "kodiakhq", "linear", "mergify", "netlify", "opencode-agent",
+        "pre-commit-ci", "pre-commit-ci-lite", "renovate", "renovate-approve", "sentry", "slack", "snyk-io",
+        "sonarqubecloud", "vercel",
+    }
+)  # fmt: skip
+"""Apps whose keys only their makers have."""
+
+
+class Identity(NamedTuple):
+    """What is known about the account of a credential. Equal identities are one account in all repositories."""
+
+    type: str
+    """A `CredentialType`, or `user` for a declared login."""
+    name: str = ""
+    """Login, ID or name of the App, or title of the deploy key. Empty if it is unknown."""
+    secret: str = ""
+    """For an account without a name, its secret."""
+    repository: str = ""
+    """The only repository in which it is known to act. Empty if it can act in each one."""
+    writes: bool = False
+    """Whether a step changes something with it."""
+
+
+class Grant(NamedTuple):
+    """Rights of an account in one repository."""
+
+    account: str
+    """A login, or `key:REPOSITORY/TITLE`."""
+    name: str
+    rights: frozenset[Right]
+    unread: Unread = ()
+
+
+def find_declared(secret: str, audit: Audit) -> str:
+    """Return the account that `scope.credentials` declares for a secret, "" if there is none."""
+    declared = audit.scope.credentials or {}
+    return next((account.lower() for name, account in declared.items() if name.upper() == secret.upper()), "")
+
+
+def identify(use: AccountUse, own: Repository, target: Repository) -> Identity | None:
+    """Return the account of a credential, None if it cannot matter. `target`: the repository in which it is used."""
+    name, writes, hosted = find_declared(use.secret, own.audit), bool(use.action), target.branches.repository
+    if name.startswith(DEPLOY_KEY):
+        return Identity("deploy key", name.removeprefix(DEPLOY_KEY), repository=hosted, writes=writes)
+    if name:
+        return Identity("app key", name[:-5], writes=True) if name.endswith("[bot]") else Identity("user", name)
+    if use.type == "app key":
+        apps = target.settings.list_apps()
+        private = [app for app in apps.installed if app.slug not in _PUBLIC_APPS]
+        only = str(private[0].number) if len(private) == 1 and not apps.unread else ""  # the step needs an installation
+        if app := use.app.lower() or only:
+            return Identity(use.type, app, writes=writes)
+        return Identity(use.type, secret=use.secret, repository=hosted if writes else "", writes=writes)
+    if use.type == "token" and not writes:
+        return None
+    return Identity(use.type, use.app, use.secret, hosted, writes)
+
+
+def list_grants(identity: Identity, repository: Repository, limits: set[str]) -> Iterator[Grant]:
+    """Yield what an account can do in a repository. `limits` receives what is not evaluated."""
+    if identity.type == "user":
+        yield Grant(identity.name, f"the account `{identity.name}`", frozenset({"account"}))
+    elif identity.type == "workflow token":
+        yield Grant("github-actions[bot]", "`github-actions[bot]`", frozenset({"push"}))
+    elif identity.type == "deploy key":
+        yield from _list_key_grants(identity, repository)
+    elif identity.type == "token":
+        yield Grant(f"?{identity.secret}[bot]", "its account", _ALL, _explain_unidentified(identity, "LOGIN"))
+    else:
+        yield from _list_app_grants(identity, repository, limits)
+
+
+def _explain_unidentified(identity: Identity, form: str) -> Unread:
+    reason = f"It is unknown which account on GitHub the secret `{identity.secret}` belongs to."
+    return doubt(reason, f'Add `{identity.secret}: "{form}"` to `scope.credentials` in auditor.yaml.')
+
+
+def _list_key_grants(identity: Identity, repository: Repository) -> Iterator[Grant]:
+    """Yield the rights of an SSH key. Deploy keys are read only if they can bypass a rule, and all have the same rights."""
+    name = repository.branches.repository
+    access = repository.audit.facts["repository_access"].get(f"{name}#access")
+    titles = [key.title.lower() for key in (access and access.deploy_keys) or ()]
+    title = next((title for title in titles if identity.name in {"", title}), "")
+    unread = _explain_unidentified(identity, f"{DEPLOY_KEY}TITLE") if not identity.name else ()
+    if title:
+        rights: frozenset[Right] = frozenset({"push", "account"})
+        yield Grant(f"key:{name.lower()}/{title}", "a deploy key", rights, () if identity.writes else unread)
+    elif identity.writes:
+        yield Grant(f"key:{name.lower()}/{identity.name or 'ssh-key'}", "a deploy key", frozenset({"push"}), unread)
+
+
+def _list_app_grants(identity: Identity, repository: Repository, limits: set[str]) -> Iterator[Grant]:
+    apps = repository.settings.list_apps()
+    if identity.name:
+        found = [app for app in apps.installed if identity.name in {app.slug, str(app.number), app.client_id.lower()}]
+        unread: Unread = ()
+    else:
+        found = [app for app in apps.installed if app.slug not in _PUBLIC_APPS and "contents" in app.writes]
+        found = [app for app in found if identity.writes or "pull_requests" in app.writes or _bypasses(app, repository)]
+        unread = _explain_unidentified(identity, "APP[bot]")
+    for app in found:
+        yield from _grant_permissions(app, unread)
+    if (found and identity.name) or (apps.is_recorded and not apps.unread):
+        return
+    login = f"{identity.name or '?' + identity.secret}[bot]"
+    name = f"the App `{identity.name}`" if identity.name else "its App"
+    if identity.name:  # a bypass list contains only Apps that can push
+        yield Grant(login, name, frozenset({"account"}))
+    if identity.writes and apps.unread:
+        rights = _ALL - {"any account"} | {"account"} if identity.name else _ALL
+        yield Grant(login, name, rights, apps.unread)
+    else:
+        limits.add(APPS_NOT_RECORDED)
+
+
+def _bypasses(app: App, repository: Repository) -> bool:
+    facts = repository.audit.select("bypass", f"{repository.branches.repository}@")
+    return any(fact.actor in {f"app {app.slug}", f"app {app.number}"} for _, fact in facts)
+
+
+def _grant_permissions(app: App, unread: Unread) -> Iterator[Grant]:
+    login, name = f"{app.slug}[bot]", f"the App `{app.slug}`"
+    rights = {right for permission in app.writes for right in _GRANTS.get(permission, ())}
+    if {"contents", "pull_requests"} <= app.writes:
+        rights.add("approve")
+    elif "pull_requests" in app.writes:
+        reason = f"GitHub does not document whether approvals of {name} count, because it cannot write contents."
+        hint = "Store its key only in an environment that only production branches can use."
+        yield Grant(login, name, frozenset({"approve"}), (*unread, *doubt(reason, hint, app.at)))
+    yield Grant(login, name, frozenset(rights), unread)
