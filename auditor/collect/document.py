@@ -19,6 +19,7 @@ from auditor.evidence.compressed import PackedRecords
 from auditor.evidence.context import CollectContext
 from auditor.evidence.redaction import without_secrets
 from auditor.model.evidence import Assumed, Evidence, Facts
+from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.gap import Gap
 from auditor.model.record import ORGANIZATION, container_finder, is_within, prefixes
 from auditor.readers.git.checkout import find_checkout
@@ -85,7 +86,7 @@ def _document(
         unread_environments=sorted(gathered.unread.environments),
         assumed=list(assumed),
         assessable=group_collectors_by_aspect(tasks),
-        readable=sorted({*readable_kinds(tasks), *(["service"] if facts["service"] else [])}),
+        readable=sorted({*readable_kinds(tasks), *(DERIVED_KINDS if facts["service"] else [])}),
         containers=dict(sorted(containers.items())),
         sources=sources,
         gaps=sorted(

@@ -11,6 +11,7 @@ from auditor.config import Configuration
 from auditor.config.moved_paths import NewPaths, absent_paths, paths_of_gap
 from auditor.config.paths import ConfiguredPath, configured_paths, recorded_settings
 from auditor.model.facts.repository import Repository
+from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.gap import Gap
 from auditor.model.record import prefixes
 
@@ -50,7 +51,7 @@ def explain_missing_paths(
 
 def _update_copy(gap: Gap, by_reason: Mapping[str, Gap]) -> Gap:
     """Return a gap. That of a service is a copy of another gap, and gets the same explanation."""
-    original = by_reason.get(gap.reason) if gap.kind.partition(".")[0] == "service" else None
+    original = by_reason.get(gap.reason) if gap.kind.partition(".")[0] in DERIVED_KINDS else None
     return gap if original is None else replace(original, kind=gap.kind, path=gap.path, origin=gap.origin)
 
 

@@ -23,7 +23,7 @@ from auditor.evidence.ledger import SourceLedger
 from auditor.evidence.redaction import Redactor
 from auditor.model.control import Aspect
 from auditor.model.evidence import KINDS, Assumed, can_be_in_files
-from auditor.model.facts.services import SERVICE_SOURCES
+from auditor.model.facts.services import DERIVED_KINDS, SERVICE_SOURCES
 from auditor.model.gap import Gap
 from auditor.model.place import Source
 from auditor.model.record import ORGANIZATION, Fact, prefixes
@@ -103,7 +103,7 @@ def group_collectors_by_aspect(tasks: Iterable[Task]) -> dict[str, list[str]]:
 def readable_kinds(tasks: Iterable[Task]) -> list[str]:
     """Return the fact types that the tasks read, and those that are derived from them."""
     kinds = {kind for task in tasks for kind in task.collector.KINDS if kind not in task.excluded_kinds}
-    return sorted(kinds | (set() if kinds.isdisjoint(SERVICE_SOURCES) else {"service"}))
+    return sorted(kinds | (set() if kinds.isdisjoint(SERVICE_SOURCES) else DERIVED_KINDS))
 
 
 def create_tasks(configuration: Configuration, only: Sequence[str] = (), *, probe: bool = False) -> list[Task]:

@@ -17,6 +17,7 @@ from auditor.discovery import unsupported_ci
 from auditor.evidence.compressed import candidates
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import KINDS, is_from_github
+from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.gap import Gap
 from auditor.model.record import prefixes
 from auditor.workers import Workers
@@ -143,9 +144,10 @@ def resolve_services(
     context: CollectContext, gathered: EvidenceBuilder, hosting: resolve.Hosting, workers: Workers
 ) -> None:
     """Count the people that a change to production needs. This replaces the services of an earlier audit."""
-    for identity in list(gathered.facts["service"]):
-        gathered.facts["service"].discard(identity)
-    gathered.gaps = [gap for gap in gathered.gaps if gap.kind.partition(".")[0] != "service"]
+    for kind in DERIVED_KINDS:
+        for identity in list(gathered.facts[kind]):
+            gathered.facts[kind].discard(identity)
+    gathered.gaps = [gap for gap in gathered.gaps if gap.kind.partition(".")[0] not in DERIVED_KINDS]
     names = {*context.by_name, *gathered.hosted_repositories}
     names.update(identity.partition("#")[0] for identity in gathered.facts["job"])
     repositories = resolve.AuditedRepositories(context, hosting, gathered.sources)

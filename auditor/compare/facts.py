@@ -18,6 +18,7 @@ from auditor.evidence.compressed import has_same_record
 from auditor.model import pipeline_ids
 from auditor.model.comparison import FactChange
 from auditor.model.evidence import KINDS, Evidence
+from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.place import At, SourceLine
 from auditor.model.record import Fact, Origin, is_within, prefixes
 from auditor.model.report import AskedControl, Result
@@ -80,7 +81,7 @@ class Changes:
     @cached_property
     def all_changes(self) -> list[FactChange]:
         """All changed fields, by fact type. Services are omitted, because they only repeat changes of other facts."""
-        return [change for kind in KINDS if kind != "service" for change in self._compare_kind(kind)]
+        return [change for kind in KINDS if kind not in DERIVED_KINDS for change in self._compare_kind(kind)]
 
     def _compare_kind(self, kind: str) -> Iterator[FactChange]:
         for old, new in ((getattr(self.old, kind), getattr(self.new, kind)), self._live_facts(kind)):

@@ -16,6 +16,7 @@ from auditor.model.facts import (
     hosting,
     images,
     kubernetes,
+    machines,
     migrations,
     organization,
     pipelines,
@@ -155,6 +156,7 @@ class Facts(Record, frozen=True, kw_only=True):
     image_signature: Mapping[str, images.ImageSignature] = {}
     image_attestation: Mapping[str, images.ImageAttestation] = {}
     service: Mapping[str, services.Service] = {}
+    bot_updates: Mapping[str, machines.BotUpdates] = {}
     signer: Mapping[str, organization.Signer] = {}
     waiver: Mapping[str, organization.Waiver] = {}
     schedule: Mapping[str, organization.Schedule] = {}

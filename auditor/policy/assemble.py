@@ -80,7 +80,9 @@ def report(
     if evidence.observed:
         results = drift.with_drift(results, evidence, controls)
     services = _services(evidence, results)
-    results = _sort_results([_with_number(result, services) for result in results], reported_controls)
+    results = _sort_results(
+        [_with_standard_changes(_with_number(result, services), evidence) for result in results], reported_controls
+    )
     summary: dict[str, int] = verdict.counts(results)
     summary["assessed"] = sum(bool(control.assessed) for control in reported_controls.values())
     summary["controls"] = len(reported_controls)
@@ -141,6 +143,15 @@ def _with_number(result: Result, services: Mapping[str, Service]) -> Result:
     about = f"A change needs at least {service.least} {inflect(service.least, 'person', 'people')}."
     limits = f" Not evaluated: {'; '.join(service.not_evaluated)}." if service.not_evaluated else ""
     return msgspec.structs.replace(result, about=about + limits)
+
+
+def _with_standard_changes(result: Result, evidence: Evidence) -> Result:
+    """Return a result that lists the bot updates without a person, if it passes because of `changes.standard`."""
+    if result.control != "duties.no_unattended_changes" or result.status != "pass":
+        return result
+    fact = evidence.bot_updates.get(result.subject)
+    texts = [update.summary for update in fact.unattended] if fact is not None else []
+    return msgspec.structs.replace(result, about=" ".join(["Standard changes:", *texts])) if texts else result
 
 
 def _configuration(evidence: Evidence) -> tuple[Any, ...]:

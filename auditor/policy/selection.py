@@ -12,6 +12,7 @@ from auditor import sources
 from auditor.errors import ConfigurationError
 from auditor.model.configuration import Selection
 from auditor.model.control import Aspect, Control
+from auditor.model.facts.services import DERIVED_KINDS
 from auditor.readers.text.decode import did_you_mean
 
 
@@ -121,7 +122,11 @@ def _missing_option(control: Control, names: list[str], readable: Collection[str
     for source in names:
         for kind in sorted(kinds.intersection(sources.describe()[source].kinds)):
             return _provider(source, kind)
-    return "evidence from a newer version: run `auditor collect` again" if kinds == {"service"} and names else ""
+    return (
+        "evidence from a newer version: run `auditor collect` again"
+        if kinds and kinds <= DERIVED_KINDS and names
+        else ""
+    )
 
 
 def is_required(identity: str, skips: Iterable[Skip], selection: Selection) -> bool:

@@ -104,7 +104,9 @@ def test_paths_show_their_number_and_gaps_explain_the_interval():
             assert bool(count.unread) == (count.least != (count.most or TOO_MANY)), seed
             for path in count.paths:
                 people = {person for step in path.steps if step.type != "earlier" for person in step.people}
-                assert len(people) == path.most or (not path.most and len(people) <= path.least), seed
+                assert len(people) <= (path.most or path.least), seed
+                # Undeclared accounts with the same name in two systems count as two people.
+                assert len(people) == path.most or not path.most or world.people is not complete.people, seed
                 assert path.closed_by, seed
             # With only the reported gaps, the interval starts at the same number.
             kept = worlds.rewrite(world, lambda part, gaps=count.unread: without_other_gaps(part, gaps))

@@ -278,4 +278,5 @@ def count_again(evidence: Evidence, **changes: Any) -> tuple[dict[str, Service],
     names = {name for name, sort in evidence.containers.items() if sort == "repository"} | set(facts["repository"])
     audit = resolve.Audit(facts, live, changes.get("gaps", evidence.gaps), repositories, names)
     items = list(resolve.resolve_services(audit))
-    return dict(item for item in items if not isinstance(item, Gap)), [item for item in items if isinstance(item, Gap)]
+    services = dict(item for item in items if not isinstance(item, Gap) and isinstance(item[1], Service))
+    return services, [item for item in items if isinstance(item, Gap)]

@@ -26,6 +26,7 @@ from auditor.analysis.people.permissions import People, Permissions, Unread
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.paths import PathFinder
 from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.model.facts.machines import BotUpdates
 from auditor.model.facts.services import ProductionPath, Service
 from auditor.model.gap import Gap
 from auditor.model.place import At
@@ -42,17 +43,19 @@ _NO_PATH = doubt(
     "gate has enough approvers. Add the holders of Apps and machine accounts to `scope.people`.",
 )
 
+_Item = tuple[str, Service | BotUpdates] | Gap
+
 log = logging.getLogger("auditor")
 
 
-def resolve_services(audit: Audit, workers: Workers | None = None) -> Iterator[tuple[str, Service] | Gap]:
+def resolve_services(audit: Audit, workers: Workers | None = None) -> Iterator[_Item]:
     """Yield a fact for each repository that changes production, and a gap for each one that may do so. Without
     GitHub, no other evidence could prove that a service passes, so the gaps do not affect the exit code."""
     for item in _count_services(audit, workers or Workers(1)):
         yield replace(item, unconfigured=True) if isinstance(item, Gap) and not audit.hosting.hosted else item
 
 
-def _count_services(audit: Audit, workers: Workers) -> Iterator[tuple[str, Service] | Gap]:
+def _count_services(audit: Audit, workers: Workers) -> Iterator[_Item]:
     finder, names = PathFinder(audit), audit.repositories_in_scope()
 
     def find(part: Sequence[str]) -> list[tuple[list[ServicePaths], People]]:
@@ -64,7 +67,7 @@ def _count_services(audit: Audit, workers: Workers) -> Iterator[tuple[str, Servi
         finder.accounts.add_people(own_people)
     people = finder.accounts.people()  # it is complete only after all groups were created
 
-    def count(part: Sequence[ServicePaths]) -> list[tuple[str, Service] | Gap]:
+    def count(part: Sequence[ServicePaths]) -> list[_Item]:
         return [item for paths in part for item in _count_service(audit, people, paths)]
 
     yield from workers.divide(count, services, len(services))
@@ -72,12 +75,17 @@ def _count_services(audit: Audit, workers: Workers) -> Iterator[tuple[str, Servi
         yield from _copy_gaps((gap,), "service", gap.path)
 
 
-def _count_service(audit: Audit, people: People, paths: ServicePaths) -> Iterator[tuple[str, Service] | Gap]:
+def _count_service(audit: Audit, people: People, paths: ServicePaths) -> Iterator[_Item]:
     unhosted = audit.explain_unhosted(paths.repository)
     lacks_github = any(gap.unconfigured for gap in unhosted)
     if paths.at is None:
         yield from _copy_gaps(paths.unread, "service", paths.repository, lacks_github=lacks_github)
         return
+    if paths.updates is not None:
+        yield paths.repository, paths.updates
+        yield from _copy_gaps(
+            paths.update_gaps, "bot_updates.unattended.proven", paths.repository, lacks_github=lacks_github
+        )
     try:
         count = count_people(Permissions(people=people, jobs=tuple(paths.jobs), direct=tuple(paths.direct)))
     except Exception as error:  # an internal error for one service does not stop the audit

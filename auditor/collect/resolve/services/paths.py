@@ -10,6 +10,7 @@ from auditor.analysis.people.permissions import Gate, Job, Unread
 from auditor.collect.resolve.services import ci_server, clusters
 from auditor.collect.resolve.services.accounts import Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
+from auditor.collect.resolve.services.bot_updates import find_bot_updates
 from auditor.collect.resolve.services.gitops import GitOps
 from auditor.collect.resolve.services.gocdnext import add_gocdnext_job
 from auditor.collect.resolve.services.gocdnext_tokens import select_token_holders
@@ -70,6 +71,7 @@ class PathFinder:
             paths.add(Job(name=UNREAD_FILES, source=source, trigger=ON_PUSH, unread=unread, at=repository.at))
         _add_tag_creations(paths, jobs, repository)
         self._machines.add_to(paths, jobs, repository)
+        find_bot_updates(paths, jobs, repository)
         paths.unread = self._explain_possible(name, [*selected, *(item for item, _ in dispatches)], unread)
         if paths.at is not None and paths.namespaces:
             paths.direct += self._clusters.list_access(paths.namespaces, paths.at)

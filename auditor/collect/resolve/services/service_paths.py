@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from msgspec import Struct
 
 from auditor.analysis.people.permissions import DirectAccess, Group, Job, Unread
+from auditor.model.facts.machines import BotUpdates
 from auditor.model.facts.services import Administrators
 from auditor.model.place import At
 
@@ -27,6 +28,9 @@ class ServicePaths(Struct):
     administrators: list[Administrators] = []
     unread: Unread = ()
     """Why there may be jobs that change production."""
+    updates: BotUpdates | None = None
+    update_gaps: Unread = ()
+    """Why it is unknown whether some of `updates` need a person."""
     _keys: set[object] = set()
 
     def list_groups(self) -> Iterator[Group]:

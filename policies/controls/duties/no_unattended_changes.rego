@@ -1,0 +1,66 @@
+# METADATA
+# title: Bot updates need a person before they reach production
+# description: |
+#   - The control evaluates the pull requests of Dependabot and Renovate that a workflow approves or merges.
+#   - It fails if no person must approve them, and the merge starts a deployment without an approval gate.
+#   - An approval with `GITHUB_TOKEN` counts only if GitHub Actions can approve pull requests.
+#   - Authors in `changes.standard` pass. The result still lists their updates.
+#   - The configuration of Renovate is not read. If Renovate can bypass the review, or a workflow approves
+#     its pull requests without merging them, the result is unknown.
+# related_resources:
+#   - ref: https://docs.github.com/code-security/dependabot/working-with-dependabot
+#     description: Working with Dependabot
+# custom:
+#   risk: A dependency update can reach production without any person
+#   summary: >-
+#     A person must approve or deploy the updates of Dependabot and Renovate, unless they are standard changes.
+#     Otherwise, the publisher of a dependency can change production.
+#   severity: medium
+#   step: 2
+#   aspects: [design]
+#   sources: [job, deployed_branch]
+#   subjects: [bot_updates]
+#   subjects_description: services in which workflows approve or merge bot updates
+#   reads: [bot_updates.unattended, absent bot_updates.unattended.proven]
+#   follows: []
+#   per: repository
+#   frameworks:
+#     soc2-tsc-2017-2022: [CC8.1]
+#     nist-800-53-r5: [CM-3]
+#     iso27001-2022: [A.8.32]
+#   remediation: |
+#     Remove the step that approves the updates, such as `gh pr review --approve`, and require an approval.
+#     Auto-merge can stay. To accept these updates, add the bot to `changes.standard` in `auditor.yaml`.
+#   examples:
+#     passes: |
+#       # GitHub merges after a person has approved.
+#       - run: gh pr merge --auto --squash "$URL"
+#     fails: |
+#       # The workflow gives the required approval itself.
+#       - run: gh pr review --approve "$URL"
+#       - run: gh pr merge --auto --squash "$URL"
+#   added_in: "0.1.0"
+package controls.duties.no_unattended_changes
+
+subjects contains id if {
+	some id, _ in input.bot_updates
+}
+
+failures contains {"subject": id, "message": update.summary, "at": update.at, "fix": fix} if {
+	some id, service in input.bot_updates
+	some update in service.unattended
+	update.standard == false
+	update.proven == true
+	fix := sprintf("%v To accept them, add `%v` to `changes.standard`.", [update.fix, update.author])
+}
+
+# No source reads a "proven path", so this failure always gives an unknown result.
+failures contains {
+	"subject": id, "message": update.summary, "at": update.at,
+	"absent": ["bot_updates.unattended.proven", "proven path"],
+} if {
+	some id, service in input.bot_updates
+	some update in service.unattended
+	update.standard == false
+	update.proven == null
+}
