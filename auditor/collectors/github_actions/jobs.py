@@ -371,6 +371,7 @@ def _build_job(
             runner=list(dict.fromkeys(label for labels in job.runners for label in labels)) or msgspec.UNSET,
             secrets=job.secrets,
             all_secrets=find_all_secrets([job.lookup], repository.find_action),
+            accounts=job.reader.accounts.found or msgspec.UNSET,
             id_tokens=[IdentityToken(name="id-token", audiences=[], at=at)] if job.has_identity else [],
             cloud_logins=list_cloud_logins(actions, node.workflow.path),
             authentication=authentication,
