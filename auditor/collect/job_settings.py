@@ -7,6 +7,7 @@ from functools import partial
 
 from msgspec.structs import replace
 
+from auditor.analysis.production.access import is_harmless
 from auditor.analysis.production.declared import on_production
 from auditor.collect.plan import Plan
 from auditor.collect.resolve.hosting import ENVIRONMENTS
@@ -18,12 +19,9 @@ from auditor.model.facts.pipelines import Job
 from auditor.model.facts.settings import apps_id, names_id
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, prefixes
-from auditor.readers.text.regex import compile_lazily
 
 KINDS = ("stored_names", "installed_apps", "deploy_keys", "available_runners")
 _GITHUB = "GitHub Actions"
-_APP_KEY = compile_lazily(r"(?i)app[-_]?token|github[-_]app|application[-_]token|app\w*_(?:key|pem)|claude")
-_SSH_KEY = compile_lazily(r"(?i)ssh|deploy_?key")
 
 
 def add_settings(plan: Plan, context: CollectContext, gathered: EvidenceBuilder) -> None:
@@ -67,23 +65,27 @@ def list_wanted(jobs: Mapping[str, Job], scope: Scope, gathered: EvidenceBuilder
 
 def _select(jobs: list[Job], scope: Scope, name_environments: partial[tuple[str, ...]]) -> WantedSettings:
     """Return the settings on which the jobs of one repository depend."""
-    with_secrets = [job for job in jobs if job.secrets or job.all_secrets]
-    with_app = [job for job in with_secrets if any(map(_APP_KEY.search, _list_names(job)))]
-    with_ssh = [job for job in with_secrets if not job.touches and any(map(_SSH_KEY.search, _list_names(job)))]
     deploying = [job for job in jobs if _may_change_production(job, scope)]
-    holders = [*with_app, *with_ssh, *(job for job in with_secrets if deploying or job.merges or job.tag_creations)]
-    inputs = [(job, each) for job in jobs for each in job.inputs or () if deploying or job.publishes]
+    holders = [job for job in jobs if any(use.secret for use in job.accounts or ()) or (deploying and _has_key(job))]
+    uses = [use for job in jobs for use in job.accounts or ()]
+    declared = {name.upper(): account for name, account in (scope.credentials or {}).items()}
+    accounts = [declared.get(secret.name.upper(), "") for job in jobs for secret in job.secrets]
+    inputs = [(job, each) for job in jobs for each in job.inputs or () if deploying or job.publishes or job in holders]
     return WantedSettings(
         secrets=name_environments(holders),
         variables=name_environments(job for job, each in inputs if each.origin == "variable"),
-        apps=bool(with_app),
-        deploy_keys=bool(with_ssh),
+        apps=any(use.type in {"app key", "hosted app"} for use in uses)
+        or any(name.endswith("[bot]") for name in accounts),
+        deploy_keys=any(use.type == "deploy key" and not use.repository for use in uses),
         runners=any(each.origin == "runner" for _, each in inputs),
     )
 
 
-def _list_names(job: Job) -> list[str]:
-    return [*(secret.name for secret in job.secrets), *(image.name for image in job.images)]
+def _has_key(job: Job) -> bool:
+    """Return whether a job gets a secret that may give access to production."""
+    touches = job.touches or ()
+    is_used = any(touch.credential or any(each.kind != "role" for each in touch.access or ()) for touch in touches)
+    return is_used or bool(job.all_secrets) or not all(is_harmless(secret.name) for secret in job.secrets)
 
 
 def _may_change_production(job: Job, scope: Scope) -> bool:

@@ -35,13 +35,14 @@ from tests.github import (
     releases,
     rest,
     rulesets,
+    settings,
     shapes,
 )
 from tests.github.access import Call, Refused
 from tests.github.wire import SECONDARY, Answer, Fault, Quota, Request, listen, spoiled
 from tests.github.world import Token, World
 
-ADDED = (changes, checks, deployments, environments, owners, received, releases, rulesets)
+ADDED = (changes, checks, deployments, environments, owners, received, releases, rulesets, settings)
 """Modules that register their routes when they are imported."""
 
 

@@ -40,6 +40,10 @@ PATHS = """
 /repos/{owner}/{repo}/rulesets/{ruleset_id}/history /repos/{owner}/{repo}/rulesets/{ruleset_id}/history/{version_id}
 /orgs/{org}/rulesets/{ruleset_id}/history /orgs/{org}/rulesets/{ruleset_id}/history/{version_id}
 /repos/{owner}/{repo}/commits/{ref}/statuses /repos/{owner}/{repo}/releases /repos/{owner}/{repo}/actions/permissions/artifact-and-log-retention
+/repos/{owner}/{repo}/actions/secrets /repos/{owner}/{repo}/actions/organization-secrets /repos/{owner}/{repo}/environments/{environment_name}/secrets
+/repos/{owner}/{repo}/actions/variables /repos/{owner}/{repo}/actions/organization-variables /repos/{owner}/{repo}/environments/{environment_name}/variables
+/repos/{owner}/{repo}/actions/runners /orgs/{org}/actions/runner-groups /orgs/{org}/actions/runner-groups/{runner_group_id}/runners
+/orgs/{org}/actions/runner-groups/{runner_group_id}/hosted-runners /orgs/{org}/actions/runner-groups/{runner_group_id}/repositories
 """
 SERVED = """
 Query Node Actor RateLimit PageInfo Repository RepositoryOwner RepositoryConnection RepositoryEdge RepositoryPlanFeatures Organization User Bot Mannequin

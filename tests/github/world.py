@@ -236,6 +236,10 @@ class Repository:
     keys: list[Key] = field(default_factory=list)
     environments: list[Any] = field(default_factory=list)
     """The deployment environments (environments.py)."""
+    stored: dict[tuple[str, str], dict[str, str]] = field(default_factory=dict)
+    """(`secrets` or `variables`, `repository`, `organization` or an environment in lower case) -> name -> value."""
+    runners: list[list[str]] = field(default_factory=list)
+    """The labels of each self-hosted runner."""
     runs: dict[int, Any] = field(default_factory=dict)
     deployments: list[Any] = field(default_factory=list)
     """Workflow runs by ID, and deployment records, oldest first (deployments.py)."""
@@ -312,6 +316,8 @@ class Organization:
     personal: bool = False
     public: set[str] = field(default_factory=set)
     """The owners and members whose membership everyone can see."""
+    runner_groups: list[Any] = field(default_factory=list)
+    """See settings.py."""
 
 
 @dataclass

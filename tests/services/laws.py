@@ -9,7 +9,7 @@ KINDS = (
     "branch", "branch_rule", "bypass", "ci_server", "cluster_user", "code_owners", "deployed_branch", "environment",
     "federation_trust", "gate", "hosted_code_owners", "hosted_repository", "job", "pipeline", "quorum_override",
     "repository", "repository_access", "server_gate", "server_group", "server_project", "tag_bypass", "tag_rule", "team",
-    "workload",
+    "workload", "available_runners", "deploy_keys", "installed_apps", "stored_names",
 )  # fmt: skip
 """Fact types that the count reads."""
 

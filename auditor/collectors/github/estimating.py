@@ -5,14 +5,15 @@ from __future__ import annotations
 import math
 import tempfile
 from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 
 import msgspec
 
 from auditor.collectors import Notice
-from auditor.collectors.github import Config
+from auditor.collectors.github import Config, job_settings
 from auditor.collectors.github.api import Api
-from auditor.collectors.github.handover import previous_reader, read_with_any
+from auditor.collectors.github.handover import previous_reader, read_part, read_with_any
 from auditor.collectors.github.pool import Pool
 from auditor.collectors.github.quota import GRAPHQL, REST, Cost
 from auditor.collectors.github.repositories import ConfiguredRepository
@@ -87,7 +88,8 @@ def _measure(pool: Pool, repositories: list[ConfiguredRepository], *, files: boo
         for sample in samples:
             results = [read_with_any(empty, sample, files=files) for _ in range(2)]
             if all(result.is_complete and result.attempt.is_visible for result in results):
-                cold, warm = (result.attempt.cost for result in results)
+                read = partial(job_settings.read, results[0].content[0], job_settings.guess_wanted(results[0].content))
+                cold, warm = (result.attempt.cost + read_part(empty, sample, read).attempt.cost for result in results)
                 first += cold
                 unchanged += _with_next_token(previous_reader(empty, sample.name), cold, warm)
                 measured += 1

@@ -16,6 +16,7 @@ from auditor.collectors.github.repository import GithubRepository, Item, build_g
 from auditor.collectors.github.steps import Content, check_format
 from auditor.evidence.collected import Output, WantedSettings
 from auditor.model.facts import settings as facts
+from auditor.model.facts.hosting import Environment
 from auditor.model.place import At
 from auditor.model.record import Fact
 from auditor.readers.http.errors import RequestError
@@ -36,6 +37,14 @@ def read(name: str, wanted: WantedSettings, api: Api) -> Content:
         except RequestError as error:
             items.append(msgspec.structs.replace(build_gap(kind, identity, error), unconfigured=bool(error.unrecorded)))
     return name, items
+
+
+def guess_wanted(content: Content) -> WantedSettings:
+    """Return the settings that a repository probably needs, without its files: the secrets of production."""
+    found = (item[1] for item in content[1] or () if isinstance(item, tuple))
+    return WantedSettings(
+        secrets=tuple(fact.name for fact in found if isinstance(fact, Environment) and fact.production)
+    )
 
 
 class _Lists:

@@ -8,16 +8,18 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from functools import partial
 
 from auditor.collectors import Access, Notice
-from auditor.collectors.github import Config, estimating, retention
+from auditor.collectors.github import Config, estimating, job_settings, retention
 from auditor.collectors.github.api import Api
 from auditor.collectors.github.granting import APPS_ONLY
-from auditor.collectors.github.handover import read_with_any
+from auditor.collectors.github.handover import read_part, read_with_any
 from auditor.collectors.github.listing import list_with_all
 from auditor.collectors.github.pool import Pool, Run
 from auditor.collectors.github.repositories import ConfiguredRepository, group_by_owner
-from auditor.collectors.github.steps import arrange
+from auditor.collectors.github.steps import Content, arrange
+from auditor.evidence.collected import WantedSettings
 from auditor.evidence.context import CollectContext
 from auditor.model.gap import Gap
 from auditor.readers.http.errors import RequestError
@@ -26,7 +28,12 @@ MAX_REPOSITORIES = 30
 """Maximum number of repositories per owner that are considered."""
 _COUNTED = ("repository_access", "team", "branch_rule.pushers")
 """Facts that no control reads directly. The number of people that a service needs depends on them."""
-_PERMISSION = re.compile(r"[A-Z][a-z]+(?: [a-z]+)*: (?:read|write)(?: \(of the organization\))?")
+_FOR_WORKFLOWS = (
+    "GitHub: `duties.two_people_at_least` needs more permissions for some workflows: Secrets: read and Environments: read "
+    "(secrets in an environment), Variables: read (variables in commands), and of the organization, Administration: read "
+    "(keys of Apps) and Self-hosted runners: read."
+)
+_PERMISSION = re.compile(r"[A-Z][a-z]+(?:[ -][a-z]+)*: (?:read|write)(?: \(of the organization\))?")
 
 
 def check_access(config: Config, context: CollectContext) -> Iterator[Access | Notice]:
@@ -68,9 +75,23 @@ def check_access(config: Config, context: CollectContext) -> Iterator[Access | N
             grantees="to a GitHub App or a fine-grained token",
             troubles=list(troubles),
         )
+        yield from _check_job_settings(pool, [content for _, content in results if content[1]])
         yield from estimating.describe(pool, repositories, config)
         notices |= dict.fromkeys(retention.describe(api, [entry.name for entry in samples]))
     yield from notices
+
+
+def _check_job_settings(pool: Pool, contents: list[Content]) -> Iterator[Notice]:
+    """Yield the permissions that only some workflows need, and which of them are missing for one repository."""
+    if not contents:
+        return
+    content = max(contents, key=lambda content: bool(job_settings.guess_wanted(content).secrets))
+    environments = job_settings.guess_wanted(content).secrets[:1] or ("",)
+    wanted = WantedSettings(secrets=environments, variables=environments, apps=True, runners=True)
+    result = read_part(pool, ConfiguredRepository(content[0]), partial(job_settings.read, content[0], wanted))
+    missing = _find_permissions(item.hint for item in result.content[1] or () if isinstance(item, Gap))
+    state = f"Missing: {', '.join(missing)}." if missing else f"None is missing for {content[0]}."
+    yield Notice("note", f"{_FOR_WORKFLOWS} {state}")
 
 
 def _select_samples(api: Api, repositories: list[ConfiguredRepository]) -> list[ConfiguredRepository]:

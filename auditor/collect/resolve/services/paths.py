@@ -22,6 +22,7 @@ from auditor.collect.resolve.services.production_jobs import SelectedJob, rate_a
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.collect.resolve.services.stored_secrets import add_shared_secrets
 from auditor.collect.resolve.services.triggers import ON_PUSH
 from auditor.collect.resolve.services.workflow_credentials import Credentials
 from auditor.collect.resolve.services.workflows import add_workflow_job
@@ -103,6 +104,7 @@ class PathFinder:
                 runs = add_gocdnext_job(paths, item, repository, server, later)
             else:
                 runs = add_workflow_job(paths, item, repository, self._credentials, later)
+                add_shared_secrets(paths, item, repository, later)
             uses = list_uses(item.job.inputs or (), item.job, repository, self._handovers, paths.not_evaluated)
             add_input_paths(paths, uses, runs, later)
         if server is None:

@@ -13,7 +13,7 @@ from auditor.model.facts.settings import Installation, RunnerGroup, StoreLevel, 
 from auditor.model.place import At
 
 Place = Literal["environment", "repository", "organization", "unknown", "not recorded", "nowhere"]
-ANY_SECRET = "*"
+ANY_NAME = "*"
 """Stands for each secret that may give access to production."""
 _SHARED: tuple[StoreLevel, ...] = ("repository", "organization")
 
@@ -122,7 +122,7 @@ def is_shared_secret(audit: Audit, repository: str, name: str) -> bool | None:
 
 
 def _matches(wanted: str, name: str) -> bool:
-    return not gives_no_access(name) if wanted == ANY_SECRET else wanted.upper() == name
+    return not gives_no_access(name) if wanted == ANY_NAME else wanted.upper() == name
 
 
 def _combine(results: list[Stored]) -> Stored:

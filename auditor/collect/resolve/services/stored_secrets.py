@@ -2,39 +2,48 @@
 
 from __future__ import annotations
 
-from auditor.analysis.people.permissions import Fix, Unread
+from collections.abc import Collection
+
+from auditor.analysis.people.permissions import Fix, Gate, Job, JobInput, Unread
 from auditor.analysis.production.declared import matches_any
 from auditor.analysis.steps.secret_names import gives_no_access, names_key
 from auditor.collect.resolve.services.audit import doubt
-from auditor.collect.resolve.services.entrances import Entrance
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
-from auditor.collect.resolve.services.settings import ANY_SECRET, Stored
+from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.collect.resolve.services.settings import ANY_NAME, Stored
+from auditor.collect.resolve.services.triggers import ON_PUSH
 
 ENVIRONMENT_SECRETS = "secrets that are stored outside of the environment of their job"
 _SHARED = frozenset({"repository", "organization"})
 
 
-def list_exposures(item: SelectedJob, repository: Repository) -> tuple[list[Entrance], str]:
-    """Return the runs of any branch that get the secrets of a job with an environment, and what was not evaluated."""
-    if repository.branches.unhosted:  # any branch may be able to use the environment
-        return [], ""
+def add_shared_secrets(paths: ServicePaths, item: SelectedJob, repository: Repository, later: tuple[Gate, ...]) -> None:
+    """Add the path on which a workflow of any branch uses the secrets of a job with an environment. `later`: the gates
+    in another repository that follow the job."""
+    job, find = item.job, repository.settings.find_secret
+    if item.role is not None or not (job.environment or job.unknown_environment) or repository.branches.unhosted:
+        return
     keys, others = _list_secrets(item, repository)
-    environment, settings = item.job.environment, repository.settings
-    stored = {name: settings.find_secret(ANY_SECRET if "[" in name else name, environment) for name in (*keys, *others)}
+    stored = {name: find(ANY_NAME if "[" in name else name, job.environment) for name in (*keys, *others)}
     shared = {name: place for name, place in stored.items() if place.place in _SHARED}
-    is_only_way = not keys and len(shared) == len(stored) and item.job.authentication == "secret"
+    is_only_way = not keys and len(shared) == len(stored) and job.authentication == "secret"
     proven = {name: place for name, place in shared.items() if (name in keys or is_only_way) and name.isidentifier()}
-    if proven:
-        return [Entrance(ANY_REF, fix=_move(proven, item))], ""
-    unread: Unread = tuple(gap for place in stored.values() for gap in place.unread)
-    for name, place in shared.items():
-        secret = f"`{name}`" if name.isidentifier() else "a secret that the job can select"
-        reason = f"Job `{item.name}` may change production with {secret}, and every writer can read it."
-        unread += doubt(reason, _move({name: place}, item).text, place.at)
-    is_unrecorded = any(place.place == "not recorded" for place in stored.values())
-    return [Entrance(ANY_REF, unread=unread)] if unread else [], ENVIRONMENT_SECRETS if is_unrecorded else ""
+    unread: Unread = ()
+    if not proven:
+        unread = tuple(gap for place in stored.values() for gap in place.unread)
+        for name, place in shared.items():
+            reason = f"Job `{item.name}` may change production with {_describe([name])}, which every writer can read."
+            unread += doubt(reason, _move({name: place}, item).text, place.at)
+        paths.not_evaluated.update(ENVIRONMENT_SECRETS for place in stored.values() if place.place == "not recorded")
+    if secrets := proven or shared or {name: place for name, place in stored.items() if place.unread}:
+        fix, name = _move(secrets, item), _describe(secrets)
+        action = f"push{{es}} a workflow to a new branch that reads a secret of the {_name_places(secrets)}"
+        at = next((secret.at for secret in job.secrets if secret.name in secrets), job.at)
+        named = JobInput(name=f"{name} from there", action=action, fix=fix, entered=fix.at, at=at)
+        source, unread = repository.branches.resolve(ANY_REF)[0], (*item.unread, *unread)
+        paths.add(Job(name=item.name, source=source, trigger=ON_PUSH, gates=later, input=named, unread=unread, at=at))
 
 
 def _list_secrets(item: SelectedJob, repository: Repository) -> tuple[list[str], list[str]]:
@@ -52,13 +61,19 @@ def _list_secrets(item: SelectedJob, repository: Repository) -> tuple[list[str],
         names = [secret.name for secret in secrets]
         others += [name for name in names if matches_any(declared, name) or (touch.unread and names_key(name))]
     if not keys and job.authentication not in {"identity", "token"}:
-        others += [*received, *([ANY_SECRET] if job.all_secrets else [])]
+        others += [*received, *([ANY_NAME] if job.all_secrets else [])]
     return keys, [name for name in others if not gives_no_access(name)]
 
 
+def _describe(names: Collection[str]) -> str:
+    return " and ".join(f"`{name}`" if name.isidentifier() else "a secret with a computed name" for name in names)
+
+
+def _name_places(secrets: dict[str, Stored]) -> str:
+    return " and the ".join(sorted(_SHARED & {stored.place for stored in secrets.values()})) or "repository"
+
+
 def _move(secrets: dict[str, Stored], item: SelectedJob) -> Fix:
-    names = " and ".join(f"`{name}`" if name.isidentifier() else "the secrets of the job" for name in secrets)
-    places = " and the ".join(sorted({stored.place for stored in secrets.values()}))
     target = f"environment `{item.job.environment}`" if item.job.environment else "the production environment"
-    text = f"Remove {names} from the secrets of the {places}, and store a new value only in {target}."
+    text = f"Remove {_describe(secrets)} from the secrets of the {_name_places(secrets)}, and store a new value only in {target}."
     return Fix(control="", text=text, at=next(iter(secrets.values())).at or item.job.at)

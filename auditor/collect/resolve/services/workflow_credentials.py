@@ -1,7 +1,7 @@
 """Determine which runs of GitHub Actions can get the credentials of a job.
 
 A workflow file on any branch can use the secrets of the repository. The secrets of an environment need a job in this
-environment. A cloud role needs a token that its trust policy accepts.
+environment; `stored_secrets` checks that they are stored there. A cloud role needs a token that its trust policy accepts.
 """
 
 from __future__ import annotations
@@ -13,7 +13,6 @@ from auditor.collect.resolve.services.entrances import Entrance
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
-from auditor.collect.resolve.services.stored_secrets import list_exposures
 from auditor.model.facts.actions import ProductionCredential
 
 TRUST_POLICIES = "cloud trust policies"
@@ -27,18 +26,9 @@ class Credentials:
         self._audit = audit
         self._roles = CloudRoles(audit)
 
-    def find(self, item: SelectedJob, repository: Repository, own_refs: list[str]) -> tuple[list[Entrance], list[str]]:
+    def find(self, item: SelectedJob, repository: Repository, own_refs: list[str]) -> tuple[list[Entrance], str]:
         """Return the runs that get the credentials of a job, and what was not evaluated for them. `own_refs`: the
         references that start the job."""
-        entrances, limit = self._find_intended(item, repository, own_refs)
-        has_environment = item.role is None and (item.job.environment or item.job.unknown_environment)
-        exposures, unrecorded = list_exposures(item, repository) if has_environment else ([], "")
-        return [*entrances, *exposures], [text for text in (limit, unrecorded) if text]
-
-    def _find_intended(
-        self, item: SelectedJob, repository: Repository, own_refs: list[str]
-    ) -> tuple[list[Entrance], str]:
-        """Like `find`, if the environment of the job stores its secrets."""
         job = item.job
         own = [Entrance(ref) for ref in own_refs]
         if item.role is not None:

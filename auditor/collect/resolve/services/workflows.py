@@ -55,7 +55,7 @@ def add_workflow_job(
     runs = list(dict.fromkeys(_list_runs(item, repository)))
     own_refs = list(dict.fromkeys(run.ref for run in runs)) or [repository.branches.default_ref]
     entrances, not_evaluated = credentials.find(item, repository, own_refs)
-    paths.not_evaluated.update(not_evaluated)
+    paths.not_evaluated.update(filter(None, [not_evaluated]))
     in_file, added = _list_needed_gates(item, repository), list[Job]()
     for entrance in entrances:
         protection = repository.environments.find(entrance.environment) if entrance.environment else None

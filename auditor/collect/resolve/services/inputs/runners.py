@@ -60,7 +60,7 @@ def _doubt(use: Use, runners: list[Runner]) -> Unread:
 
 
 def _by_writer(use: Use, unread: Unread) -> Write:
-    action = f"run{{s}} a job from a new branch on {describe(use)}"
+    action = "run{s} a job from a new branch on a self-hosted runner"
     return replace(by_any_writer(use, use.repository, action, use.fix(_FIX), unread), is_visible=False)
 
 

@@ -1,0 +1,152 @@
+"""The settings on which workflows depend, as the fake server returns them."""
+
+import msgspec
+import pytest
+
+from auditor import collect as pipeline
+from auditor import config
+from auditor import evidence as documents
+from auditor.collect.baseline_evidence import BaselineEvidence
+from auditor.collectors.github import Config, preflight
+from auditor.collectors.github.variable_values import without_values
+from auditor.evidence.consistency import inconsistencies
+from auditor.evidence.context import CollectContext
+from auditor.model.configuration import Scope
+from auditor.readers.http.response_store import ResponseStore
+from auditor.runs.bundle import replay
+from tests import auditing
+from tests.github import compliant
+from tests.github.environments import Environment
+from tests.github.server import GitHub
+from tests.github.settings import RunnerGroup
+from tests.github.world import Key, Token
+from tests.services.organization import PAY, WITH_ROLE, WITH_SECRET, workflow
+
+VALUE = "a-value-that-stays-on-github"
+APP = {"uses": "actions/create-github-app-token@v2", "with": {"app-id": "7002", "private-key": "${{ secrets.KEY }}"}}
+SSH = {"uses": "actions/checkout@v4", "with": {"ssh-key": "${{ secrets.PUSH_KEY }}"}}
+EVERYTHING = workflow(
+    [APP, SSH, {"run": "echo ${{ vars.FLAGS }}"}, *WITH_SECRET], environment="production", **{"runs-on": "self-hosted"}
+)
+PLAIN = workflow(WITH_ROLE, environment="production")
+NEW = ("secrets", "variables", "runners", "runner-groups")
+
+
+@pytest.fixture
+def github(world):
+    pay = world.repositories[PAY]
+    pay.environments = [Environment("Production", 71, refs=["main"])]
+    pay.stored = {
+        ("secrets", "organization"): {"PROD_KUBECONFIG": ""},
+        ("variables", "production"): {f"NAME_{number}": VALUE for number in range(31)},
+        ("variables", "repository"): {"FLAGS": VALUE},
+        ("variables", "organization"): {"REGION": VALUE},
+    }
+    pay.runners, pay.keys = [["self-hosted", "Linux"]] * 2, [Key(1, "release", read_only=False)]
+    world.organizations["my-org"].runner_groups = [
+        RunnerGroup("Default", 1, hosted=["big"]),
+        RunnerGroup("shop", 2, repositories=["my-org/shop"]),
+        RunnerGroup("pay", 3, [["prod"]], repositories=[PAY], workflows=[f"{PAY}/.github/workflows/deploy.yml@main"]),
+    ]
+    world.tokens["limited"] = Token("limited", user="ada", permissions={"contents": "read", "actions": "read"})
+    with GitHub(world) as server:
+        yield server
+
+
+@pytest.fixture
+def read(github, tmp_path, monkeypatch):
+    def run(files, token=compliant.ADMINISTRATOR, reader=None):
+        monkeypatch.setenv("GITHUB_TOKEN", token)
+        for name, content in files.items():
+            (path := tmp_path / "files/my-org" / name).parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(msgspec.json.encode(content))
+        sources = {
+            "repository": {"path": "my-org/*"},
+            "github_actions": {"path": "my-org/*/.github/workflows"},
+            "github": {"repositories": [PAY, "my-org/shop"], "api_url": github.url, "since": "1d"},
+        }
+        scope = {"production": {"namespaces": ["prod"], "environments": ["production"]}}
+        path = tmp_path / "files/auditor.yaml"
+        path.write_bytes(msgspec.yaml.encode({"organization": "my-org", "scope": scope, "sources": sources}))
+        answers = ResponseStore(tmp_path / "answers")
+        evidence = pipeline.collect(
+            config.load(path), auditing.library(), as_of=auditing.AS_OF, answers=answers, reader=reader
+        )
+        assert list(inconsistencies(evidence)) == []
+        return evidence
+
+    return run
+
+
+def requested(github):
+    return [entry.path for entry in github.log if entry.path.partition("?")[0].endswith(NEW)]
+
+
+def test_nothing_is_requested_if_no_job_depends_on_it(read, github):
+    read(PLAIN)
+
+    assert requested(github) == []
+
+
+def test_the_lists_of_the_repository_with_such_jobs_are_read(read, github):
+    evidence = read(EVERYTHING)
+
+    assert not [path for path in requested(github) if "shop" in path]
+    assert [entry.name for entry in evidence.stored_names[f"{PAY}#secrets/organization"].names] == ["PROD_KUBECONFIG"]
+    assert [key.title for key in evidence.deploy_keys[f"{PAY}#deploy-keys"].keys] == ["release"]
+    assert evidence.installed_apps["organization/apps/my-org"].apps
+    assert [
+        (group.name, group.restricted, [(runner.labels, runner.hosted) for runner in group.runners])
+        for fact in evidence.available_runners.values()
+        for group in fact.groups
+        if group.name
+    ] == [("Default", False, [(["big"], True)]), ("pay", True, [(["prod"], False)])]
+    assert evidence.service[PAY].most == 1
+
+
+def test_values_of_variables_are_not_stored(read, tmp_path):
+    evidence = read(EVERYTHING)
+
+    assert len(evidence.stored_names[f"{PAY}#variables/environment/production"].names) == 31
+    stored = [path.read_bytes() for path in (tmp_path / "answers").rglob("*") if path.is_file()]
+    assert not [data for data in (*stored, documents.encode(evidence)) if VALUE.encode() in data]
+
+
+def test_nothing_remains_of_an_invalid_list_of_variables():
+    assert without_values("/repositories/7/actions/variables?page=2", b'{"variables": [{"value": "x"') == b""
+    assert without_values(f"/repos/{PAY}/branches/variables", b'{"name": "variables"}') == b'{"name": "variables"}'
+
+
+def test_an_environment_that_does_not_exist_has_no_secrets(read):
+    evidence = read(workflow(environment="production-eu"))
+
+    assert evidence.stored_names[f"{PAY}#secrets/environment/production-eu"].names == []
+
+
+def test_the_replay_of_a_bundle_has_the_same_facts(read, tmp_path):
+    evidence = read(EVERYTHING)
+    (tmp_path / replay.EVIDENCE).write_bytes(documents.encode(evidence))
+
+    result = replay.replay(tmp_path)
+
+    assert (result.error, result.examples) == ("", [])
+
+
+def test_a_change_that_needs_a_list_that_the_earlier_evidence_lacks_has_a_gap(read):
+    reader = pipeline.Reader(earlier_evidence=BaselineEvidence("evidence.json", read(PLAIN), auditing.AS_OF, 7))
+
+    evidence = read(workflow(WITH_ROLE, environment="production", **{"runs-on": "self-hosted"}), reader=reader)
+
+    assert [gap.path for gap in evidence.gaps if gap.kind == "available_runners"] == [f"{PAY}#runners"]
+
+
+def test_doctor_names_the_missing_permissions(github, tmp_path, monkeypatch):
+    monkeypatch.setenv("GITHUB_TOKEN", "limited")
+    options = Config(repositories=[PAY], api_url=github.url, since="1d")
+    scope, answers = Scope(organization="my-org"), ResponseStore(tmp_path)
+    context = CollectContext(tmp_path, auditing.AS_OF, scope, answers=answers, period=options.period(auditing.AS_OF))
+
+    notes = [getattr(item, "text", "") for item in preflight.check_access(options, context)]
+
+    missing = next(note for note in notes if "for some workflows" in note).partition("Missing: ")[2]
+    assert all(name in missing for name in ("Secrets: read", "Variables: read", "Self-hosted runners: read"))
