@@ -9,6 +9,7 @@ from typing import TypeVar
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.analysis.steps.traced_values import Traced
 from auditor.collectors.github_actions.event_context import github_context, outsider_value
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode
@@ -122,6 +123,8 @@ class Lookup(Struct, frozen=True, kw_only=True):
     script_outputs: dict[str, tuple[str, ...]] = {}
     """`STEP.OUTPUT` -> the texts that a script can write to it. Conditions ignore them, because the output can also be
     empty."""
+    traced: dict[str, dict[str, Traced]] = {}
+    """The outputs and variables that the steps and jobs of the run have written, for `value_origins`."""
     level: int = 0
 
     def __call__(self, path: Path) -> Values:
@@ -188,7 +191,7 @@ class Lookup(Struct, frozen=True, kw_only=True):
         return _find(self.chosen, name) or self.run.dispatch_input(name)
 
     def _input(self, name: str) -> Values:
-        source = self._input_source(name)
+        source = self.input_source(name)
         if source is None:
             return self._dispatch_input(name)
         passed, outer, declared = source
@@ -199,7 +202,7 @@ class Lookup(Struct, frozen=True, kw_only=True):
             return _convert(outer.value_of(passed), declared)
         return known(None) if declared is None else _default_value(declared, outer)
 
-    def _input_source(self, name: str) -> tuple[Text | None, Lookup, Input | None] | None:
+    def input_source(self, name: str) -> tuple[Text | None, Lookup, Input | None] | None:
         """Return the text that sets an input, with its contexts and declaration. None for an input of `workflow_dispatch`."""
         if self.call is not None:
             return _find(self.call.inputs, name), self.call.outer, _find(self.call.declared, name)
@@ -281,7 +284,7 @@ class Lookup(Struct, frozen=True, kw_only=True):
             texts = self.script_outputs.get(f"{self.step_prefix}{rest[0]}.{rest[2]}", ())
             return texts[0] if len(texts) == 1 else f"${{{{ steps.{self.step_prefix}{'.'.join(rest)} }}}}"
         if context == "inputs" and len(rest) == 1:
-            source = self._input_source(rest[0])
+            source = self.input_source(rest[0])
             if source is not None and source[0] is not None:
                 return replace(source[1], level=self.level + 1).fill(source[0].text)
         if context == "env" and len(rest) == 1:
@@ -303,7 +306,7 @@ class Lookup(Struct, frozen=True, kw_only=True):
         if context == "env":
             return self._variable_source(name)
         if context == "inputs":
-            source = self._input_source(name)
+            source = self.input_source(name)
             return None if source is None or source[0] is None else (source[0], source[1])
         caller = self.node.caller
         if caller is None:

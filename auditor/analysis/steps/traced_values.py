@@ -1,0 +1,131 @@
+"""Values with the origins of the parts that people can choose without a review."""
+
+from __future__ import annotations
+
+import itertools
+import math
+from collections.abc import Iterable
+from typing import Literal
+
+from msgspec import UNSET, Struct
+from msgspec.structs import replace
+
+from auditor.model.facts.inputs import Input, InputOrigin, InputType
+from auditor.model.place import At
+
+MAX_TEXTS = 16
+MAX_LENGTH = 2000
+CHOSEN = "${{ ?"
+"""Starts the mark of an origin in a text."""
+OWN = "${{ own:"
+"""Starts the mark of the run's own commit or ref. The name of the ref follows if it is known."""
+Form = Literal["lines", "line", "word"]
+
+
+class ValueOrigin(Struct, frozen=True):
+    """Where a part of a value comes from. The fields are those of `Input`."""
+
+    name: str
+    origin: InputOrigin
+    source: str
+    at: At
+    form: Form = "lines"
+    """`lines`: any text; `line`: any text without a line break; `word`: a number, commit ID or checked value, which can
+    select code but cannot contain a command."""
+    fixed: bool = True
+    """Whether the value is determined when the run starts."""
+    is_commit: bool = False
+    ref: str = ""
+
+    @property
+    def mark(self) -> str:
+        """The placeholder for the value in a text."""
+        return f"{CHOSEN}{self.name} }}}}"
+
+    def as_input(self, kind: InputType, at: At) -> Input:
+        """Return the input of a job that uses the value at a location. A branch can move after the run has started."""
+        return Input(
+            type=kind,
+            name=self.name,
+            origin=self.origin,
+            ref=self.ref,
+            source=self.source,
+            fixed=self.fixed and (kind != "code" or self.is_commit),
+            entered=UNSET if (self.at.source, self.at.line) == (at.source, at.line) else self.at,
+            at=at,
+        )
+
+
+class Traced(Struct, frozen=True):
+    """The possible texts of a value. They contain the marks of its origins, and `$` for other unknown parts."""
+
+    texts: tuple[str, ...]
+    origins: tuple[ValueOrigin, ...] = ()
+
+    @property
+    def text(self) -> str:
+        """The first possible text."""
+        return self.texts[0]
+
+    @property
+    def free_texts(self) -> list[ValueOrigin]:
+        """The origins that can contain a command."""
+        return [origin for origin in self.origins if origin.form != "word"]
+
+    def part(self, *texts: str) -> Traced:
+        """Return parts of the texts, with their origins."""
+        return Traced(texts, tuple(origin for origin in self.origins if any(origin.mark in text for text in texts)))
+
+    def limit(self, form: Form) -> Traced:
+        """Return the value after a check or filter that leaves one line or one word."""
+        return Traced(self.texts, tuple(o if o.form == "word" else replace(o, form=form) for o in self.origins))
+
+
+EMPTY = Traced(("",))
+OTHER = Traced(("${}",))
+"""An unknown value that no person is known to choose."""
+
+
+def plain(text: str) -> Traced:
+    """Return a value without origins."""
+    return Traced((text,))
+
+
+def own_ref(name: str = "") -> Traced:
+    """Return the commit or ref of the run."""
+    return plain(f"{OWN}{name} }}}}")
+
+
+def chosen(*origins: ValueOrigin) -> Traced:
+    """Return a value that consists of one of these origins."""
+    return Traced(tuple(dict.fromkeys(origin.mark for origin in origins)), origins) if origins else OTHER
+
+
+def derive(values: Iterable[Traced]) -> Traced:
+    """Return an unknown value that is computed from others."""
+    origins = _unite_origins(values)
+    return Traced(("".join(origin.mark for origin in origins),), origins) if origins else OTHER
+
+
+def either(values: Iterable[Traced]) -> Traced:
+    """Return a value that is one of several."""
+    values = list(values)
+    if len(values) < 2:
+        return values[0] if values else EMPTY
+    texts = tuple(dict.fromkeys(text for value in values for text in value.texts))
+    return Traced(texts, _unite_origins(values)) if len(texts) <= MAX_TEXTS else derive(values)
+
+
+def join(values: Iterable[Traced], separator: str = "") -> Traced:
+    """Return the concatenation of values."""
+    values = list(values)
+    if len(values) == 1:
+        return values[0]
+    if math.prod(len(value.texts) for value in values) > MAX_TEXTS:
+        values = [derive([value]) if len(value.texts) > 1 else value for value in values]
+    texts = tuple(map(separator.join, itertools.product(*(value.texts for value in values))))
+    return Traced(texts, _unite_origins(values)) if max(map(len, texts)) <= MAX_LENGTH else derive(values)
+
+
+def _unite_origins(values: Iterable[Traced]) -> tuple[ValueOrigin, ...]:
+    return tuple(dict.fromkeys(origin for value in values for origin in value.origins))
