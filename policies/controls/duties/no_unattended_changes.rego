@@ -13,7 +13,7 @@
 # custom:
 #   risk: A dependency update can reach production without any person
 #   summary: >-
-#     A person must approve or deploy the updates of Dependabot and Renovate, unless they are standard changes.
+#     A person must approve or deploy updates of Dependabot and Renovate, unless they are standard changes.
 #     Otherwise, the publisher of a dependency can change production.
 #   severity: medium
 #   step: 2
