@@ -18,12 +18,9 @@ from auditor.model.facts.pipelines import Job
 from auditor.model.facts.settings import apps_id, names_id
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, prefixes
-from auditor.readers.text.regex import compile_lazily
 
 KINDS = ("stored_names", "installed_apps", "deploy_keys", "available_runners")
 _GITHUB = "GitHub Actions"
-_APP_KEY = compile_lazily(r"(?i)app[-_]?token|github[-_]app|application[-_]token|app\w*_(?:key|pem)|claude")
-_SSH_KEY = compile_lazily(r"(?i)ssh|deploy_?key")
 
 
 def add_settings(plan: Plan, context: CollectContext, gathered: EvidenceBuilder) -> None:
@@ -68,22 +65,24 @@ def list_wanted(jobs: Mapping[str, Job], scope: Scope, gathered: EvidenceBuilder
 def _select(jobs: list[Job], scope: Scope, name_environments: partial[tuple[str, ...]]) -> WantedSettings:
     """Return the settings on which the jobs of one repository depend."""
     with_secrets = [job for job in jobs if job.secrets or job.all_secrets]
-    with_app = [job for job in with_secrets if any(map(_APP_KEY.search, _list_names(job)))]
-    with_ssh = [job for job in with_secrets if not job.touches and any(map(_SSH_KEY.search, _list_names(job)))]
+    types = {use.type for job in jobs for use in job.accounts or ()}
+    declared = {name.upper(): account for name, account in (scope.credentials or {}).items()}
+    accounts = [declared.get(secret.name.upper(), "") for job in jobs for secret in job.secrets]
+    with_keys = [
+        job
+        for job in with_secrets
+        if any(use.secret for use in job.accounts or ()) or any(each.name.upper() in declared for each in job.secrets)
+    ]
     deploying = [job for job in jobs if _may_change_production(job, scope)]
-    holders = [*with_app, *with_ssh, *(job for job in with_secrets if deploying or job.merges or job.tag_creations)]
+    holders = [*with_keys, *(job for job in with_secrets if deploying or job.merges or job.tag_creations)]
     inputs = [(job, each) for job in jobs for each in job.inputs or () if deploying or job.publishes]
     return WantedSettings(
         secrets=name_environments(holders),
         variables=name_environments(job for job, each in inputs if each.origin == "variable"),
-        apps=bool(with_app),
-        deploy_keys=bool(with_ssh),
+        apps=not types.isdisjoint(("app key", "hosted app")) or any(name.endswith("[bot]") for name in accounts),
+        deploy_keys="deploy key" in types,
         runners=any(each.origin == "runner" for _, each in inputs),
     )
-
-
-def _list_names(job: Job) -> list[str]:
-    return [*(secret.name for secret in job.secrets), *(image.name for image in job.images)]
 
 
 def _may_change_production(job: Job, scope: Scope) -> bool:

@@ -52,7 +52,9 @@ def settings(rules=REVIEWED, apps=None, stored="repository", release=None, selec
     installed = [
         {"app_id": number, "client_id": f"Iv1.{number}", "app_slug": slug, "permissions": permissions}
         | {"repository_selection": selection}
-        for number, (slug, permissions) in enumerate(({"release": WRITES} if apps is None else apps or {}).items(), 7002)
+        for number, (slug, permissions) in enumerate(
+            ({"release": WRITES} if apps is None else apps or {}).items(), 7002
+        )
     ]
     listed = {"total_count": len(installed), "installations": installed}
     answers[f"GET /orgs/my-org/installations?{PAGE}"] = FORBIDDEN if apps is False else listed
@@ -231,4 +233,6 @@ def test_standard_changes_pass_and_are_still_shown(tmp_path):
         file.write('changes: {standard: ["dependabot[bot]"]}\n')
     (result,) = (each for each in auditing.audit(tmp_path).results if each.control == "duties.no_unattended_changes")
     assert result.status == "pass"
-    assert result.about.startswith("Standard changes: Pull requests of `dependabot[bot]` are approved by job `bot.yml/bot`")
+    assert result.about.startswith(
+        "Standard changes: Pull requests of `dependabot[bot]` are approved by job `bot.yml/bot`"
+    )

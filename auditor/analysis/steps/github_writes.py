@@ -11,6 +11,8 @@ from auditor.readers.text.regex import compile_lazily
 
 AGENT = "(agent)"
 """Stands for the branch of a coding agent, which can push to any pull request."""
+OTHER_REF = "(other)"
+"""Stands for a tag, or for the branch that a release tool selects."""
 _AGENTS = frozenset({"aider", "claude", "claude-code", "codex", "copilot", "cursor-agent", "gemini", "opencode"})
 _RELEASE_TOOLS = frozenset({"semantic-release", "release-it", "release-please", "release-plz", "renovate"})
 _GIT_OPTIONS = frozenset({"-C", "-c", "--git-dir", "--work-tree", "-o", "--push-option"})
@@ -47,10 +49,11 @@ def record_github_write(command: Command, context: JobContext) -> None:
                 target = repositories.repository_name(url, context) if "/" in url else checkout.repository
                 ref = ref.lstrip("+").rpartition(":")[2]
                 branch = checkout.branch if ref in {"", "HEAD"} else repositories.branch_name(ref)
+                branch = OTHER_REF if not ref and arguments.has("--tags") else branch
                 writes.append(GithubWrite("push", "git", target, branch, command.at))
     elif name in _AGENTS or name in _RELEASE_TOOLS:
         if {"--dry-run", "--version"}.isdisjoint(command.words):
-            writes.append(GithubWrite("push", "any", "", AGENT if name in _AGENTS else "(release)", command.at))
+            writes.append(GithubWrite("push", "any", "", AGENT if name in _AGENTS else OTHER_REF, command.at))
     elif name in {"gh", "curl"}:
         _record_request(command, context)
 

@@ -1,22 +1,27 @@
 # Actions that change a repository or pull request with a token, by what they do. Names are in lower case.
-approve:
+
+# These approve a pull request.
+approving:
   - andrewmusgrave/automatic-pull-request-review
   - cognitedata/auto-approve-dependabot-action
   - hmarr/auto-approve-action
   - juliangruber/approve-pull-request-action
 # These approve and merge the pull requests of Dependabot.
-update:
+updating:
   - ahmadnassri/action-dependabot-auto-merge
   - fastify/github-action-merge-dependabot
   - ridedott/merge-me-action
-auto-merge:
+# These turn on auto-merge.
+queuing:
   - alexwilson/enable-github-automerge-action
   - peter-evans/enable-pull-request-automerge
   - reitermarkus/automerge
-merge:
+# These merge a pull request.
+merging:
   - juliangruber/merge-pull-request-action
   - pascalgn/automerge-action
-open:
+# These open a pull request.
+opening:
   - changesets/action
   - google-github-actions/release-please-action
   - googleapis/release-please-action
@@ -26,7 +31,7 @@ open:
   - renovatebot/github-action
   - repo-sync/pull-request
 # These push to the branch that is checked out.
-push:
+pushing:
   - actions-js/push
   - ad-m/github-push-action
   - creyd/prettier_action
@@ -36,7 +41,7 @@ push:
   - planetscale/ghcommit-action
   - stefanzweifel/git-auto-commit-action
 # These push to the default branch or to a branch of their own.
-release:
+releasing:
   - anothrnick/github-tag-action
   - commitizen-tools/commitizen-action
   - cycjimmy/semantic-release-action
@@ -44,7 +49,7 @@ release:
   - python-semantic-release/python-semantic-release
   - tripss/conventional-changelog-action
 # Coding agents. They can do anything with the credentials of their job.
-agent:
+agents:
   - anomalyco/opencode/github
   - anthropics/claude-code-action
   - anthropics/claude-code-base-action

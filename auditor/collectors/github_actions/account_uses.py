@@ -4,16 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from functools import cache
-from pathlib import Path
 
-import msgspec
 from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.steps import deployment_repository as repositories
 from auditor.analysis.steps.context import GithubWrite, JobContext
-from auditor.analysis.steps.github_writes import AGENT, list_requests
+from auditor.analysis.steps.github_writes import AGENT, OTHER_REF, list_requests
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.request_steps import list_bots, pushes_to_request
 from auditor.collectors.github_actions.secrets import find_secrets
@@ -21,6 +18,7 @@ from auditor.collectors.github_actions.workflow import Step
 from auditor.model.facts.machines import AccountAction, AccountUse, CredentialType
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
 
 _APP_ID = compile_lazily(r"(?:github|gh)?(?:app|application|appclient|client)id")
 _APP_KEY = compile_lazily(r"(?:github|gh)?(?:app|application)?(?:privatekey|pem)|appkey")
@@ -39,20 +37,16 @@ _HOSTED_APPS = {
     "sst/opencode/github": "opencode-agent",
 }
 """Action -> the App that pushes to pull requests for it, unless the step has a token."""
-_ACTIONS: dict[str, tuple[AccountAction, ...]] = {
-    "approve": ("approve",),
-    "update": ("approve", "auto-merge"),
-    "auto-merge": ("auto-merge",),
-    "merge": ("merge",),
-    "open": ("open",),
-}
-
-
-@cache
-def _known_actions() -> dict[str, str]:
-    """Return the group of each action in `account_actions.yaml`."""
-    groups = msgspec.yaml.decode(Path(__file__).with_name("account_actions.yaml").read_bytes())
-    return {name: group for group, names in groups.items() for name in names}
+_LISTS = WordLists(__file__, "account_actions.yaml")
+_BY_API: list[tuple[frozenset[str], AccountAction]] = [
+    (_LISTS.words("approving") | _LISTS.words("updating"), "approve"),
+    (_LISTS.words("queuing") | _LISTS.words("updating"), "auto-merge"),
+    (_LISTS.words("merging"), "merge"),
+    (_LISTS.words("opening"), "open"),
+]
+_UPDATING, _PUSHING = _LISTS.words("updating"), _LISTS.words("pushing")
+_RELEASING, _AGENTS = _LISTS.words("releasing"), _LISTS.words("agents")
+_KNOWN = _PUSHING.union(_RELEASING, _AGENTS, *(names for names, _ in _BY_API))
 
 
 class AccountUses(Struct):
@@ -85,7 +79,7 @@ class AccountUses(Struct):
         for write in writes:
             is_request = write.action == "push" and pushes_to_request(write, lookup, context)
             action = "push to pull request" if is_request else write.action
-            bots = list_bots(step, lookup, is_update=_known_actions().get(name) == "update")
+            bots = list_bots(step, lookup, is_update=name in _UPDATING)
             bots = bots if action in {"approve", "merge", "auto-merge"} else []
             keys = self._find_credentials(write, own, bool(texts), lookup, context)
             self._record(
@@ -171,16 +165,17 @@ def _list_action_writes(
     """Yield the changes that a known action makes."""
     if name == "actions/github-script":
         yield from (GithubWrite(each, "api", "", "", step.at) for each in list_requests(inputs.get("script", "")))
-    if not name or (group := _known_actions().get(name)) is None:
+    if name not in _KNOWN:
         return
     named = lookup.fill(inputs.get("repository", ""))
     is_name = bool(re.fullmatch(r"[\w-]+/[\w.-]+", named)) and not name.startswith("stefanzweifel/")
     checkout = repositories.find_checkout(context, inputs.get("path") or inputs.get("cwd") or named or ".")
     target = repositories.repository_name(named, context) if is_name else checkout.repository
-    if group in _ACTIONS:
-        yield from (GithubWrite(action, "api", target, "", step.at) for action in _ACTIONS[group])
-    elif group != "push":
-        yield GithubWrite("push", "any", target, AGENT if group == "agent" else "(release)", step.at)
-    elif inputs.get("push", "").lower() != "false" and inputs.get("skippush", "").lower() != "true":
+    yield from (GithubWrite(action, "api", target, "", step.at) for names, action in _BY_API if name in names)
+    if name in _AGENTS or name in _RELEASING:
+        yield GithubWrite("push", "any", target, AGENT if name in _AGENTS else OTHER_REF, step.at)
+    elif (
+        name in _PUSHING and inputs.get("push", "").lower() != "false" and inputs.get("skippush", "").lower() != "true"
+    ):
         branch = repositories.branch_name(lookup.fill(inputs.get("branch") or inputs.get("newbranch", "")))
         yield GithubWrite("push", "any", target, branch or checkout.branch, step.at)

@@ -13,6 +13,7 @@ from auditor.model.configuration import DEPLOY_KEY
 from auditor.model.facts.machines import AccountUse
 
 APPS_NOT_RECORDED = "the permissions of Apps whose keys workflows use"
+_STORE_HINT = "Store the key only in an environment that only production branches can use."
 _GRANTS: dict[str, tuple[Right, ...]] = {"contents": ("push", "merge", "account"), "actions": ("start",)}
 """Permission of an App -> its rights."""
 _ALL: frozenset[Right] = frozenset({"push", "approve", "merge", "start", "any account"})
@@ -77,8 +78,11 @@ def identify(use: AccountUse, own: Repository, target: Repository) -> Identity |
     return Identity(use.type, use.app, use.secret, hosted, writes)
 
 
-def list_grants(identity: Identity, repository: Repository, limits: set[str]) -> Iterator[Grant]:
-    """Yield what an account can do in a repository. `limits` receives what is not evaluated."""
+def list_grants(
+    identity: Identity, repository: Repository, limits: set[str], *, is_used: bool = True
+) -> Iterator[Grant]:
+    """Yield what an account can do in a repository. `limits` receives what is not evaluated. `is_used`: whether a step
+    uses the account in this repository, which shows that an App is installed there."""
     if identity.type == "user":
         yield Grant(identity.name, f"the account `{identity.name}`", frozenset({"account"}))
     elif identity.type == "workflow token":
@@ -88,7 +92,7 @@ def list_grants(identity: Identity, repository: Repository, limits: set[str]) ->
     elif identity.type == "token":
         yield Grant(f"?{identity.secret}[bot]", "its account", _ALL, _explain_unidentified(identity, "LOGIN"))
     else:
-        yield from _list_app_grants(identity, repository, limits)
+        yield from _list_app_grants(identity, repository, limits, is_used)
 
 
 def _explain_unidentified(identity: Identity, form: str) -> Unread:
@@ -97,20 +101,24 @@ def _explain_unidentified(identity: Identity, form: str) -> Unread:
 
 
 def _list_key_grants(identity: Identity, repository: Repository) -> Iterator[Grant]:
-    """Yield the rights of an SSH key. Deploy keys are read only if they can bypass a rule, and all have the same rights."""
+    """Yield the rights of an SSH key. All deploy keys with write access have the same rights."""
     name = repository.branches.repository
     access = repository.audit.facts["repository_access"].get(f"{name}#access")
-    titles = [key.title.lower() for key in (access and access.deploy_keys) or ()]
+    keys, unread = repository.settings.list_deploy_keys()
+    titles = [key.title.lower() for key in (access and access.deploy_keys) or keys or ()]
     title = next((title for title in titles if identity.name in {"", title}), "")
-    unread = _explain_unidentified(identity, f"{DEPLOY_KEY}TITLE") if not identity.name else ()
+    account = f"key:{name.lower()}/{title or 'ssh-key'}"
     if title:
-        rights: frozenset[Right] = frozenset({"push", "account"})
-        yield Grant(f"key:{name.lower()}/{title}", "a deploy key", rights, () if identity.writes else unread)
-    elif identity.writes:
-        yield Grant(f"key:{name.lower()}/{identity.name or 'ssh-key'}", "a deploy key", frozenset({"push"}), unread)
+        unknown = () if identity.writes or identity.name else _explain_unidentified(identity, f"{DEPLOY_KEY}TITLE")
+        yield Grant(account, "a deploy key", frozenset({"account"}), unknown)
+    if identity.writes and keys == [] and not identity.name:  # the SSH key of a user
+        yield from list_grants(identity._replace(type="token"), repository, set())
+    elif identity.writes and (title or keys is None):
+        reason = "GitHub does not document who can approve a pull request after a deploy key has pushed to it."
+        yield Grant(account, "a deploy key", frozenset({"push"}), unread or doubt(reason, _STORE_HINT))
 
 
-def _list_app_grants(identity: Identity, repository: Repository, limits: set[str]) -> Iterator[Grant]:
+def _list_app_grants(identity: Identity, repository: Repository, limits: set[str], is_used: bool) -> Iterator[Grant]:
     apps = repository.settings.list_apps()
     if identity.name:
         found = [app for app in apps.installed if identity.name in {app.slug, str(app.number), app.client_id.lower()}]
@@ -120,7 +128,8 @@ def _list_app_grants(identity: Identity, repository: Repository, limits: set[str
         found = [app for app in found if identity.writes or "pull_requests" in app.writes or _bypasses(app, repository)]
         unread = _explain_unidentified(identity, "APP[bot]")
     for app in found:
-        yield from _grant_permissions(app, unread)
+        is_installed = is_used or not app.unread or _bypasses(app, repository)
+        yield from _grant_permissions(app, unread if is_installed else (*unread, *app.unread))
     if (found and identity.name) or (apps.is_recorded and not apps.unread):
         return
     login = f"{identity.name or '?' + identity.secret}[bot]"
@@ -146,6 +155,5 @@ def _grant_permissions(app: App, unread: Unread) -> Iterator[Grant]:
         rights.add("approve")
     elif "pull_requests" in app.writes:
         reason = f"GitHub does not document whether approvals of {name} count, because it cannot write contents."
-        hint = "Store its key only in an environment that only production branches can use."
-        yield Grant(login, name, frozenset({"approve"}), (*unread, *doubt(reason, hint, app.at)))
+        yield Grant(login, name, frozenset({"approve"}), (*unread, *doubt(reason, _STORE_HINT, app.at)))
     yield Grant(login, name, frozenset(rights), unread)

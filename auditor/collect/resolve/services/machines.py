@@ -40,6 +40,8 @@ class Machines:
         self._audit, self._accounts, self._others = audit, accounts, others
         self._limits: dict[str, set[str]] = {}
         """Repository -> what is not evaluated for its keys."""
+        self._used: set[tuple[Identity, str]] = set()
+        """Each account, with the repositories in which a step uses it."""
         self._find = cache(self._list_machines)
 
     def add_to(self, paths: ServicePaths, jobs: dict[str, pipelines.Job], own: Repository) -> None:
@@ -60,11 +62,12 @@ class Machines:
         found: dict[Identity, list[Holding]] = {}
         for name, job, use in self._list_uses():
             own = self._others.other(name, use.at)
-            target = self._others.other(find_target(use, name, self._audit), use.at)
+            target = self._others.other(_find_target(use, name, self._audit), use.at)
             if job is not None and job.product == "gocdnext":
                 self._limits.setdefault(own.branches.repository, set()).add(_IN_GOCDNEXT)
             elif identity := identify(use, own, target):
                 limits = self._limits.setdefault(target.branches.repository, set())
+                self._used.add((identity, target.branches.repository))
                 found.setdefault(identity, []).extend(list_holdings(use, job, own, self._others, limits))
         index: dict[str, dict[Identity, list[Holding]]] = {}
         for identity, holdings in found.items():
@@ -107,7 +110,8 @@ class Machines:
     def _list_machines(self, name: str, at: At) -> tuple[Machine, ...]:
         repository, machines = self._others.other(name, at), list[Machine]()
         for identity, holdings in (*self._index.get(name, {}).items(), *self._index.get("", {}).items()):
-            for grant in list_grants(identity, repository, self._limits.setdefault(name, set())):
+            limits, is_used = self._limits.setdefault(name, set()), (identity, name) in self._used
+            for grant in list_grants(identity, repository, limits, is_used=is_used):
                 for holding in holdings:
                     rights = grant.rights if holding.limit is None else grant.rights & holding.limit
                     unread = tuple(_locate(gap, holding.at) for gap in grant.unread)
@@ -145,7 +149,7 @@ class Machines:
                         yield key.partition("#")[2], self._build("github-actions[bot]", "", rights, holding, ())
 
 
-def find_target(use: AccountUse, own: str, audit: Audit) -> str:
+def _find_target(use: AccountUse, own: str, audit: Audit) -> str:
     """Return the repository in which a step acts. If an expression names it, this can be the repository of the job."""
     return own if "$" in use.repository else audit.repositories.find(use.repository, own)
 
