@@ -19,6 +19,7 @@ from auditor.model.facts import (
     migrations,
     organization,
     pipelines,
+    refs,
     rollouts,
     services,
 )
@@ -114,6 +115,8 @@ class Facts(Record, frozen=True, kw_only=True):
     bypass: Mapping[str, hosting.Bypass] = {}
     tag_bypass: Mapping[str, hosting.TagBypass] = {}
     environment: Mapping[str, hosting.Environment] = {}
+    environment_refs: Mapping[str, refs.EnvironmentRefs] = {}
+    ref_rules: Mapping[str, refs.RefRules] = {}
     change: Mapping[str, hosting.Change] = {}
     bypass_use: Mapping[str, hosting.BypassUse] = {}
     deployment: Mapping[str, deployments.Deployment] = {}
@@ -231,12 +234,12 @@ ORGANIZATION_KINDS = AUDIT_KINDS | {
 def can_be_in_files(kind: str) -> bool:
     """Return whether files can contain facts of this type. Those about GitHub, registries and the gocdnext server
     always come from a server."""
-    return KINDS[kind].__module__ not in {hosting.__name__, deployments.__name__, images.__name__, servers.__name__}
+    return not is_from_github(kind) and KINDS[kind].__module__ not in {images.__name__, servers.__name__}
 
 
 def is_from_github(kind: str) -> bool:
     """Return whether GitHub provides the facts of this type, for each repository."""
-    return KINDS[kind].__module__ in {hosting.__name__, deployments.__name__}
+    return KINDS[kind].__module__ in {hosting.__name__, refs.__name__, deployments.__name__}
 
 
 @functools.cache

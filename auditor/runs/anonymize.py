@@ -54,6 +54,7 @@ NAME_FIELDS = frozenset(
         "gate.approving_authors.message",
         "image_attestation.identity",
         "image_signature.identity",
+        "ref_rules.rules.restrictions.exempt",
         "repository_access.administrators",
         "repository_access.deploy_keys.added_by",
         "repository_access.deploy_keys.title",

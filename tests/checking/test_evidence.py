@@ -90,7 +90,10 @@ def test_outdated_evidence_gives_unknown_results(pay):
         demo(),
         assessable={**demo().assessable, "implementation": [], "operation": []},
         **{kind: {} for kind in ("branch", "branch_rule", "hosted_repository", "change", "bypass_use", "environment")},
-        **{kind: {} for kind in ("bypass", "tag_bypass", "tag_rule", "hosted_code_owners")},
+        **{
+            kind: {}
+            for kind in ("bypass", "tag_bypass", "tag_rule", "hosted_code_owners", "ref_rules", "environment_refs")
+        },
     )
     assert broken(fresh, rows(read(pay, document=mute))) == []
 

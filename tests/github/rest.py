@@ -60,7 +60,10 @@ def _branch(call: Call, made: Repository) -> str:
 def _branches(call: Call) -> Any:
     made = call.repository()
     need(call, made, "contents")
-    return [views.branch(call.world, made, name) for name in call.page(sorted(made.branches))]
+    names = sorted(made.branches)
+    if call.query.get("protected") == "true":
+        names = [name for name in names if views.branch(call.world, made, name)["protected"]]
+    return [views.branch(call.world, made, name) for name in call.page(names)]
 
 
 @route(f"GET {REPO}/branches/{{branch}}")

@@ -8,8 +8,8 @@ from tests.services.organization import count_again
 KINDS = (
     "branch", "branch_rule", "bypass", "ci_server", "cluster_user", "code_owners", "deployed_branch", "environment",
     "federation_trust", "gate", "hosted_code_owners", "hosted_repository", "job", "pipeline", "quorum_override",
-    "repository", "repository_access", "server_gate", "server_group", "server_project", "tag_bypass", "tag_rule", "team",
-    "workload",
+    "repository", "repository_access", "server_gate", "server_group", "server_project", "team",
+    "environment_refs", "ref_rules", "workload",
 )  # fmt: skip
 """Fact types that the count reads."""
 

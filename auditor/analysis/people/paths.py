@@ -150,8 +150,8 @@ def _list_controls(path: Path, plan: Plan) -> Iterator[str]:
             return
     if change.bypasses or plan.review.workflow:
         yield controls.NO_BYPASS
-    if branch.fix:
-        yield branch.fix.control
+    if branch.fix or branch.restriction:
+        yield from (fix.control for fix in (branch.restriction, branch.fix) if fix)
     elif not controls.is_single_branch(branch):
         yield controls.TAGS if branch.type == "tags" else controls.SCOPED
     elif not change.bypasses:

@@ -100,6 +100,8 @@ class Branch(Struct, frozen=True, kw_only=True, cache_hash=True):
     """If not empty, more reviews can be required: in the closed run, only a bypass of the approvals can change it."""
     fix: Fix | None = None
     """For references other than a production branch: how to limit the job to `Job.protected`."""
+    restriction: Fix | None = None
+    """For a reference that is created or moved without a review: the rule that prevents this."""
     at: At
     """Location of the rule that requires reviews. Without such a rule, the location of the branch."""
 

@@ -41,6 +41,8 @@ def list_remedies(path: Path, solution: Solution, permissions: Permissions) -> I
         yield (_remove_input(target.input.fix),)
     for bypass in change.bypasses:
         yield (_remove_bypass(branch, bypass),)
+    if branch.restriction and any(not _uses_ref(job, branch.restriction) for job in permissions.jobs):
+        yield (_restrict_ref(branch.restriction),)
     if branch.fix and target.protected:
         yield (_limit_to_protected(branch.fix),)
     if plan.review.workflow:
@@ -115,6 +117,14 @@ def _remove_input(fix: Fix) -> Edit:
         )
 
     return Edit(fix, apply)
+
+
+def _uses_ref(job: Job, restriction: Fix) -> bool:
+    return any(branch and branch.restriction == restriction for branch in (job.source, job.definition))
+
+
+def _restrict_ref(fix: Fix) -> Edit:
+    return Edit(fix, lambda before: replace(before, jobs=tuple(job for job in before.jobs if not _uses_ref(job, fix))))
 
 
 def _remove_bypass(branch: Branch, bypass: Bypass) -> Edit:

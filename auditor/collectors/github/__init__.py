@@ -38,6 +38,8 @@ KINDS = (
     "bypass",
     "tag_bypass",
     "environment",
+    "environment_refs",
+    "ref_rules",
     "change",
     "bypass_use",
     "deployment",

@@ -30,7 +30,7 @@ NAME = "classic protection"
 _NO_RULE = ("Branch not protected", "Branch protection has been disabled")
 """Messages with status 404 that mean that no classic rule applies."""
 _REVIEWS = "required_pull_request_reviews"
-_UNKNOWN_ALLOWANCE = BypassDoubt(
+UNKNOWN_ALLOWANCE = BypassDoubt(
     "GitHub does not document whether accounts that can bypass pull requests can still do so if the rule applies to administrators.",
     "Remove these accounts from the rule (Settings, Branches), or add them to `scope.bypass_actors`.",
 )
@@ -45,13 +45,13 @@ _FORCE_PUSHERS = (
 """The accounts that can force-push although the rule forbids it. The REST API does not return them."""
 
 
-def read(repository: GithubRepository, branch: str) -> Iterator[AppliedRule | Gap]:
-    """Yield the classic protection rule of a branch, if there is one. Raises RequestError."""
+def read_protection(repository: GithubRepository, branch: str) -> ResponseDocument | None:
+    """Return the classic protection rule of a branch, None if there is none. Raises RequestError."""
     try:
-        response = repository.get(f"/branches/{encode_path(branch)}/protection", needs=NEEDS, page="/settings/branches")
+        return repository.get(f"/branches/{encode_path(branch)}/protection", needs=NEEDS, page="/settings/branches")
     except RequestError as error:
         if error.status == 404 and error.message.startswith(_NO_RULE):
-            return
+            return None
         if error.status == 404:  # GitHub also returns 404 without the permission
             raise RequestError(
                 error.reason,
@@ -61,9 +61,16 @@ def read(repository: GithubRepository, branch: str) -> Iterator[AppliedRule | Ga
                 source=error.source,
             ) from None
         raise
+
+
+def read(repository: GithubRepository, branch: str) -> Iterator[AppliedRule | Gap]:
+    """Yield the classic protection rule of a branch, if there is one. Raises RequestError."""
+    response = read_protection(repository, branch)
+    if response is None:
+        return
     repository.protected.add(branch)
     force_pushers: list[str] | None = []
-    if not _is_enabled(response.value, "allow_force_pushes"):
+    if not is_enabled(response.value, "allow_force_pushes"):
         try:
             force_pushers = _force_pushers(repository, branch)
         except RequestError as error:
@@ -101,26 +108,24 @@ def build_rules(
         origin="live",
         branch=branch,
         name=NAME,
-        reviews=list(_read_reviews(response)),
+        reviews=list(read_reviews(response)),
         checks=list(_read_checks(response)),
-        linear_history=_is_enabled(value, "required_linear_history"),
-        blocks_force_push=not _is_enabled(value, "allow_force_pushes"),
-        blocks_deletion=not _is_enabled(value, "allow_deletions"),
-        force_pushers=[] if _is_enabled(value, "allow_force_pushes") else force_pushers,
+        linear_history=is_enabled(value, "required_linear_history"),
+        blocks_force_push=not is_enabled(value, "allow_force_pushes"),
+        blocks_deletion=not is_enabled(value, "allow_deletions"),
+        force_pushers=[] if is_enabled(value, "allow_force_pushes") else force_pushers,
     )
-    additional = {LOCK: _is_enabled(value, "lock_branch"), PUSHERS: isinstance(value.get("restrictions"), dict)}
-    requirements = frozenset(list_requirements(rule)) | {
-        (name, "") for name, is_enabled in additional.items() if is_enabled
-    }
+    additional = {LOCK: is_enabled(value, "lock_branch"), PUSHERS: isinstance(value.get("restrictions"), dict)}
+    requirements = frozenset(list_requirements(rule)) | {(name, "") for name, is_on in additional.items() if is_on}
     allowances = tuple(_list_actors(response, (_REVIEWS, "bypass_pull_request_allowances"), REVIEW_REQUIREMENTS))
-    if allowances and _is_enabled(value, "enforce_admins"):
+    if allowances and is_enabled(value, "enforce_admins"):
         reviews = frozenset(item for item in requirements if item[0] in REVIEW_REQUIREMENTS)
-        yield AppliedRule(identity, rule, reviews, doubt=replace(_UNKNOWN_ALLOWANCE, possible_actors=allowances))
+        yield AppliedRule(identity, rule, reviews, doubt=replace(UNKNOWN_ALLOWANCE, possible_actors=allowances))
         requirements, allowances = requirements - reviews, ()
     yield AppliedRule(identity, rule, requirements, (*_find_bypass_actors(response), *allowances))
 
 
-def _is_enabled(value: dict[str, Any], name: str) -> bool:
+def is_enabled(value: dict[str, Any], name: str) -> bool:
     """Return whether a setting is enabled. Raises TypeError or KeyError if it is neither enabled nor disabled, because
     some settings forbid and others allow something."""
     if name not in value:
@@ -131,7 +136,7 @@ def _is_enabled(value: dict[str, Any], name: str) -> bool:
     return enabled
 
 
-def _read_reviews(response: ResponseDocument) -> Iterator[Reviews]:
+def read_reviews(response: ResponseDocument) -> Iterator[Reviews]:
     reviews = response.value.get(_REVIEWS)
     if isinstance(reviews, dict):
         yield Reviews(
@@ -168,7 +173,7 @@ def _find_bypass_actors(response: ResponseDocument) -> Iterator[BypassActor]:
     if isinstance(restrictions, dict):
         yield BypassActor("role maintain", "always", frozenset({PUSHERS}), response.at("restrictions"))
         yield from _list_actors(response, ("restrictions",), frozenset({PUSHERS}))
-    if not _is_enabled(response.value, "enforce_admins"):
+    if not is_enabled(response.value, "enforce_admins"):
         yield BypassActor(
             "role admin",
             "always",

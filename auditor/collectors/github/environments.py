@@ -16,13 +16,14 @@ import msgspec
 from auditor.analysis.production.names import resembles_production, undeclared_reason
 from auditor.collectors.github.api import encode_path
 from auditor.collectors.github.people import People, is_machine_account
-from auditor.collectors.github.refs import matches
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
 from auditor.model.facts.hosting import DeploymentReview, Environment
+from auditor.model.facts.refs import EnvironmentRefs
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.json_locations import ResponseDocument
+from auditor.readers.text.ref_patterns import matches
 
 NEEDS = "Actions: read"
 _PAGE = "/settings/environments"
@@ -48,6 +49,7 @@ def read(repository: GithubRepository) -> Iterator[Item]:
             policy = page.value["environments"][number][_POLICY]
             patterns = list(_read_patterns(repository, environment.name)) if _has_patterns(policy) else []
             refs = _list_refs(policy, patterns)
+            repository.deploying_branches.update(_list_branches(refs))
             unrestricted = list(_find_unrestricted(repository, environment.name, page, number, patterns))
         except RequestError as error:
             yield build_gap("environment.unrestricted", identity, error)
@@ -57,6 +59,42 @@ def read(repository: GithubRepository) -> Iterator[Item]:
             reason = "GitHub does not return whether administrators can bypass the protection rules."
             yield build_gap("environment.administrators_bypass", identity, RequestError(reason, source=page.source))
         yield identity, msgspec.structs.replace(environment, unrestricted=unrestricted, refs=refs)
+
+
+def read_refs(repository: GithubRepository) -> Iterator[Item]:
+    """Yield the refs of the environments other than production, which can hold credentials too, and the branches behind
+    "Protected branches only". Raises RequestError."""
+    for name, (page, number) in _list_entries(repository).items():
+        entry, identity = page.value["environments"][number], f"{repository.name}#environments/{name}"
+        policy, can_bypass = entry[_POLICY], entry.get("can_admins_bypass")
+        is_protected = policy is not None and not _has_patterns(policy)
+        is_production = _matches_any(repository.api.context.scope.production.environments, name)
+        if not is_protected and (is_production or not (policy or entry["protection_rules"])):
+            continue
+        refs: list[str] | msgspec.UnsetType | None = ["*"]
+        try:
+            if is_protected:
+                repository.deploying_branches.add("*")
+                refs = [f"branch {branch}" for branch in repository.list_branches(protected="true")]
+            elif policy is not None:
+                refs = _list_refs(policy, list(_read_patterns(repository, name)))
+            repository.deploying_branches.update(_list_branches(refs) if isinstance(refs, list) else ())
+        except RequestError as error:
+            refs = msgspec.UNSET if error.unrecorded else None
+            yield from () if error.unrecorded else [build_gap("environment_refs.refs", identity, error)]
+        fact = EnvironmentRefs(
+            at=page.at("environments", number, _POLICY),
+            origin="live",
+            name=name,
+            refs=refs,
+            protected_branches=is_protected,
+            administrators_bypass=can_bypass if isinstance(can_bypass, bool) else msgspec.UNSET,
+        )
+        yield identity, fact
+
+
+def _list_branches(refs: list[str]) -> Iterator[str]:
+    return (ref.removeprefix("branch ") for ref in refs if ref.startswith("branch "))
 
 
 def list_facts(repository: GithubRepository) -> list[tuple[str, Environment]]:
@@ -74,11 +112,7 @@ def _list_environments(repository: GithubRepository) -> Iterator[tuple[str, Envi
     """Yield the ID and the fact of each environment, with its page and its number there. Names are compared without
     regard to upper and lower case."""
     scope = repository.api.context.scope
-    entries: dict[str, tuple[ResponseDocument, int]] = {}
-    for page in repository.environment_pages:
-        for number, entry in enumerate(page.value["environments"]):
-            entries.setdefault(str(entry["name"]), (page, number))
-    for name, (page, number) in entries.items():
+    for name, (page, number) in _list_entries(repository).items():
         is_production = _matches_any(scope.production.environments, name)
         is_unclear = resembles_production(name) and not _matches_any(scope.stage.environments, name)
         can_bypass = page.value["environments"][number].get("can_admins_bypass") if is_production else False
@@ -92,6 +126,15 @@ def _list_environments(repository: GithubRepository) -> Iterator[tuple[str, Envi
         )
         if environment.reviews or environment.production is not False:
             yield f"{repository.name}#environments/{name}", environment, page, number
+
+
+def _list_entries(repository: GithubRepository) -> dict[str, tuple[ResponseDocument, int]]:
+    """Return the page of each environment, and its number there."""
+    entries: dict[str, tuple[ResponseDocument, int]] = {}
+    for page in repository.environment_pages:
+        for number, entry in enumerate(page.value["environments"]):
+            entries.setdefault(str(entry["name"]), (page, number))
+    return entries
 
 
 def _matches_any(patterns: list[str], name: str) -> bool:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import functools
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
 from auditor.analysis.production.declared import matches_any
@@ -19,6 +19,7 @@ from auditor.readers.http.errors import RequestError
 from auditor.readers.text import redact
 from auditor.readers.text.json_locations import ResponseDocument
 
+T = TypeVar("T")
 _COMMIT = re.compile(r"[0-9a-f]{40}(?:[0-9a-f]{24})?")
 _OVERVIEW = """query($owner: String!, $repository: String!) { repository(owner: $owner, name: $repository) { isEmpty
   mergeCommitAllowed squashMergeAllowed rebaseMergeAllowed squashMergeCommitTitle planFeatures { codeowners } codeowners { errors { line } }
@@ -81,11 +82,36 @@ class GithubRepository:
         if not set(self.api.context.scope.production.branches) - {self.default_branch}:
             return []
         try:
-            return [
-                str(branch["name"]) for page in self.pages("/branches", needs="Contents: read") for branch in page.value
-            ]
+            return self.list_branches()
         except RequestError as error:
             return error
+
+    def list_branches(self, **parameters: str) -> list[str]:
+        """Return the names of the branches. Raises RequestError."""
+        pages = self.pages("/branches", needs="Contents: read", page="", max_pages=0, **parameters)
+        return self.once(f"branches {parameters}", lambda: [str(one["name"]) for page in pages for one in page.value])
+
+    def once(self, key: str, request: Callable[[], T]) -> T:
+        """Return the result of a request that several steps need. Raises RequestError."""
+        if key not in self._results:
+            try:
+                self._results[key] = request()
+            except RequestError as error:
+                self._results[key] = error
+        result: T | RequestError = self._results[key]
+        if isinstance(result, RequestError):
+            raise result
+        return result
+
+    @functools.cached_property
+    def _results(self) -> dict[str, Any]:
+        return {}
+
+    @functools.cached_property
+    def deploying_branches(self) -> set[str]:
+        """Return the names and patterns of the branches that environments allow. They are added while the environments
+        are read."""
+        return set()
 
     @functools.cached_property
     def protected(self) -> set[str]:

@@ -21,6 +21,7 @@ from auditor.collectors.github.rule_types import (
 )
 from auditor.model import Gap
 from auditor.model.facts.hosting import BranchRule, RequiredCheck, Reviews, Way
+from auditor.model.place import At
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text import redact
 from auditor.readers.text.json_locations import ResponseDocument
@@ -42,8 +43,8 @@ _WRITERS = {1, 3, 4}
 """Roles that include every account with write access."""
 
 
-def read(repository: GithubRepository, branch: str) -> Iterator[AppliedRule | Gap]:
-    """Yield one rule for each ruleset, and gaps for a ruleset that may not apply. Raises RequestError."""
+def group_rules(repository: GithubRepository, branch: str) -> dict[int, list[tuple[ResponseDocument, int]]]:
+    """Return for each ruleset of a branch the response and index of its rules. Raises RequestError."""
     rules: dict[int, list[tuple[ResponseDocument, int]]] = {}
     for page in repository.pages(
         f"/rules/branches/{encode_path(branch)}", needs="Metadata: read", page=f"/rules?ref=refs/heads/{branch}"
@@ -51,7 +52,12 @@ def read(repository: GithubRepository, branch: str) -> Iterator[AppliedRule | Ga
         repository.rule_locations.setdefault(branch, page.at())
         for number, rule in enumerate(page.value):
             rules.setdefault(int(rule["ruleset_id"]), []).append((page, number))
-    for identity, locations in sorted(rules.items()):
+    return rules
+
+
+def read(repository: GithubRepository, branch: str) -> Iterator[AppliedRule | Gap]:
+    """Yield one rule for each ruleset, and gaps for a ruleset that may not apply. Raises RequestError."""
+    for identity, locations in sorted(group_rules(repository, branch).items()):
         try:
             detail: ResponseDocument | RequestError = read_ruleset(repository, identity)
         except RequestError as error:
@@ -125,11 +131,34 @@ def list_rulesets(repository: GithubRepository, target: str, page: str = "") -> 
         raise
 
 
+def list_active(repository: GithubRepository, target: str) -> list[int]:
+    """Return the IDs of the active rulesets for branches or tags. Raises RequestError."""
+    entries = repository.once(f"rulesets {target}", lambda: list_rulesets(repository, target, page="/settings/rules"))
+    return [int(one["id"]) for one in entries if one.get("enforcement") == "active" and one.get("target") == target]
+
+
 def read_ruleset(repository: GithubRepository, identity: int) -> ResponseDocument:
     """Return a complete ruleset. Raises RequestError."""
-    return repository.get(
-        f"/rulesets/{identity}", needs="Metadata: read", page=f"/rules/{identity}", includes_parents="true"
+    path, page = f"/rulesets/{identity}", f"/rules/{identity}"
+    return repository.once(
+        path, lambda: repository.get(path, needs="Metadata: read", page=page, includes_parents="true")
     )
+
+
+def read_condition(detail: ResponseDocument) -> dict[str, Any]:
+    """Return the condition `ref_name` of a ruleset that is listed as active. Raises RequestError."""
+    condition = (detail.value.get("conditions") or {}).get("ref_name")
+    if not isinstance(condition, dict) or detail.value.get("enforcement", "active") != "active":
+        raise RequestError(
+            "GitHub does not return the refs of a ruleset, or returns contradictory data about its status.",
+            source=detail.source,
+        )
+    return condition
+
+
+def requires_teams(parameters: dict[str, Any]) -> bool:
+    """Return whether a rule for pull requests requires approvals of certain teams."""
+    return any(team.get("minimum_approvals") != 0 for team in parameters.get("required_reviewers") or [])
 
 
 def _build_rule_fields(locations: list[tuple[ResponseDocument, int]]) -> dict[str, Any]:
@@ -140,8 +169,8 @@ def _build_rule_fields(locations: list[tuple[ResponseDocument, int]]) -> dict[st
         parameters = rule.get("parameters") or {}
         match rule.get("type"):
             case "pull_request":
-                fields["reviews"].append(_build_reviews(parameters, page, number))
-                if any(team.get("minimum_approvals") != 0 for team in parameters.get("required_reviewers") or []):
+                fields["reviews"].append(build_reviews(parameters, page.at(number)))
+                if requires_teams(parameters):
                     fields["required_teams"] = True
             case "merge_queue":  # only accepts pull requests, and has its own merge method
                 fields["reviews"].append(Reviews(approvals=0, at=page.at(number)))
@@ -165,7 +194,8 @@ def _build_rule_fields(locations: list[tuple[ResponseDocument, int]]) -> dict[st
     return fields
 
 
-def _build_reviews(parameters: dict[str, Any], page: ResponseDocument, number: int) -> Reviews:
+def build_reviews(parameters: dict[str, Any], at: At) -> Reviews:
+    """Return the requirements of a rule for pull requests."""
     restriction = parameters.get("dismissal_restriction") or {}
     roles = {
         int(actor.get("id") or 0)
@@ -179,7 +209,7 @@ def _build_reviews(parameters: dict[str, Any], page: ResponseDocument, number: i
         last_push=parameters.get("require_last_push_approval") is True,
         dismissal_restricted=restriction.get("enabled") is True and not roles & _WRITERS,
         merge_methods=[str(method) for method in parameters.get("allowed_merge_methods") or []],
-        at=page.at(number),
+        at=at,
     )
 
 

@@ -8,12 +8,12 @@ from typing import Any
 
 from auditor.collectors.github import rulesets
 from auditor.collectors.github.people import bypass_facts
-from auditor.collectors.github.refs import matches
 from auditor.collectors.github.repository import GithubRepository, Item, build_gaps
 from auditor.collectors.github.rule_types import AppliedRule
 from auditor.collectors.github.settings import release_tags
 from auditor.model.facts.hosting import TagBypass, TagRule
 from auditor.readers.http.errors import RequestError
+from auditor.readers.text.ref_patterns import matches
 
 _BLOCKS = {"creation": "blocks_creation", "update": "blocks_update", "deletion": "blocks_deletion"}
 _REQUIREMENTS = {"creation": "no new tags", "update": "no moved tags", "deletion": "no deleted tags"}
@@ -22,7 +22,7 @@ KINDS = ("tag_rule", "tag_bypass")
 
 def read(repository: GithubRepository) -> Iterator[Item]:
     """Yield the rulesets for release tags and their bypasses. Raises RequestError."""
-    active = _list_active_rulesets(repository)
+    active = rulesets.list_active(repository, "tag")
     tags = release_tags(repository.overview) if active else []
     applied_rules: list[AppliedRule] = []
     for number in active:
@@ -34,20 +34,9 @@ def read(repository: GithubRepository) -> Iterator[Item]:
     yield from bypass_facts(repository, repository.name, f"{repository.name}#tags/", applied_rules, TagBypass)
 
 
-def _list_active_rulesets(repository: GithubRepository) -> list[int]:
-    """Return the IDs of the active rulesets for tags."""
-    entries = rulesets.list_rulesets(repository, "tag", page="/settings/rules")
-    return [int(one["id"]) for one in entries if one.get("enforcement") == "active" and one.get("target") == "tag"]
-
-
 def _build_rule(repository: GithubRepository, identity: int, tags: list[str]) -> Iterator[AppliedRule]:
     detail = rulesets.read_ruleset(repository, identity)
-    conditions = (detail.value.get("conditions") or {}).get("ref_name")
-    if not isinstance(conditions, dict) or detail.value.get("enforcement", "active") != "active":
-        raise RequestError(
-            "GitHub does not return the tags of a ruleset, or returns contradictory data about its status.",
-            source=detail.source,
-        )
+    conditions = rulesets.read_condition(detail)
     covered = [tag for tag in tags if covers(conditions, f"refs/tags/{tag}")]
     if not covered:
         return

@@ -50,7 +50,7 @@ WITHOUT_GIT = (
 SERVER_KINDS = tuple(kind for kind in KINDS if not can_be_in_files(kind))
 """Fact types that only servers provide."""
 _PROJECT_KINDS = ("server_group", "server_project", "server_secret", "server_pipeline", "server_gate")
-LATER_KINDS = frozenset({"deployment", "repository_access", "team"})
+LATER_KINDS = frozenset({"deployment", "environment_refs", "ref_rules", "repository_access", "team"})
 """Fact types that earlier versions did not read."""
 _ACCESS_FIELDS = frozenset(
     {

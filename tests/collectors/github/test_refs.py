@@ -4,8 +4,8 @@ import time
 
 import pytest
 
-from auditor.collectors.github.refs import matches
 from auditor.collectors.github.tags import covers
+from auditor.readers.text.ref_patterns import matches
 from tests.github import patterns
 
 

@@ -1,22 +1,20 @@
-"""Combine the rules of a branch or of tags, and determine who can bypass them."""
+"""Combine the rules of a production branch, and determine who can bypass them."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from fnmatch import fnmatchcase
 from functools import cache, reduce
-from typing import get_args
 
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Bypass, Group, Requirement, Unread
 from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
-from auditor.collect.resolve.services.refs import ANY_REF, ANY_TAG, is_pattern
+from auditor.collect.resolve.services.ref_rules import REQUIREMENTS, Refs
+from auditor.collect.resolve.services.refs import ANY_REF, is_accepted, is_pattern
 from auditor.model.facts import hosting
 from auditor.model.place import At
 
-_REQUIREMENTS: frozenset[Requirement] = frozenset(get_args(Requirement))
 _WORKFLOW_PERMISSIONS = "/actions/permissions/workflow"
 _RULE_GAPS = ("branch_rule", "branch.team_approvals", "branch.last_push_approvals")
 
@@ -37,6 +35,8 @@ class Branches:
         }
         self.writers = accounts.role(self.repository, "write", at)
         self.named = cache(self._read_branch)
+        template = Branch(name="", writers=self.writers, at=at)
+        self.refs = Refs(audit, accounts, self.repository, template, label, lambda: self.default)
 
     @property
     def default(self) -> Branch:
@@ -49,22 +49,32 @@ class Branches:
         return list(dict.fromkeys([self.default_ref, *(f"branch {name}" for name in self._production)]))
 
     def resolve(self, ref: str) -> list[Branch]:
-        """Return the branches or tags that a reference stands for."""
+        """Return the ways to write the branches or tags that a reference stands for. A single tag is taken to exist."""
         ref_type, _, name = ref.partition(" ")
         if ref in {ANY_REF, "branch *", "branch **"}:
             return [Branch(name=f"any branch{self._label}", type="branches", writers=self.writers, at=self._at)]
-        if ref_type == "tag":
-            return [self._tags(name)]
-        matching = [other for other in self._production if is_pattern(name) and fnmatchcase(other, name)]
-        return [self.named(other) for other in dict.fromkeys([*matching, name])]
+        if is_pattern(name):
+            known = [other for other in self._production if ref_type == "branch" and is_accepted(ref, other)]
+            existing = [branch for other in known for branch in self.resolve(f"branch {other}")]
+            return [*existing, *self.refs.list_matching(ref, known)]
+        if ref == self.default_ref:  # GitHub does not delete it
+            return [self.default]
+        found = self.refs.find(ref_type, name)
+        if ref_type == "branch" and name in self._production:
+            return [self.named(name), *self.refs.list_creations(found._replace(exists=True))]
+        return list(self.refs.list_writes(found._replace(exists=True) if ref_type == "tag" else found))
 
     def _read_branch(self, name: str) -> Branch:
         audit, identity = self._audit, f"{self.repository}@{name}"
         description = f"`{name}`{self._label}"
         fact = self._production.get(name)
+        if fact is None and f"branch {name}" != self.default_ref:
+            return self.refs.update(self.refs.find("branch", name))
         if fact is None:
-            branch = Branch(name=description, writers=self.writers, unread=self._unread(name), at=self._at)
-            return replace(branch, name=f"a branch {description}", type="branches") if is_pattern(name) else branch
+            gaps = tuple(gap for gap in audit.gaps_around(identity, "branch", "branch_rule") if gap.origin != "history")
+            reason = f"The rules for `{name}` in {self.repository} were not read."
+            unread = self.unhosted or gaps or doubt(reason, "Collect the evidence again.", self._at)
+            return Branch(name=description, writers=self.writers, unread=unread, at=self._at)
         rules: list[hosting.BranchRule] = [rule for _, rule in audit.select("branch_rule", f"{identity}#")]
         reviews = [review for rule in rules for review in rule.reviews]
         strictest = max(reviews, key=lambda review: review.approvals, default=None)
@@ -86,16 +96,6 @@ class Branches:
             return branch
         branch = self._with_bypasses(_with_required_teams(branch, rules), identity, reviews)
         return replace(branch, bypasses=(*branch.bypasses, *self._list_possible_bypasses(branch, fact)))
-
-    def _unread(self, name: str) -> Unread:
-        """Return why the rules of a branch are unknown."""
-        reason = f"The rules for `{name}` in {self.repository} were not read, because it is not a production branch."
-        hint = "Add the branch to `scope.production.branches`, or do not let it deploy to production."
-        if is_pattern(name):
-            reason = f"It is unknown who can create a branch `{name}` in {self.repository}, which can deploy."
-            hint = "List the branches that can deploy by name, and add them to `scope.production.branches`."
-        gaps = self._audit.gaps_around(f"{self.repository}@{name}", "branch", "branch_rule")
-        return self.unhosted or tuple(gap for gap in gaps if gap.origin != "history") or doubt(reason, hint, self._at)
 
     def _enough_writers(self, number: int) -> Group:
         """Return the writers. If they are unread, there are enough of them to meet the rules."""
@@ -123,7 +123,7 @@ class Branches:
                 branch = replace(branch, workflows_approve=fact.at)
                 continue
             group = self._accounts.pushing_actor(self.repository, fact.actor, fact.at)
-            if requirements := _REQUIREMENTS.intersection(fact.lets_off):
+            if requirements := REQUIREMENTS.intersection(fact.lets_off):
                 bypasses.append(Bypass(group=group, requirements=requirements, at=fact.at))
             if "further approvals" in fact.lets_off and "approvals" not in fact.lets_off:
                 if self._accounts.list_people(group):  # one of them merges with the approvals of the remaining rule
@@ -135,7 +135,7 @@ class Branches:
         of_workflows = tuple(gap for gap in gaps if _WORKFLOW_PERMISSIONS in self._audit.repositories.uri(gap.source))
         if unread := tuple(gap for gap in gaps if gap not in of_workflows):
             group = self._accounts.unknown("an account on a bypass list", GITHUB, unread, branch.at)
-            bypasses.append(Bypass(group=group, requirements=_REQUIREMENTS, at=branch.at))
+            bypasses.append(Bypass(group=group, requirements=REQUIREMENTS, at=branch.at))
         return replace(branch, bypasses=tuple(bypasses), workflows_unread=of_workflows)
 
     def _list_possible_bypasses(self, branch: Branch, fact: hosting.Branch) -> Iterator[Bypass]:
@@ -144,10 +144,10 @@ class Branches:
             group = self._accounts.pushing_actor(self.repository, possible.actor, possible.at)
             reason = f"GitHub does not show whether all rules of {branch.name} apply to custom roles and listed actors."
             hint = 'Turn on "Do not allow bypassing the above settings", and remove all actors that can bypass pull requests.'
-            requirements = _REQUIREMENTS.intersection(possible.requirements)
+            requirements = REQUIREMENTS.intersection(possible.requirements)
             yield self._as_possible(group, requirements, doubt(reason, hint, possible.at), possible.at)
         for bypass in branch.bypasses:
-            remaining = _REQUIREMENTS - bypass.requirements
+            remaining = REQUIREMENTS - bypass.requirements
             if (
                 branch.last_push
                 and "approvals" not in remaining
@@ -165,30 +165,6 @@ class Branches:
         if group.unread or self._accounts.list_people(group):
             group = replace(group, accounts=frozenset(), unread=unread)
         return Bypass(group=group, requirements=requirements, at=at)
-
-    def _tags(self, pattern: str) -> Branch:
-        """Return the tags that match a pattern. Rules are known only for the formats of existing release tags."""
-        name = "a tag" if f"tag {pattern}" == ANY_TAG else f"a tag `{pattern}`"
-        tags = Branch(name=name + self._label, type="tags", writers=self.writers, at=self._at)
-        unread = self.unhosted or self._audit.gaps(self.repository, "tag_rule", "hosted_repository.release_tags")
-        examples = [tag for tag in (self.hosted and self.hosted.release_tags) or () if fnmatchcase(tag, pattern)]
-        rules: list[hosting.TagRule] = [rule for _, rule in self._audit.select("tag_rule", f"{self.repository}#tags/")]
-        if not examples:
-            reason = f"It is unknown who can create {name} in {self.repository}, because no release has such a tag."
-            return replace(tags, unread=unread or doubt(reason, "Allow only release tags to deploy.", self._at))
-        created = {tag for rule in rules if rule.blocks_creation for tag in rule.tags}
-        moved = {tag for rule in rules if rule.blocks_update for tag in rule.tags}
-        if not (created & moved).issuperset(examples):
-            return replace(tags, unread=unread)
-        unnamed = self._accounts.group("an account that can create tags", GITHUB, [], rules[0].at)
-        unnamed = replace(unnamed, unread=self._audit.gaps(self.repository, "tag_bypass"))
-        pushers = replace(self._accounts.union([*self._list_taggers(), unnamed]), name=unnamed.name)
-        return replace(tags, pushers=pushers, unread=unread, at=rules[0].at)
-
-    def _list_taggers(self) -> Iterator[Group]:
-        for _, fact in self._audit.select("tag_bypass", f"{self.repository}#tags/"):
-            if not {"no new tags", "no moved tags"}.isdisjoint(fact.lets_off):
-                yield self._accounts.pushing_actor(self.repository, fact.actor, fact.at)
 
 
 def _with_required_teams(branch: Branch, rules: list[hosting.BranchRule]) -> Branch:

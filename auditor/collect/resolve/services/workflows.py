@@ -151,7 +151,7 @@ def _list_allowed_refs(entrance: Entrance, protection: Protection | None) -> Ite
         (ref, ()) for ref in (protection.refs if protection is not None else [ANY_REF])
     ]
     possible = [(ANY_REF, protection.unread)] if protection is not None and protection.unread else []
-    for allowed_ref, unread in (*allowed, *possible):
+    for allowed_ref, unread in (*allowed, *(protection.possible if protection else ()), *possible):
         if (ref := intersect(allowed_ref, entrance.ref)) is not None:
             yield ref, (*entrance.unread, *unread, *(entrance.unreviewed if ref == ANY_REF else ()))
 
