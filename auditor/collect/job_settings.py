@@ -77,7 +77,7 @@ def _select(jobs: list[Job], scope: Scope, name_environments: partial[tuple[str,
     holders = [*with_keys, *(job for job in with_secrets if deploying or job.merges or job.tag_creations)]
     inputs = [(job, each) for job in jobs for each in job.inputs or () if deploying or job.publishes]
     return WantedSettings(
-        secrets=name_environments(holders),
+        secrets=name_environments(holders) or (("",) if with_keys else ()),
         variables=name_environments(job for job, each in inputs if each.origin == "variable"),
         apps=not types.isdisjoint(("app key", "hosted app")) or any(name.endswith("[bot]") for name in accounts),
         deploy_keys="deploy key" in types,

@@ -120,9 +120,9 @@ CASES = {
     ),
     "a token for a release tool": (OPEN, bot({"run": "npx semantic-release", "env": {"GITHUB_TOKEN": TOKEN}}), settings()),
     "a token that reads another repository": (
-        TWO, bot({"uses": CHECKOUT, "with": {"repository": "my-org/lib", "token": TOKEN, "path": "lib"}}, *push()), settings()
+        TWO, bot({"uses": CHECKOUT, "with": {"repository": "my-org/lib", "token": TOKEN, "path": "lib"}}), settings()
     ),
-    "a token that pushes to another repository": (TWO, bot(*push(repository="my-org/tap", token=TOKEN)), settings()),
+    "a token that merges in another repository": (TWO, bot({"run": "gh pr merge 1 -R my-org/tap"}, env={"GH_TOKEN": TOKEN}), settings()),
     "a token that comments": (TWO, bot({"run": "gh pr comment 1 -b done", "env": {"GH_TOKEN": TOKEN}}), settings()),
     "a declared machine user": (ONE, bot({"run": "./notify", "env": {"T": TOKEN}}), settings(teams=WITH_ROBOT), ROBOT),
     "a declared user without write access": (TWO, bot(*push(token=TOKEN)), settings(), ROBOT),

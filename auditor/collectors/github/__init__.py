@@ -39,6 +39,8 @@ REPOSITORY_KINDS = (
     "bypass",
     "tag_bypass",
     "environment",
+    "environment_refs",
+    "ref_rules",
     "change",
     "bypass_use",
     "deployment",
