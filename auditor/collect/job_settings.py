@@ -66,13 +66,20 @@ def list_wanted(jobs: Mapping[str, Job], scope: Scope, gathered: EvidenceBuilder
 def _select(jobs: list[Job], scope: Scope, name_environments: partial[tuple[str, ...]]) -> WantedSettings:
     """Return the settings on which the jobs of one repository depend."""
     deploying = [job for job in jobs if _may_change_production(job, scope)]
-    holders = [job for job in jobs if any(use.secret for use in job.accounts or ()) or (deploying and _has_key(job))]
     uses = [use for job in jobs for use in job.accounts or ()]
     declared = {name.upper(): account for name, account in (scope.credentials or {}).items()}
     accounts = [declared.get(secret.name.upper(), "") for job in jobs for secret in job.secrets]
-    inputs = [(job, each) for job in jobs for each in job.inputs or () if deploying or job.publishes or job in holders]
+    with_keys = [
+        job
+        for job in jobs
+        if any(use.secret for use in job.accounts or ()) or any(each.name.upper() in declared for each in job.secrets)
+    ]
+    holders = [*with_keys, *(job for job in jobs if deploying and _has_key(job))]
+    inputs = [
+        (job, each) for job in jobs for each in job.inputs or () if deploying or job.publishes or job in with_keys
+    ]
     return WantedSettings(
-        secrets=name_environments(holders),
+        secrets=name_environments(holders) or (("",) if with_keys else ()),
         variables=name_environments(job for job, each in inputs if each.origin == "variable"),
         apps=any(use.type in {"app key", "hosted app"} for use in uses)
         or any(name.endswith("[bot]") for name in accounts),

@@ -20,6 +20,7 @@ from auditor.model.facts import (
     migrations,
     organization,
     pipelines,
+    refs,
     rollouts,
     services,
     settings,
@@ -120,6 +121,8 @@ class Facts(Record, frozen=True, kw_only=True):
     bypass: Mapping[str, hosting.Bypass] = {}
     tag_bypass: Mapping[str, hosting.TagBypass] = {}
     environment: Mapping[str, hosting.Environment] = {}
+    environment_refs: Mapping[str, refs.EnvironmentRefs] = {}
+    ref_rules: Mapping[str, refs.RefRules] = {}
     change: Mapping[str, hosting.Change] = {}
     bypass_use: Mapping[str, hosting.BypassUse] = {}
     deployment: Mapping[str, deployments.Deployment] = {}
@@ -244,7 +247,7 @@ def can_be_in_files(kind: str) -> bool:
 
 def is_from_github(kind: str) -> bool:
     """Return whether GitHub provides the facts of this type, for each repository."""
-    return KINDS[kind].__module__ in {hosting.__name__, deployments.__name__, settings.__name__}
+    return KINDS[kind].__module__ in {hosting.__name__, refs.__name__, deployments.__name__, settings.__name__}
 
 
 @functools.cache
