@@ -13,6 +13,7 @@ from typing import Literal, NamedTuple
 
 from msgspec import Struct, field
 
+from auditor.analysis.steps.inputs.fetched import Fetched
 from auditor.analysis.steps.storage import Sbom, Storage
 from auditor.analysis.steps.workspace import Workspace, join_path
 from auditor.model.facts.actions import (
@@ -242,8 +243,7 @@ class Actions(Struct):
     """File that the job wrote -> its text."""
     storage: Storage = field(default_factory=Storage)
     """The files of the job by their full paths, and its artifacts."""
-    artifact_names: list[tuple[str, At]] = []
-    """Patterns for the artifacts of the same run that the job downloads, each with its step."""
+    fetched: Fetched = field(default_factory=Fetched)
     sboms: dict[str, Sbom] = {}
     """File -> the SBOM in it."""
     sbom_file_texts: dict[str, str] = {}

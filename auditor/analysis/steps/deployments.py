@@ -8,6 +8,7 @@ from msgspec import UNSET, UnsetType
 
 from auditor.analysis.steps.context import UNRESOLVED, JobContext, remove_marks, resolved_name
 from auditor.analysis.steps.digest_origin import digest_origin, image_origin
+from auditor.analysis.steps.inputs.verifications import mark_verified_images
 from auditor.analysis.steps.origins import SOUND
 from auditor.model.facts.actions import ImageSetting, Platform, Touch, Trace
 from auditor.model.place import At
@@ -53,6 +54,7 @@ def record_touch(
     """
     if tool in _CLUSTER_TOOLS and _is_in_own_cluster(cluster, context):
         return
+    mark_verified_images(images or (), context)
     for credential in credentials or [""]:
         touch = Touch(
             verb=verb,  # type: ignore[arg-type]

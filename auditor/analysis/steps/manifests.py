@@ -64,7 +64,7 @@ def applied_images(
     applied = AppliedManifests()
     folders = arguments.all("-k", "--kustomize")
     if command.stdin.startswith(("$(kustomize build", "$(kubectl kustomize")) and " | " not in command.stdin:
-        folders += _kustomize_folder(split_words(command.stdin[2:-1]))
+        folders += kustomize_folder(split_words(command.stdin[2:-1]))
     if folders:
         return _images_from_kustomization(folders, command, context)
     is_template = command.stdin.startswith("$(helm template ") and " | " not in command.stdin
@@ -105,7 +105,7 @@ def unknown_setting(file: str, command: Command) -> ImageSetting:
     return ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=str(file)[:300]), at=command.at)
 
 
-def _kustomize_folder(words: list[str]) -> list[str]:
+def kustomize_folder(words: list[str]) -> list[str]:
     """Return the folder of `kustomize build` or `kubectl kustomize` as a list."""
     return options.parse(words[2:], _KUSTOMIZE_OPTIONS).positional[:1] or ["."]
 
@@ -123,7 +123,7 @@ def rendered_images(
     if command.name == "helm":
         return dict.fromkeys(targets, template_images(command.words, command, context))
     try:
-        effect_and_images = _images_from_kustomization(_kustomize_folder(command.words), command, context)
+        effect_and_images = _images_from_kustomization(kustomize_folder(command.words), command, context)
     except Unreadable:
         return {}
     if effect_and_images is None:
@@ -269,7 +269,7 @@ def _list_applied_edits(folders: list[str], command: Command, context: JobContex
     included = set[str]()
     while pending and len(included) < MAX_FILES:
         folder = join_path("", pending.pop())
-        document = _parse_kustomization(folder, command, context) if folder not in included else None
+        document = parse_kustomization(folder, command, context) if folder not in included else None
         if document is not None:
             included.add(folder)
             lists = [document.get(key) for key in ("bases", "resources", "components")]
@@ -279,7 +279,7 @@ def _list_applied_edits(folders: list[str], command: Command, context: JobContex
         at: folder
         for at, folder in edited.items()
         if included and not pending and folder not in included and context.workspace.folder(folder) is not None
-        if _parse_kustomization(folder, command, context) is not None
+        if parse_kustomization(folder, command, context) is not None
     }
     return [setting for setting in settings if setting.at not in others] or [
         msgspec.structs.replace(setting, why=f"it changes {others[setting.at][:120]}, which is not applied")
@@ -287,7 +287,7 @@ def _list_applied_edits(folders: list[str], command: Command, context: JobContex
     ]
 
 
-def _parse_kustomization(folder: str, command: Command, context: JobContext) -> Node | None:
+def parse_kustomization(folder: str, command: Command, context: JobContext) -> Node | None:
     """Return the kustomization in a folder, None if there is none or it is invalid."""
     text = next(
         (
@@ -308,7 +308,7 @@ def _read_kustomization(
 ) -> bool:
     """Add the manifests and image changes of a kustomization. Returns False if it uses unsupported features or
     unknown files."""
-    document = _parse_kustomization(folder, command, context)
+    document = parse_kustomization(folder, command, context)
     if document is None or depth > 4 or any(document.get(key) is not None for key in _UNSUPPORTED_FEATURES):
         return False
     for image in (document.get("images") or document).children():

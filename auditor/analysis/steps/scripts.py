@@ -13,6 +13,7 @@ from auditor.analysis.steps.clues import note_arguments
 from auditor.analysis.steps.commands import launchers
 from auditor.analysis.steps.context import UNRESOLVED, JobContext
 from auditor.analysis.steps.digest_origin import ANY_OUTPUT, NOTHING, UNKNOWN, file_origin, locate_file, output_origin
+from auditor.analysis.steps.inputs.downloads import record_downloads
 from auditor.analysis.steps.leaked_secrets import record_disclosures
 from auditor.analysis.steps.origins import Origin
 from auditor.analysis.steps.workspace import Workspace
@@ -123,6 +124,7 @@ def _record_script(state: State, context: JobContext) -> None:
         context.actions.sourced_origin = origin or (UNKNOWN if is_unknown else Trace(kind="other"))
     context.actions.storage.outside_folder = ""
     _interpret_commands(state, context)
+    record_downloads(state, context)
     note_arguments(state.commands, context)
     record_disclosures(state, context)
     unknown = {remark.at for remark in context.actions.unknown_effects}

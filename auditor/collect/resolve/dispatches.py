@@ -21,6 +21,7 @@ from auditor.collect.resolve.commit_targets import UNKNOWN_TARGET
 from auditor.collect.resolve.environment_gates import PULL_REQUEST
 from auditor.collect.resolve.gaps import GapIndex, build_gap
 from auditor.model.facts.actions import Dispatch, ImageSetting, Touch, Trace, UnknownCommand
+from auditor.model.facts.inputs import Input
 from auditor.model.facts.pipelines import Job, Pipeline, Start
 from auditor.model.gap import Gap
 from auditor.model.record import container_of, prefixes
@@ -58,7 +59,8 @@ def resolve_dispatches(
                 for touch in job.touches or ()
             ]
             if touches != (job.touches or []):
-                yield identity, replace(job, touches=touches)
+                inputs = [traced for each in job.inputs or () for traced in _trace_input(each, touches, links)]
+                yield identity, replace(job, touches=touches, inputs=inputs or job.inputs)
 
 
 class _Workflows:
@@ -235,6 +237,16 @@ def _trace_image(image: ImageSetting, links: list[_Link], facts: Mapping[str, An
     ]
     trace = min(traces, key=lambda trace: trace.kind in _TRACED)
     return replace(image, trace=replace(trace, text=image.trace.text))
+
+
+def _trace_input(received: Input, touches: list[Touch], links: list[_Link]) -> list[Input]:
+    """Return the senders in place of a digest in `client_payload` that all of them have built."""
+    is_traced = any(
+        image.at == received.at and image.trace.kind in _TRACED for touch in touches for image in touch.images
+    )
+    if not (is_traced and received.type == "image" and received.source == "repository_dispatch"):
+        return [received]
+    return [replace(received, origin="job", source=sender) for sender in dict.fromkeys(link.sender for link in links)]
 
 
 def _sent_trace(trace: Trace, facts: Mapping[str, Any]) -> Trace:

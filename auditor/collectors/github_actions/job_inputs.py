@@ -3,10 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from typing import TYPE_CHECKING
 
-from auditor.analysis.steps.sources import describe_code
+from auditor.analysis.steps.inputs.images import Run, list_image_inputs
+from auditor.analysis.steps.inputs.sources import describe_code, describe_job_result
+from auditor.collectors.github_actions.artifact_inputs import list_artifact_inputs
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.images import referenced_code
+from auditor.collectors.github_actions.pipelines import Pipeline
+from auditor.collectors.github_actions.runners import list_runner_inputs
 from auditor.collectors.github_actions.workflow import local_path
 from auditor.model.facts.actions import JobImage
 from auditor.model.facts.inputs import Input
@@ -14,22 +19,45 @@ from auditor.model.place import At
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
+if TYPE_CHECKING:
+    from auditor.collectors.github_actions.jobs import AnalyzedJob, Repository
+
 _NEEDS = compile_lazily(r"(?i)(?<![\w.-])(?:needs|jobs)(?:\.([\w*-]+)|\['([\w-]+)'\]|(?=\s*[\[)]))(\.result)?")
 _INPUTS = compile_lazily(r"(?i)(?<![\w.-])inputs(?:\.([\w-]+)|(?=\s*[\[)]))")
 
 
-def list_code_inputs(node: JobNode, images: Iterable[JobImage]) -> Iterator[Input]:
-    """Yield the actions and containers of a job, and the workflows of other repositories that contain it. Services get
-    neither its files nor its credentials."""
-    used = [image for image in images if image.role != "service" and not image.reference.startswith("./")]
+def list_job_inputs(
+    job: AnalyzedJob, by_node: Mapping[str, list[AnalyzedJob]], pipeline: Pipeline, repository: Repository
+) -> Iterator[Input]:
+    """Yield the inputs that do not depend on the order of the steps. `by_node`: the jobs of the pipeline."""
+    graph, node = pipeline.graph, job.node
+    yield from _list_code_inputs(node, job.reader.images)
+    yield from list_runner_inputs(job.runners, job.lookup)
+    for name, at in _list_used_jobs(node, graph.nodes):
+        yield from (describe_job_result(other.id, at) for other in by_node.get(name, ()))
+    fetched = job.actions.fetched
+    fetched.containers += [(image.reference, image.at) for image in job.reader.images if image.role == "image"]
+    if not (job.actions.touches or fetched.containers or fetched.artifacts):
+        return
+    earlier = [other for name in sorted(graph.preceding_jobs(node.id)) for other in by_node.get(name, ())]
+    verifying = [other for other in earlier if other.actions.fetched.verifications]
+    required = [other.actions for other in verifying if graph.is_required(other.node.id, node.id)]
+    run = Run(job.id, {other.id: other.signs.context for other in (*earlier, job)})
+    yield from list_image_inputs(run, required, repository.scope)
+    yield from list_artifact_inputs(job, run, by_node, graph, repository.analyzed)
+
+
+def _list_code_inputs(node: JobNode, images: Iterable[JobImage]) -> Iterator[Input]:
+    """Yield the actions of a job, and the workflows of other repositories that contain it."""
+    used = [image for image in images if image.role in {"action", "workflow"} and not local_path(image.reference)]
     while (caller := node.caller) is not None:
         if caller.job.uses is not None and not local_path(caller.job.uses.text):
             used.append(referenced_code(caller.job.uses, "workflow"))
         node = caller
-    return (describe_code(image) for image in used if image.reference.strip())
+    return map(describe_code, used)
 
 
-def list_used_jobs(node: JobNode, nodes: Mapping[str, JobNode]) -> Iterator[tuple[str, At]]:
+def _list_used_jobs(node: JobNode, nodes: Mapping[str, JobNode]) -> Iterator[tuple[str, At]]:
     """Yield the jobs whose outputs a job uses. Conditions do not count, because they only select reviewed steps."""
     job = node.job
     texts = [*node.workflow.env.values(), *job.env.values(), *(text for _, text in job.images)]

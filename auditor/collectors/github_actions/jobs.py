@@ -14,8 +14,6 @@ from auditor.analysis.production.unread_steps import find_unread_steps, record_u
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.job_fields import action_fields, job_gap, remove_duplicates
-from auditor.analysis.steps.path_patterns import matches
-from auditor.analysis.steps.sources import describe_job_result
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions import PRODUCT, DeclaredAction
 from auditor.collectors.github_actions.authentication import (
@@ -24,12 +22,13 @@ from auditor.collectors.github_actions.authentication import (
     find_authentication,
     list_cloud_logins,
 )
+from auditor.collectors.github_actions.caches import writes_cache
 from auditor.collectors.github_actions.calls import call_facts, find_other_workflow
 from auditor.collectors.github_actions.cancellation import mark_cancelled_waiting
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.images import list_job_images
 from auditor.collectors.github_actions.job_files import JobFiles
-from auditor.collectors.github_actions.job_inputs import list_code_inputs, list_used_jobs
+from auditor.collectors.github_actions.job_inputs import list_job_inputs
 from auditor.collectors.github_actions.job_outputs import (
     Variant,
     call_outputs,
@@ -46,7 +45,7 @@ from auditor.collectors.github_actions.other_repositories import OtherRepositori
 from auditor.collectors.github_actions.permissions import list_token_writes, permissions_of
 from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_branches, running_jobs
 from auditor.collectors.github_actions.references import TAG_VARIABLES, reference_finder
-from auditor.collectors.github_actions.runners import list_runner_inputs, list_runners
+from auditor.collectors.github_actions.runners import list_runners
 from auditor.collectors.github_actions.secrets import find_all_secrets, list_secrets, mark_unused_secrets
 from auditor.collectors.github_actions.step_values import StepValues
 from auditor.collectors.github_actions.steps import StepReader
@@ -76,6 +75,8 @@ class Repository(Struct, frozen=True, kw_only=True):
     declared_actions: Mapping[str, DeclaredAction]
     finished: dict[str, list[Actions]] = {}
     """Path of an evaluated workflow -> the outputs and artifacts of its jobs, for workflows that run after it."""
+    analyzed: dict[str, list[AnalyzedJob]] = {}
+    """Path of an evaluated workflow -> its jobs in all pipelines."""
 
     def locked_actions(self, workflow: Workflow) -> Mapping[str, str]:
         """Return the commits of a workflow's actions, from the lockfile of the repository that contains it."""
@@ -127,8 +128,9 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
             jobs.append(job)
         variants = [(job.actions, job.variants) for job in jobs[-len(groups) :]]
         done[f"{identity}/{name}"] = combine_variants(node, f"{identity}/{name}", variants)
+    path = next((node.workflow.path for node in nodes.values() if node.caller is None), "")
+    repository.analyzed.setdefault(path, []).extend(jobs)
     if any(event.cause != "pull_request" for event in pipeline.events):
-        path = next((node.workflow.path for node in nodes.values() if node.caller is None), "")
         repository.finished.setdefault(path, []).extend(done.values())
     return jobs
 
@@ -290,7 +292,7 @@ def _build_job(
     node, actions, at = job.node, job.actions, job.node.job.at
     runner = describe_runner(job.lookup, has_identity=job.has_identity)
     actions.touches = [add_access(touch, job.reader.credentials, runner) for touch in actions.touches]
-    _add_inputs(job, by_node, pipeline)
+    actions.inputs += list_job_inputs(job, by_node, pipeline, repository)
     lists, gaps = action_fields(actions, job.id, at, [secret.name for secret in job.secrets])
     yield from gaps
     if job.signs.question is not None and lists["touches"] is not None:
@@ -369,6 +371,7 @@ def _build_job(
             isolated=find_other_workflow(node, repository.name),
             images=job.reader.images,
             runner=list(dict.fromkeys(label for labels in job.runners for label in labels)) or msgspec.UNSET,
+            writes_cache=writes_cache(job.lookup) or msgspec.UNSET,
             secrets=job.secrets,
             all_secrets=find_all_secrets([job.lookup], repository.find_action),
             id_tokens=[IdentityToken(name="id-token", audiences=[], at=at)] if job.has_identity else [],
@@ -378,25 +381,6 @@ def _build_job(
             **lists,
         ),
     )
-
-
-def _add_inputs(job: AnalyzedJob, by_node: Mapping[str, list[AnalyzedJob]], pipeline: Pipeline) -> None:
-    """Add the inputs that do not depend on the order of the steps."""
-    inputs = job.actions.inputs
-    inputs += [*list_code_inputs(job.node, job.reader.images), *list_runner_inputs(job.runners, job.lookup)]
-    for name, at in list_used_jobs(job.node, pipeline.graph.nodes):
-        inputs += [describe_job_result(other.id, at) for other in by_node.get(name, ())]
-    others = [other for jobs in by_node.values() for other in jobs if other is not job]
-    for pattern, at in dict.fromkeys(job.actions.artifact_names):
-        earlier = [other for other in others if job.node.id not in pipeline.graph.preceding_jobs(other.node.id)]
-        inputs += [describe_job_result(other.id, at) for other in _select_uploaders(pattern, earlier)]
-
-
-def _select_uploaders(pattern: str, jobs: list[AnalyzedJob]) -> list[AnalyzedJob]:
-    """Return the jobs that upload matching artifacts. Without one, return those whose artifacts are unknown."""
-    files = [(job, variant.files) for job in jobs for variant in job.variants]
-    known = [job for job, stored in files if any(matches(pattern, artifact.name) for artifact in stored.artifacts)]
-    return known or [job for job, stored in files if stored.has_unknown_artifacts or job.node.is_call]
 
 
 def _runs_request_code(job: AnalyzedJob, pipeline: Pipeline) -> bool:

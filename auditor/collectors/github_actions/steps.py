@@ -11,12 +11,14 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.analysis.steps.digest_origin import output_origin
+from auditor.analysis.steps.inputs.downloads import finish_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
 from auditor.analysis.steps.scripts import read_outputs, run_script
 from auditor.collectors.github_actions import DeclaredAction, known_actions, other_actions, request_code
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS
 from auditor.collectors.github_actions.conditions import FAILED, SUCCEEDED, can_be_skipped, is_possible, may_run
 from auditor.collectors.github_actions.declared_actions import find_declaration, record_declaration, suggest_declaration
+from auditor.collectors.github_actions.fetching_actions import record_fetched_files
 from auditor.collectors.github_actions.images import COMMIT, container_image, referenced_code
 from auditor.collectors.github_actions.job_files import UNKNOWN_REVISION, JobFiles
 from auditor.collectors.github_actions.job_signs import note_step
@@ -99,7 +101,9 @@ class StepReader(Struct, kw_only=True):
         lookup.step_outputs.clear()
         if self._action_steps <= MAX_ACTION_STEPS:
             self._action_steps = 0
+        actions.fetched.verifications = []
         self._run_steps(lookup.node.job.steps, lookup, 0)
+        finish_downloads(self.context)
 
     def _run_steps(self, steps: Iterable[Step], lookup: Lookup, level: int) -> None:
         """Evaluate steps. `level`: the number of composite actions that contain them."""
@@ -121,12 +125,14 @@ class StepReader(Struct, kw_only=True):
         why = self._weakness(step, lookup)
         why = "" if why and is_failure_raised(step, later_steps, lookup) else why
         self.values.set_variables(lookup)
-        outer_folder = actions.current.get("folder", "")
+        outer_folder, verified = actions.current.get("folder", ""), len(actions.fetched.verifications)
         if step.run is not None:
             self._run_script(step, step.run, lookup)
         elif step.uses is not None:
             self._run_action(step, step.uses, lookup, level, why)
         actions.current["folder"] = outer_folder
+        if len(actions.fetched.verifications) > verified and (why or can_be_skipped(step, lookup)):
+            del actions.fetched.verifications[verified:]
         if why:
             weaken(actions, counts, why)
         if step.condition is not None and self._reacts_to_failure(step, lookup):
@@ -226,6 +232,7 @@ class StepReader(Struct, kw_only=True):
         action = ActionStep(
             name.lower(), reference, _major_version(reference), inputs, self.context, step.at, why, _list_starts(lookup)
         )
+        record_fetched_files(action, lookup)
         if action.name == "actions/checkout":
             self._check_out(step, action, lookup)
         self.has_upstream_files |= request_code.downloads_into_workspace(step)
@@ -304,6 +311,8 @@ class StepReader(Struct, kw_only=True):
             self._add_image(image)
         if action is None:
             self.unread_action = self.unread_action or uses
+        elif action.image is not None and action.image.text.startswith("docker://"):
+            self.context.actions.fetched.containers.append((action.image.text, action.image.at))
         if action is None or action.using != "composite":
             self._set_outputs(step, lookup, {}, has_unknown_outputs=True)
             self.context.add_unknown_command(uses.text[:120], uses.at, "action")

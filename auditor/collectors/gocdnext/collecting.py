@@ -73,6 +73,7 @@ def _collect_folder(
         for path, name in names
     }
     by_name = {name: identities[path] for path, name in names}
+    pipelines = {file.pipeline.name: file.pipeline for _, file in pipeline_files.parsed if file.pipeline is not None}
     trusted = _trusted_projects(pipeline_files, context)
     find_script = files.script_finder(pipeline_files, context)
     roots = tuple(dict.fromkeys((pipeline_files.root, repository.root, repository.codeowners_root)))
@@ -102,6 +103,7 @@ def _collect_folder(
             file_id,
             context.scope,
             workspace,
+            others=pipelines,
         )
         pipeline_context.read_values = files.values_finder(pipeline_files, context)
         analyzed.append((pipeline_context, analyze_jobs(pipeline_context)))

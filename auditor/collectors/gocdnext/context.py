@@ -45,6 +45,8 @@ class PipelineContext(Struct):
     workspace: Workspace
     read_values: Callable[[str], dict[str, str] | None] = lambda _: None
     """Returns the settings of a Helm values file of the repository by its path."""
+    others: Mapping[str, Pipeline] = {}
+    """The pipelines of the repository, by name."""
 
     def job_id(self, name: str) -> str:
         """Return the ID of a job."""

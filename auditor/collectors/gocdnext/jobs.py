@@ -5,11 +5,14 @@ from __future__ import annotations
 import itertools
 from collections.abc import Callable, Iterator, Mapping
 
+from msgspec import UNSET
+
 from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_steps import find_unread_steps, record_unread_steps
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.context import Actions, Clues, JobContext
+from auditor.analysis.steps.inputs.downloads import finish_downloads
 from auditor.analysis.steps.job_fields import action_fields, job_gap, remove_duplicates
 from auditor.analysis.steps.scripts import note_missing_outputs, run_script
 from auditor.analysis.steps.unknown_effects import may_deploy
@@ -17,6 +20,7 @@ from auditor.collectors.gocdnext import Version
 from auditor.collectors.gocdnext.context import PipelineContext, job_context, script_constants
 from auditor.collectors.gocdnext.credentials import find_authentication, is_secret_used, record_leaked_inputs
 from auditor.collectors.gocdnext.graph import JobOrder, sort_by_needs
+from auditor.collectors.gocdnext.job_inputs import list_job_inputs
 from auditor.collectors.gocdnext.markers import TOOL, record_markers
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin
 from auditor.collectors.gocdnext.plugin_steps import run_plugin
@@ -60,6 +64,8 @@ def job_facts(pipeline_context: PipelineContext, analyzed: Mapping[str, JobSigns
         actions, earlier_actions = by_name[name], [by_name[other.name] for other in jobs_before]
         across_jobs.add_smoke_tests(actions, earlier_actions, pipeline_context.scope)
         across_jobs.resolve_release_tags(actions, earlier_actions, by_tag=by_tag)
+        earlier = {pipeline_context.job_id(other.name): analyzed[other.name].context for other in (*jobs_before, job)}
+        actions.inputs += list_job_inputs(job, earlier, pipeline_context)
         yield from _build_job(
             job, analyzed[name], pipeline_context, preceding=jobs_before, services=name == first_executable
         )
@@ -151,6 +157,7 @@ def _analyze_steps(job: Job, context: JobContext, pipeline_context: PipelineCont
     elif job.script:
         run_script(*pipeline_context.join_script(job.script), context, constants=script_constants(context))
         note_missing_outputs(context)
+        finish_downloads(context)
 
 
 def _analyze_plugin(plugin: Plugin, context: JobContext, pipeline_context: PipelineContext) -> None:
@@ -206,6 +213,7 @@ def _build_job(
             docker=job.docker,
             isolated=job.profile.text if job.profile is not None else "",
             images=_job_images(job, plugin, pipeline_context, services=services),
+            writes_cache=bool(job.cache) or UNSET,
             secrets=[
                 Secret(
                     name=secret.text,

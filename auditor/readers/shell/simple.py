@@ -320,6 +320,7 @@ def _run_eval(text: str, at: At, context: Context, state: State) -> str:
             pass
     branches.forget_variables(state)
     set_from_text(text, context, state)
+    state.unread_code.append((len(state.commands), [text]))
     state.add_unread(f"the commands that `eval {clip(text)}` runs are unknown", at, f"eval {clip(text)}")
     return ""
 
@@ -373,6 +374,7 @@ def _run_shell(words: list[str], stdin: str, at: At, context: Context, state: St
     elif not arguments and stdin and "$(" not in stdin:
         text = stdin
     if not text or text.startswith("$"):
+        state.unread_code.append((len(state.commands), [*arguments[:1], stdin]))
         state.add_unread(f"the commands that `{clip(' '.join(words))}` runs are unknown", at, clip(" ".join(words)))
         return ""
     with _inserted([text], state):
@@ -418,6 +420,7 @@ def _run_source(path: str, context: Context, state: State) -> None:
     script = state.find_script(path) if "$" not in path else None
     if script is None or path.endswith(".env") or script.text in state.in_files or len(state.in_files) >= MAX_FILES:
         state.sourced_files.append(path)
+        state.unread_code.append((len(state.commands), [path]))
         branches.forget_variables(state)
         set_from_text(read_file(path, state), context, state)
         return

@@ -211,6 +211,8 @@ class State(Struct):
     """The arguments of programs that start others, such as `env`, `sh -c` and `xargs`."""
     unread: list[tuple[str, At, str, bool]] = []
     """Commands that cannot be evaluated: a message for users, and the other arguments of `add_unread`."""
+    unread_code: list[tuple[int, list[str]]] = []
+    """The arguments and input of each shell, `eval` and `source` whose code is unknown, after the number of commands."""
     sourced_files: list[str] = []
     """Files with variables that the script reads with `source`."""
     is_sourced: bool = False

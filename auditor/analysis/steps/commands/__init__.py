@@ -30,6 +30,7 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.digest_checks import record_comparison
 from auditor.analysis.steps.digest_origin import note_lookup
+from auditor.analysis.steps.inputs.verifications import record_image_verification
 from auditor.analysis.steps.manifest_edits import record_image_edit, record_manifest_command
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.steps.run_checks import record_run_check
@@ -101,6 +102,7 @@ def interpret(command: Command, context: JobContext) -> None:
     name = command.name
     sboms.record_sboms(command, context)
     note_lookup(command, context)
+    record_image_verification(command, context)
     context.actions.has_tunnel |= smoke_targets.opens_tunnel(command.words)
     checks.record_format_comparison(command, context)
     if record_manifest_command(command, context):

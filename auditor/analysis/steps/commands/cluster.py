@@ -15,6 +15,7 @@ from auditor.analysis.steps.deployments import (
     reference_setting,
     referenced_images,
 )
+from auditor.analysis.steps.inputs import remote_manifests
 from auditor.analysis.steps.options import Options
 from auditor.analysis.steps.progressive_delivery import may_have_rollouts
 from auditor.model.facts.actions import ImageSetting
@@ -89,6 +90,9 @@ def kubectl(command: Command, context: JobContext) -> None:
             arguments.all("--namespace"),
             context,
         )
+    if verb in {"apply", "create", "replace", "kustomize"}:
+        folders = (operands[:1] or ["."]) if verb == "kustomize" else arguments.all("-k", "--kustomize")
+        remote_manifests.record_manifests(arguments.all("-f", "--filename"), folders, command, context)
     if verb in _KUBECTL_LOCAL or not verb:
         return
     if verb in _KUBECTL_READS or (arguments.last("--dry-run") not in {"none", "false"} and arguments.has("--dry-run")):
@@ -248,6 +252,8 @@ def _record_argo_rollouts(command: Command, context: JobContext, arguments: Opti
 
 def kustomize(command: Command, context: JobContext) -> None:
     """Record the images of `kustomize edit set image NAME=REFERENCE`. The next `kubectl apply` deploys them."""
+    if command.words[1:2] == ["build"]:
+        remote_manifests.record_manifests([], manifests.kustomize_folder(command.words), command, context)
     if command.words[1:4] == ["edit", "set", "image"]:
         for word in command.words[4:]:
             image = kustomize_image(command, word, context)

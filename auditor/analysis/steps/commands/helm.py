@@ -7,6 +7,7 @@ from auditor.analysis.steps.commands import helm_images, helm_settings, smoke_te
 from auditor.analysis.steps.commands.cluster import record_deployment
 from auditor.analysis.steps.commands.cluster_options import ALIASES, HELM
 from auditor.analysis.steps.context import JobContext, remove_marks
+from auditor.analysis.steps.inputs import remote_manifests
 from auditor.analysis.steps.options import Options
 from auditor.model.facts.actions import Release
 from auditor.readers.shell.state import Command
@@ -28,6 +29,8 @@ def helm(command: Command, context: JobContext) -> None:
     verb, operands = arguments.verb, arguments.positional[1:]
     if verb == "secrets" and operands:  # the plugin `helm secrets` runs another Helm command
         verb, operands = operands[0], operands[1:]
+    if verb in {"template", "pull", "fetch"} and operands:
+        remote_manifests.record_chart(_chart_reference(operands[-1], arguments, context), arguments, command, context)
     if verb not in _VERBS and verb not in _READS:
         if verb.startswith("$"):
             context.add_unknown_command(f"helm {verb}", command.at)
@@ -46,6 +49,8 @@ def helm(command: Command, context: JobContext) -> None:
     if verb == "test":
         smoke_tests.record_probe(command, context, "helm test")
     if effect == "deploy":
+        remote_manifests.record_chart(_chart_reference(chart, arguments, context), arguments, command, context)
+        remote_manifests.record_chart_images(chart, arguments, images, command, context)
         values = [remove_marks(path) for path in arguments.all("-f", "--values")]
         context.actions.releases.append(
             Release(

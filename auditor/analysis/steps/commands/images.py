@@ -9,6 +9,7 @@ from auditor.analysis.steps.commands.nested import skip_options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.images import record_builds, record_copy, record_push
+from auditor.analysis.steps.inputs.sources import list_layer_caches
 from auditor.analysis.steps.uploading import record_cache_export
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import Command
@@ -105,6 +106,7 @@ def _build(command: Command, words: list[str], context: JobContext) -> None:
     for option in ("--metadata-file", "--iidfile", "--digestfile"):
         for file in arguments.all(option):
             context.actions.digest_files[file] = "build"
+    context.actions.inputs += list_layer_caches(arguments.all("--cache-from"), command.at)
     for target in arguments.all("--cache-to"):
         record_cache_export(context, target, command.name, command.at)
     record_builds(
@@ -135,6 +137,8 @@ def _run_container(command: Command, words: list[str], context: JobContext, run_
     if not operands:
         return
     image, *inner = operands
+    if image not in context.actions.local_images and f"{image}:latest" not in context.actions.local_images:
+        context.actions.fetched.containers.append((image, command.at))
     name = split(image)[0].rsplit("/", 1)[-1]
     is_shell = bool(inner) and inner[0].rsplit("/", 1)[-1] in {"sh", "bash"}
     if is_shell or run_tool is None or not run_tool(command, name, inner, context):

@@ -12,6 +12,7 @@ from auditor.analysis.steps.commands import platforms, servers
 from auditor.analysis.steps.commands.nested import SSH_OPTIONS, nested_commands
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch, referenced_images
+from auditor.analysis.steps.inputs import remote_manifests
 from auditor.analysis.steps.workspace import join_path
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import Command
@@ -98,6 +99,8 @@ def terraform(command: Command, context: JobContext) -> None:
     if verb == "change" and _is_configuration_only(arguments.last("-chdir") or context.folder, context):
         verb = "observe"
     verb = verb or _record_variable_command(command, words, context)
+    if verb == "change" or words[:1] == ["plan"]:
+        remote_manifests.record_modules(context.resolve_path(arguments.last("-chdir") or "."), command, context)
     images = terraform_variables.find_images(command, context)
     deploys = bool(images) and verb == "change"
     if verb:

@@ -15,6 +15,7 @@ from auditor.collect.resolve.services.gocdnext import add_gocdnext_job
 from auditor.collect.resolve.services.gocdnext_tokens import select_token_holders
 from auditor.collect.resolve.services.handovers import Handovers
 from auditor.collect.resolve.services.inputs import add_input_paths
+from auditor.collect.resolve.services.inputs.registries import list_uncounted_images
 from auditor.collect.resolve.services.inputs.writes import list_uses
 from auditor.collect.resolve.services.production_jobs import SelectedJob, rate_as_deployment, select_jobs
 from auditor.collect.resolve.services.refs import ANY_REF
@@ -27,7 +28,6 @@ from auditor.model.facts import pipelines
 from auditor.model.facts.services import UNREAD_FILES, Administrators
 
 _UNREAD_PIPELINES = ("pipeline", "job", "repository.other_pipelines")
-_IMAGES = "who can publish the images that are deployed"
 _UNHELD = "who can use the machine accounts and Apps that no person lists in `scope.people`"
 _GatedJob = tuple[SelectedJob, tuple[Gate, ...]]
 """A job, and the gates in another repository that follow it."""
@@ -92,8 +92,7 @@ class PathFinder:
         server = ci_server.CiServer(repository, in_gocdnext) if in_gocdnext else None
         for item, later in selected:
             paths.namespaces.update(clusters.list_namespaces(item.changes, self._audit.scope))
-            if any(image.trace.kind in {"tag", "input"} for touch in item.changes for image in touch.images):
-                paths.not_evaluated.add(_IMAGES)
+            paths.not_evaluated.update(list_uncounted_images(item.job, item.changes))
             if server is not None and item.job.product == "gocdnext":
                 runs = add_gocdnext_job(paths, item, repository, server, later)
             else:

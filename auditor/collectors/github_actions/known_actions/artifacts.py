@@ -143,8 +143,6 @@ def _download(step: ActionStep, run: str) -> None:
         context.actions.storage.unknown_folders.append(folder)
         return
     artifacts, has_others = _find_artifacts(name or step.value("pattern", "*"), context, upstream=run == UPSTREAM_RUN)
-    if run in _THIS_RUN:
-        context.actions.artifact_names.append((name or step.value("pattern", "*"), step.at))
     if (has_others and not (name and artifacts)) or not all(artifact.is_complete for artifact in artifacts):
         context.actions.storage.unknown_folders.append(folder)
     is_merged = bool(name) or step.is_enabled("merge-multiple") or step.is_enabled("merge_multiple")

@@ -6,6 +6,7 @@ from typing import Literal
 
 from auditor.analysis.steps.digest_origin import NOTHING, image_origin
 from auditor.analysis.steps.images import record_build, record_publication
+from auditor.analysis.steps.inputs.sources import list_layer_caches
 from auditor.analysis.steps.uploading import record_cache_export, record_upload
 from auditor.collectors.gocdnext.plugin_steps.step import Step
 from auditor.model.facts.actions import Check, Trace
@@ -74,6 +75,8 @@ def _record_layer_cache(step: Step, image: str) -> None:
         )
     elif step.plugin.name == "kaniko" and step.is_enabled("cache"):
         target = step.value("image") + "-cache"
+    from_registry = [target] if step.value("cache") == "registry" or step.plugin.name == "kaniko" else []
+    step.context.actions.inputs += list_layer_caches([*step.value("cache-from").splitlines(), *from_registry], at)
     record_cache_export(step.context, target, step.plugin.name, at)
 
 

@@ -14,6 +14,7 @@ from auditor.analysis.people.permissions import Gate, Job, JobInput
 from auditor.collect.resolve.services.inputs import members, refs, registries, runners, third_parties
 from auditor.collect.resolve.services.inputs.writes import Use, Write, describe
 from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.model.facts import pipelines
 from auditor.model.facts.inputs import InputOrigin
 
 MAX_JOBS = 500
@@ -27,7 +28,7 @@ def _follow_job(use: Use) -> Iterator[Write]:
         yield from members.list_unknown(use, f"Job `{use.input.source.partition('#')[2]}` was not evaluated.")
     elif use.input.source not in use.followed:
         is_reviewed = use.job is not None and earlier.gates != use.job.gates
-        for write in list_writes(use.of_job(use.input.source, earlier)):
+        for write in list_writes(_list_code(use, use.input.source, earlier)):
             is_shared = write.use.input.origin in {"cache", "runner"}
             yield replace(write, is_visible=write.is_visible or (is_reviewed and not is_shared))
 
@@ -36,15 +37,35 @@ def _follow_cache(use: Use) -> Iterator[Write]:
     """Yield the members who can run code in a job that writes the caches of the default branch. Every run can restore
     them, and no reviewer sees them."""
     for identity, job in use.repository.audit.select("job", f"{use.repository.name}#"):
-        if job.writes_cache and identity not in use.followed:
-            for write in list_writes(other for other in use.of_job(identity, job) if other.input.origin != "cache"):
+        if job.writes_cache and identity not in use.followed and _shares_cache(use, job):
+            for write in list_writes(other for other in _list_code(use, identity, job) if other.input.type != "cache"):
                 if write.actor != "third_party":
                     yield replace(write, is_visible=False, through=use)
 
 
+def _shares_cache(use: Use, job: pipelines.Job) -> bool:
+    """Return whether a job can write a cache. In gocdnext, it writes only the keys in its definition."""
+    has_key = job.product != "gocdnext" or any(each.name == use.input.name for each in job.inputs or ())
+    return has_key and job.product == (use.job or job).product
+
+
+def _follow_ref(use: Use) -> Iterator[Write]:
+    """Yield the writers of a ref. For an image with provenance, add those of the jobs that build it for this ref."""
+    yield from refs.list_ref_writers(use)
+    for identity, job in registries.find_publishers(use) if use.input.type == "image" else ():
+        starts = use.find_repository(identity.partition("#")[0]).list_starts(job)
+        if identity not in use.followed and any(start.cause != "pull_request" for start in starts):
+            yield from (replace(write, is_visible=True) for write in list_writes(_list_code(use, identity, job)))
+
+
+def _list_code(use: Use, identity: str, job: pipelines.Job) -> Iterator[Use]:
+    """Yield the inputs of another job, except the images that it deploys: they do not run in this job."""
+    return (other for other in use.of_job(identity, job) if other.input.type != "image")
+
+
 WRITERS: dict[InputOrigin, Callable[[Use], Iterable[Write]]] = {
     "pinned": lambda _: (),
-    "ref": refs.list_ref_writers,
+    "ref": _follow_ref,
     "job": _follow_job,
     "run": refs.list_run_writers,
     "release": refs.list_release_writers,

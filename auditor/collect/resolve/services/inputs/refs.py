@@ -27,6 +27,8 @@ def list_ref_writers(use: Use) -> Iterator[Write]:
 
 def list_run_writers(use: Use) -> Iterator[Write]:
     """Yield the writers of the runs that can upload an artifact."""
+    if use.input.type == "cache":
+        return _list_writers(use, use.fix(f"Use another key than `{name_of(use)}`, or no cache."))
     return _list_writers(use, use.fix(f"Create `{name_of(use)}` in the same run that uses it."))
 
 
@@ -39,6 +41,7 @@ def list_release_writers(use: Use) -> Iterator[Write]:
     text = f"Verify the checksum or provenance of `{name_of(use)}`, or build it in the same run."
     reason = f"Every writer of {repository.name} can replace {describe(use)}, unless its release is immutable."
     unread = doubt(reason, text, use.input.at) if use.input.ref not in {"", "*"} else ()
+    unread = (repository is not use.repository and repository.branches.unhosted) or unread
     yield by_any_writer(use, repository, f"upload{{s}} `{name_of(use)}` to a release", use.fix(text), unread)
 
 
@@ -48,6 +51,12 @@ def _list_writers(use: Use, fix: Fix) -> Iterator[Write]:
         return
     repository = use.find_repository(use.input.repository)
     unread = repository.branches.unhosted if repository is not use.repository else ()
+    if "$" in use.input.ref + use.input.repository:
+        reason = f"The files do not show which version of {describe(use)} the job uses."
+        yield by_any_writer(
+            use, use.repository, f"change{{s}} `{name_of(use)}`", fix, doubt(reason, fix.text, use.input.at)
+        )
+        return
     for branch in repository.branches.resolve(_complete(use.input.ref, repository)):
         yield Write(use=use, branch=branch, owner=repository, is_visible=use.input.fixed, fix=fix, unread=unread)
 

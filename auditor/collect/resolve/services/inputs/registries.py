@@ -9,31 +9,84 @@ from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.inputs import third_parties
 from auditor.collect.resolve.services.inputs.writes import Use, Write, by_any_writer, describe, name_of
 from auditor.model.facts import pipelines
+from auditor.model.facts.actions import Touch
+from auditor.readers.text.images import is_first_party, split
 
-_SHARED_REGISTRIES = frozenset({"docker.io", "gcr.io", "ghcr.io", "public.ecr.aws", "quay.io"})
+_TAGS = "who else can publish the image tags that a run builds and deploys"
+_SENDERS = "who else can send the dispatch that contains the digest to deploy"
+OTHER_IMAGES = "who can publish the third-party images that are deployed by tag"
+_SHARED_REGISTRIES = frozenset({"docker.io", "gcr.io", "ghcr.io", "public.ecr.aws", "quay.io", "registry.terraform.io"})
 """Registries in which the first folder is the owner."""
 
 
 def list_publishers(use: Use) -> Iterator[Write]:
     """Yield the people who can publish an image or chart."""
-    audit, name = use.repository.audit, use.input.source if use.input.origin == "registry" else use.input.name
-    name = name.partition("@")[0].removeprefix("oci://")
-    publishers = audit.list_publishers(name)
-    if not publishers and use.input.type != "image" and not third_parties.is_own(use, _from_owner(name)):
-        yield from third_parties.list_owners(use, _from_owner(name))
-        return
-    if use.input.origin == "registry":
+    name = _name_image(use)
+    publishers = find_publishers(use)
+    if not publishers and name and not name.startswith("$"):
+        owner = use.repository.audit.scope.organization or use.repository.name.rpartition("/")[0]
+        if third_parties.is_trusted(use, _from_owner(name)):
+            return
+        if not third_parties.is_own(use, _from_owner(name)) and not _may_be_own(use, name, owner):
+            if use.input.type == "image":
+                use.not_evaluated.add(OTHER_IMAGES)
+            else:
+                yield from third_parties.list_owners(use, _from_owner(name))
+            return
+    if use.input.type == "cache":
+        text = f"Build without the cache `{name_of(use)}`."
+    elif use.input.origin == "registry":
         text = f"Use `{name_of(use)}` by the digest that a reviewed run built."
     else:
-        text = f"Before the job deploys `{name_of(use)}`, run `gh attestation verify` with `--source-ref`."
-    fix = use.fix(text, "digests.deploy_by_digest" if use.input.type == "image" and use.job is not None else "")
+        text = f"Accept only a digest for `{name_of(use)}`, and first run `gh attestation verify` with `--source-ref`."
+    is_tag = use.input.type == "image" and use.input.origin == "registry" and use.job is not None
+    fix = use.fix(text, "digests.deploy_by_digest" if is_tag else "")
     action = f"publish{{es}} `{name_of(use)}` from a new branch"
+    if use.input.origin != "registry":
+        action = f"publish{{es}} an image from a new branch, and start{{s}} a run with it as `{name_of(use)}`"
     unknown: Unread = doubt(f"It is unknown who can publish {describe(use)}.", text, use.input.at)
+    images = [publish.image for _, job in publishers for publish in job.publishes or ()] or [name]
     for identity, job in publishers:
         repository = use.find_repository(identity.partition("#")[0])
-        yield by_any_writer(use, repository, action, fix, () if _is_open(job, name) else unknown)
+        is_open = all(_is_open(job, image) for image in ([name] if name else images))
+        yield by_any_writer(use, repository, action, fix, () if is_open else unknown)
     if not publishers:
         yield by_any_writer(use, use.repository, action, fix, unknown)
+
+
+def list_uncounted_images(job: pipelines.Job, changes: list[Touch]) -> Iterator[str]:
+    """Yield what is not evaluated for images that count as the output of a job, although others could replace them."""
+    inputs = [each for each in job.inputs or () if each.type == "image"]
+    counted = {each.at for each in inputs if each.origin != "job"}
+    images = (image for touch in changes for image in touch.images if image.at not in counted)
+    if any(image.trace.kind in {"tag", "input"} for image in images):
+        yield _TAGS
+    if any(each.origin == "job" and "client_payload" in each.name for each in inputs):
+        yield _SENDERS
+
+
+def find_publishers(use: Use) -> list[tuple[str, pipelines.Job]]:
+    """Return the jobs that publish an image. If only its tag or digest is known, it is one of the repository."""
+    audit, name = use.repository.audit, _name_image(use)
+    if name or use.input.type != "image":
+        return audit.list_publishers(name)
+    return [(identity, job) for identity, job in audit.select("job", f"{use.repository.name}#") if job.publishes]
+
+
+def _name_image(use: Use) -> str:
+    """Return the name of an image or chart without its tag, "" if only its tag or digest is known."""
+    if use.input.origin == "registry":
+        return use.input.source.removeprefix("oci://")
+    name, tag, digest = split(use.input.name)
+    return name if (tag or digest) and name != "sha256" and not name.startswith("x/x") else ""
+
+
+def _may_be_own(use: Use, name: str, owner: str) -> bool:
+    """Return whether an image may belong to the organization. Most deployed images in a private registry do."""
+    is_own = is_first_party(name, owner)
+    if use.input.type != "image":
+        return bool(is_own)
+    return is_own is not False or "." in _from_owner(name).partition("/")[0]
 
 
 def _is_open(job: pipelines.Job, image: str) -> bool:

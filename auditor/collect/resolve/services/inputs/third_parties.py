@@ -4,26 +4,30 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
-from urllib.parse import urlsplit
 
 from msgspec.structs import replace
 
 from auditor.analysis.production.declared import matches_any
 from auditor.collect.resolve.services.audit import doubt
-from auditor.collect.resolve.services.inputs.writes import Use, Write, by_any_writer, describe, name_of
+from auditor.collect.resolve.services.inputs.writes import Use, Write, by_any_writer, name_of
 from auditor.readers.text.word_lists import WordLists
+from auditor.words import clip
 
 _LISTS = WordLists(__file__, "third_parties.yaml")
 _PLATFORMS = _LISTS.words("platforms")
 DEFAULT_OWNERS = _LISTS.words("default_owners")
 _GITHUB_HOSTS = frozenset({"codeload.github.com", "github.com", "raw.githubusercontent.com"})
-_PINS = {"action": "a full commit SHA or digest", "image": "a digest", "script": "a checksum", "file": "a checksum"}
+_PINS = {"registry": "a digest", "download": "a checksum", "release": "a checksum"}
 
 
 def is_third_party(use: Use, repository: str) -> bool:
-    """Return whether `OWNER/NAME` is outside of the audit and of its organization."""
+    """Return whether `OWNER/NAME` is outside of the audit and of its organization. A folder without a remote that has
+    the name of a trusted action, such as `checkout`, is not this action."""
+    if not repository or repository.startswith("$") or is_own(use, repository):
+        return False
     audit = use.repository.audit
-    return audit.repositories.find(repository, use.repository.name) not in audit.names and not is_own(use, repository)
+    found = audit.repositories.find(repository, use.repository.name)
+    return found not in audit.names or (found.lower() != repository.lower() and is_trusted(use, repository))
 
 
 def is_own(use: Use, name: str) -> bool:
@@ -32,25 +36,30 @@ def is_own(use: Use, name: str) -> bool:
     return name.partition("/")[0].lower() in own
 
 
-def list_owners(use: Use, name: str) -> Iterator[Write]:
-    """Yield the owner of a repository, image or address. `name` starts with the owner."""
+def is_trusted(use: Use, name: str) -> bool:
+    """Return whether a repository, image or address is trusted. `name` starts with the owner."""
     owner, declared = name.partition("/")[0].lower(), use.repository.audit.scope.trusted_owners
     trusted = [pattern.lower() for pattern in declared] if isinstance(declared, list) else DEFAULT_OWNERS
-    if owner in _PLATFORMS or matches_any(trusted, owner) or matches_any(trusted, name.lower()):
+    return owner in _PLATFORMS or matches_any(trusted, owner) or matches_any(trusted, name.lower())
+
+
+def list_owners(use: Use, name: str) -> Iterator[Write]:
+    """Yield the owner of a repository, image or address. All inputs of one owner have the same reason."""
+    if is_trusted(use, name):
         return
-    pin = f"Pin it to {_PINS.get(use.input.type, 'a full commit SHA')}"
-    reason = f"`{owner}` can change {describe(use)} at any time, and with it production."
-    hint = f"{pin}, or add {json.dumps(owner)} to `scope.trusted_owners` in auditor.yaml."
+    owner, pin = clip(name.partition("/")[0].lower()), _PINS.get(use.input.origin, "a full commit SHA")
+    text = f"Pin `{name_of(use)}` to {pin}"
+    if use.input.type == "manifests" and use.input.origin != "ref" and not use.input.name.startswith("oci://"):
+        text = f"Copy `{name_of(use)}` into the repository"  # its tool accepts no digest
+    reason = f"The third party `{owner}` can change production at any time, because its code is not pinned."
+    hint = f"{text}, or add {json.dumps(owner)} to `scope.trusted_owners` in auditor.yaml."
     action = f"`{owner}` changes `{name_of(use)}`"
-    write = by_any_writer(use, use.repository, action, use.fix(f"{pin}."), doubt(reason, hint, use.input.at))
+    write = by_any_writer(use, use.repository, action, use.fix(f"{text}."), doubt(reason, hint, use.input.at))
     yield replace(write, actor="third_party")
 
 
 def list_hosts(use: Use) -> Iterator[Write]:
-    """Yield the owner of a download: the account on GitHub, otherwise the host."""
-    try:
-        address = urlsplit(use.input.name if "//" in use.input.name else f"//{use.input.name}")
-    except ValueError:
-        return list_owners(use, use.input.name)
-    host = address.hostname or use.input.name
-    return list_owners(use, address.path.strip("/") if host in _GITHUB_HOSTS else host)
+    """Yield the owner of a download: the account on GitHub, otherwise the host or bucket."""
+    host, _, path = use.input.name.split("://", 1)[-1].removeprefix("git@").partition("/")
+    host = host.partition(":")[0].lower()
+    return list_owners(use, path if host in _GITHUB_HOSTS else f"{host}/{path}")

@@ -1,0 +1,155 @@
+"""Record the downloads that a job runs or applies."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator
+from fnmatch import fnmatchcase
+
+from msgspec.structs import replace
+
+from auditor.analysis.steps import options
+from auditor.analysis.steps.context import JobContext, remove_marks
+from auditor.analysis.steps.inputs.fetched import Download, RunArtifact
+from auditor.analysis.steps.inputs.sources import describe_address, describe_release, name_repository
+from auditor.analysis.steps.inputs.verifications import list_file_verifications
+from auditor.analysis.steps.path_patterns import split_path
+from auditor.model.facts.inputs import Input
+from auditor.readers.shell.state import Command, State
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
+
+MAX_DOWNLOADS = 50
+_LISTS = WordLists(__file__, "downloads.yaml")
+_CURL, _WGET, _GH = (_LISTS.words(f"{name}_options") for name in ("curl", "wget", "gh"))
+_READERS, _NEUTRAL, _APPLIERS = map(_LISTS.words, ("readers", "neutral", "appliers"))
+_INTERPRETER = compile_lazily(r"python[\d.]*|node|ruby|perl|php|pwsh")
+_DATA = compile_lazily(
+    r"(?i)\.(?:asc|crt|csv|gpg|html?|json|key|list|log|md|pem|pub|sha\d+\w*|sig|txt|xml)$|sums?$|config$"
+)
+_LOCAL = compile_lazily(r"(?:\w+://)?(?:localhost|127\.0\.0\.1|0\.0\.0\.0)\b")
+_BUCKETS = ("s3://", "gs://")
+_SEPARATOR = compile_lazily(r"""[\s=@<()'"*]+""")
+_SEARCH = compile_lazily(r"\$\(gh run list .*")
+_BRANCH = compile_lazily(r"""\s(?:--branch|-b|--commit|-c)[ =]['"]?(\$\{.*?\}\}?|[\w./-]+)""")
+
+
+def record_downloads(state: State, context: JobContext) -> None:
+    """Record the downloads of a script, and which of them its commands verify and use."""
+    fetched, unread_code = context.actions.fetched, list(state.unread_code)
+    for position, command in enumerate([*state.commands, None]):
+        while unread_code and unread_code[0][0] <= position:
+            _use_downloads(unread_code.pop(0)[1], context, is_applied=True)
+        if command is None or not command.words:
+            continue
+        if fetched.downloads and command.name not in {"curl", "wget"}:
+            _follow_command(command, context)
+        if len(fetched.downloads) < MAX_DOWNLOADS:
+            fetched.downloads += _list_downloads(command, context)
+
+
+def finish_downloads(context: JobContext) -> None:
+    """Record the files that no command names. Actions and build tools can still use them."""
+    for download in context.actions.fetched.downloads:
+        if download.paths and not download.is_data:
+            _record(download, context)
+    context.actions.fetched.downloads = []
+
+
+def find_searched_runs(download: RunArtifact, run: str) -> RunArtifact:
+    """Return a download with the branch or commit that `gh run list` searches for. `run`: the text of its ID."""
+    branch = _BRANCH.search(run) if _SEARCH.fullmatch(run) else None
+    return download._replace(branch=branch[1]) if branch else download
+
+
+def _list_downloads(command: Command, context: JobContext) -> Iterator[Download]:
+    words = command.words
+    if command.name in {"curl", "wget"}:
+        yield from _list_requests(command)
+    elif command.name == "gh" and words[1:3] in (["release", "download"], ["run", "download"]):
+        arguments = options.parse(words[3:], _GH)
+        repository = name_repository(arguments.last("-R", "--repo") or command.variable("GH_REPO"))
+        for name in arguments.all("-p", "--pattern", "-n", "--name") or ["*"]:
+            if words[1] == "run":
+                download = RunArtifact(name, command.at, arguments.verb or "*", repository)
+                context.actions.fetched.artifacts.append(find_searched_runs(download, arguments.verb))
+            elif not _DATA.search(name) or name.endswith(".json"):
+                release = describe_release("file", name, repository, arguments.verb, command.at)
+                yield Download(release, [arguments.last("-O", "--output") or name])
+    elif command.name == "gh" and words[1:2] == ["api"]:
+        for path in (word.lstrip("/") for word in words if word.lstrip("/").startswith("repos/")):
+            yield _describe_download(f"https://api.github.com/{path}", command.writes, command)
+    elif command.name in {"aws", "gcloud", "gsutil"} and "cp" in words[1:3]:
+        source, *targets = [word for word in words[words.index("cp") + 1 :] if not word.startswith("--")] or [""]
+        if source.startswith(_BUCKETS) and targets and not targets[0].startswith(_BUCKETS):
+            paths = [] if targets[0] == "-" else [source if targets[0].endswith(("/", ".")) else targets[0]]
+            yield _describe_download(source, paths, command)
+
+
+def _list_requests(command: Command) -> Iterator[Download]:
+    is_curl = command.name == "curl"
+    arguments = options.parse(command.words[1:], _CURL if is_curl else _WGET)
+    outputs = arguments.all("-o", "--output") if is_curl else arguments.all("-O", "--output-document")
+    keeps_name = arguments.has("-O", "--remote-name") if is_curl else not outputs and not arguments.has("--spider")
+    for address in [*arguments.positional, *arguments.all("--url")]:
+        if ("." in address or "$" in address) and not _LOCAL.match(address):
+            paths = [*outputs, *command.writes, *([address.partition("?")[0]] if keeps_name else [])]
+            yield _describe_download(address, paths, command)
+
+
+def _describe_download(address: str, paths: list[str], command: Command) -> Download:
+    paths = [path for path in paths if path != "-" and not path.startswith(("/dev/", "${GITHUB_"))]
+    described = describe_address("script", address, command.at)
+    return Download(described, paths, is_data=any(map(_DATA.search, paths)))
+
+
+def _follow_command(command: Command, context: JobContext) -> None:
+    """Record what a command does with earlier downloads."""
+    fetched, name = context.actions.fetched, command.name
+    if verifications := list_file_verifications(command, context):
+        fetched.verifications += verifications
+    elif name in _READERS:
+        for download in fetched.downloads:
+            if _is_named(download, [*command.words[1:], command.stdin], is_applied=True):
+                download.paths += [path for path in command.writes if not path.startswith(("/dev/", "${GITHUB_"))]
+                download.is_data = download.input.origin != "release"
+    elif name not in _NEUTRAL and not any(word.startswith("verify") for word in command.words[1:3]):
+        is_program = bool(_INTERPRETER.fullmatch(name)) and command.words[1:2] in ([], ["-"])
+        texts = [*(word for word in command.words if "$(" not in word), command.stdin]
+        _use_downloads(texts, context, is_applied=is_program or name in _APPLIERS)
+
+
+def _use_downloads(texts: list[str], context: JobContext, *, is_applied: bool) -> None:
+    """Record the downloads in the arguments and input of a command. `is_applied`: it runs or applies any such data."""
+    downloads = context.actions.fetched.downloads
+    for download in [item for item in downloads if _is_named(item, texts, is_applied=is_applied)]:
+        downloads.remove(download)
+        _record(download, context)
+
+
+def _is_named(download: Download, texts: list[str], *, is_applied: bool) -> bool:
+    """Return whether texts contain a downloaded file, its folder, or the command that prints it."""
+    if not is_applied and (not download.paths or any(map(_DATA.search, download.paths))):
+        return False
+    if not download.paths:
+        address = download.input.name.partition("?")[0].split("://", 1)[-1].removeprefix("api.github.com/")
+        return any("$(" in text and address in remove_marks(text) for text in texts)
+    words = {word for text in texts for word in (text, *_SEPARATOR.split(text)) if word.strip("/")}
+    names, folders = {split_path(word)[-1] for word in words}, {word.removeprefix("./").rstrip("/") for word in words}
+    return any(
+        posixpath.dirname(path.removeprefix("./")) in folders or any(fnmatchcase(name, last) for name in names)
+        for path in download.paths
+        for last in split_path(path)[-1:]
+        if last != "*"
+    )
+
+
+def _record(download: Download, context: JobContext) -> None:
+    """Add a download to the inputs, with the origin that an earlier verification proves."""
+    found: Input = download.input
+    for verification in context.actions.fetched.verifications:
+        if download.paths and _is_named(download, [verification.subject], is_applied=True):
+            pinned = replace(found, origin="pinned", ref="", source="")
+            ref, repository = verification.ref, verification.repository
+            found = replace(pinned, origin="ref", repository=repository, ref=ref) if ref else pinned
+    context.actions.inputs.append(found)

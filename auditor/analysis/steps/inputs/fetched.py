@@ -1,0 +1,57 @@
+"""What a job has downloaded and verified so far."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from msgspec import Struct
+
+from auditor.model.facts.inputs import Input
+from auditor.model.place import At
+
+
+class Download(Struct):
+    """A download that no command has run or applied yet."""
+
+    input: Input
+    paths: list[str]
+    """Patterns for the files that contain it. Empty if it is written to a pipe."""
+    is_data: bool = False
+    """Whether its name or a command suggests that it is only read."""
+
+
+class RunArtifact(NamedTuple):
+    """Artifacts that a job downloads."""
+
+    pattern: str
+    at: At
+    run: str = ""
+    """The ID of the run as written, `*` for a search. Empty for the same run."""
+    repository: str = ""
+    workflow: str = ""
+    branch: str = ""
+    """The only branch whose runs the search accepts."""
+
+
+class Verification(NamedTuple):
+    """A check of a checksum or provenance that fails the job."""
+
+    subject: str
+    """The digest of an image, or a text that names files."""
+    repository: str = ""
+    ref: str = ""
+    """The ref that built it, as in `Input`. Empty if the commit of the run determines the content."""
+
+
+class Fetched(Struct):
+    """The state of one job."""
+
+    downloads: list[Download] = []
+    artifacts: list[RunArtifact] = []
+    verifications: list[Verification] = []
+    verified_images: dict[tuple[At, str], Verification] = {}
+    """Location and text of a deployed image -> its earlier verification."""
+    containers: list[tuple[str, At]] = []
+    """The images of `docker run`."""
+    chart_images: dict[At, list[Input]] = {}
+    """Location of a release -> the images in its values files that the command does not replace."""

@@ -1,0 +1,187 @@
+"""Determine the origin of the images that a job deploys or runs, as inputs."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor.analysis.production.declared import on_production
+from auditor.analysis.steps.context import Actions, JobContext, remove_marks
+from auditor.analysis.steps.inputs.sources import TYPED, describe_job_result, describe_registry
+from auditor.analysis.steps.inputs.verifications import find_verification
+from auditor.analysis.steps.origins import SOUND
+from auditor.analysis.steps.path_patterns import matches
+from auditor.analysis.steps.registry_lookups import reads_registry, requested_image
+from auditor.analysis.steps.tags import tag_kind
+from auditor.model.configuration import Scope
+from auditor.model.facts.actions import ImageSetting, Publish, Trace
+from auditor.model.facts.inputs import Input, InputType
+from auditor.model.place import At
+from auditor.readers.text.images import split
+from auditor.readers.text.references import is_reference, split_words
+from auditor.readers.text.regex import compile_lazily
+
+MAX_DEPTH = 4
+_OUTPUT = compile_lazily(r"\$\{\{ ?(needs|steps)\.([\w-]+)\.outputs\.([\w-]+) ?\}\}")
+_VARIABLE = compile_lazily(r"\bvars\.(\w+)")
+_FROM_FILES = compile_lazily(r"\$\((?:<|(?:cat|jq|yq|grep|head|tail|awk|sed|git|echo) )")
+
+
+class Run(Struct, frozen=True):
+    """A job with the earlier jobs of its run."""
+
+    job: str
+    contexts: Mapping[str, JobContext]
+    """The ID of each of them -> its context."""
+
+    def expand(self, text: str, job: str = "", depth: int = 0) -> str:
+        """Replace the outputs of steps and jobs in a text by their known texts. `job`: the job that contains it."""
+        context = self.contexts[job or self.job]
+
+        def expand_output(match: re.Match[str]) -> str:
+            ends = (f"/{match[2]}", f"#steps.{match[2]}")
+            for key, actions in reversed(list(context.earlier_jobs.items())):
+                is_same_type = ("#steps." in key) == (match[1] == "steps")
+                origin = actions.outputs.get(match[3]) if is_same_type and key.endswith(ends) else None
+                if origin is not None and origin.text:
+                    owners = [name for name in self.contexts if f"{name}/".startswith((f"{key}/", f"{key} ("))]
+                    return self.expand(origin.text, owners[-1] if owners else job, depth + 1)
+            return match[0]
+
+        return _OUTPUT.sub(expand_output, remove_marks(text)) if depth < MAX_DEPTH else text
+
+
+def list_image_inputs(run: Run, required: Iterable[Actions], scope: Scope) -> Iterator[Input]:
+    """Yield the images of a job. `required`: the jobs that must succeed before it."""
+    actions = run.contexts[run.job].actions
+    fetched, earlier = actions.fetched, [item for other in required for item in other.fetched.verifications]
+    for reference, at in dict.fromkeys(fetched.containers):
+        text = run.expand(reference).removeprefix("docker://")
+        if "$" in "".join(split(text)[1:]) or is_reference(text):
+            yield from _trace_reference("action", text, run, at)
+        elif text.strip():
+            yield describe_registry("action", text, at)
+    touches = [touch for touch in actions.touches if touch.verb == "deploy" or touch.commits]
+    for touch in [touch for touch in touches if on_production(touch, scope)] or touches:
+        yield from fetched.chart_images.get(touch.at, ())
+        images = [image for image in touch.images if not image.why]
+        with_digest = {image.key.rpartition(".")[0] for image in images if image.form == "digest"}
+        for image in images:
+            verified = fetched.verified_images.get((image.at, image.trace.text)) or find_verification(image, earlier)
+            if verified is not None and image.trace.kind not in {*SOUND, "literal"}:
+                pinned = Input(type="image", name=image.trace.text, origin="pinned", fixed=True, at=image.at)
+                ref, repository = verified.ref, verified.repository
+                yield replace(pinned, origin="ref", repository=repository, ref=ref) if ref else pinned
+            elif image.form == "digest" or image.key.rpartition(".")[0] not in with_digest:
+                yield from _trace_setting(image, run)
+
+
+def _trace_setting(image: ImageSetting, run: Run, depth: int = 0) -> Iterator[Input]:
+    trace, at = image.trace, image.at
+    if trace.kind in {*SOUND, "artifact"}:
+        jobs = [name for name in run.contexts if name.startswith(f"{trace.job} (")] or [trace.job]
+        yield from (describe_job_result(name, at, "image") for name in jobs if name not in {"", run.job})
+    elif trace.kind == "literal":
+        yield Input(type="image", name=trace.text, origin="pinned", at=at)
+    elif trace.kind not in {"none", "unresolved"} and (trace.kind != "unknown" or "${{" in trace.text):
+        text = run.expand(trace.text)
+        if image.form == "tag":
+            yield from _trace_tag("image", "", text, run, at, depth)
+        elif image.form == "digest" and "@" not in text:
+            yield from _trace_digest("image", text, trace.kind, run, at, depth)
+        else:
+            yield from _trace_reference("image", text, run, at, trace.kind, depth)
+
+
+def _trace_reference(kind: InputType, text: str, run: Run, at: At, traced: str = "", depth: int = 0) -> Iterator[Input]:
+    name, tag, digest = split(text)
+    if digest:
+        yield from _trace_digest(kind, text, traced, run, at, depth)
+    elif is_reference(name) and not tag:
+        yield from _trace_tag(kind, "", name, run, at, depth)
+    else:
+        yield from _trace_tag(kind, name, tag, run, at, depth)
+
+
+def _trace_digest(kind: InputType, text: str, traced: str, run: Run, at: At, depth: int) -> Iterator[Input]:
+    """Yield the origin of a digest that no known build provides. The jobs that compute it are inputs already."""
+    name, _, digest = split(text)
+    name, digest = (name, digest) if digest else ("", text)
+    found = Input(
+        type=kind, name=text, origin="unknown", source="The files do not show where its digest comes from.", at=at
+    )
+    if (
+        depth < MAX_DEPTH
+        and digest.startswith("$(")
+        and reads_registry(words := split_words(digest[2:-1].partition(" | ")[0]))
+    ):
+        yield from _trace_reference(kind, requested_image(words), run, at, depth=depth + 1)
+    elif typed := TYPED.search(digest):
+        yield replace(found, origin="starter", source=_name_event(typed), fixed=True)
+    elif variable := _VARIABLE.search(digest):
+        yield replace(found, origin="variable", source=variable[1])
+    elif traced == "tag":
+        yield replace(found, origin="registry", source=name)
+    elif traced == "input" and not _is_built(run):
+        yield replace(found, origin="starter", source="manual", fixed=True)
+    elif "$(" in digest and not _FROM_FILES.match(digest) and not _is_built(run):
+        yield found
+
+
+def _trace_tag(kind: InputType, name: str, tag: str, run: Run, at: At, depth: int) -> Iterator[Input]:
+    """Yield the origin of a tag. It is the output of the run only if the run builds it and no other run has this tag."""
+    text = f"{name}:{tag}" if name and tag else name or tag
+    if typed := TYPED.search(tag):
+        yield Input(type=kind, name=text, origin="starter", source=_name_event(typed), at=at)
+        return
+    builders = list(_list_builders(name, run)) if _is_unique(tag, run.contexts[run.job]) else []
+    if not builders:
+        yield Input(type=kind, name=text, origin="registry", source=name, at=at)
+    for job, publish in builders:
+        if job != run.job:
+            yield describe_job_result(job, at, "image")
+        if publish is not None and publish.by == "promotion" and not publish.joined and depth < MAX_DEPTH:
+            source = Trace(kind=publish.source.kind, job=publish.source.job, text=run.expand(publish.source.text, job))
+            yield from _trace_setting(ImageSetting(key="", form="reference", trace=source, at=at), run, MAX_DEPTH)
+
+
+def _is_unique(tag: str, context: JobContext) -> bool:
+    """Return whether a tag contains the commit, or another value that the run computes and that is no version."""
+    if "$" not in tag or _VARIABLE.search(tag):
+        return False
+    return tag_kind(tag, context) in {"commit", "other"} or ".outputs." in tag
+
+
+def _list_builders(name: str, run: Run) -> Iterator[tuple[str, Publish | None]]:
+    """Yield the jobs that publish an image with a tag of their run. Without known publications, yield those that may."""
+    known = [
+        (job, publish)
+        for job, context in run.contexts.items()
+        for publish in context.actions.publishes
+        if not name or matches(name, publish.image)
+    ]
+    for job, publish in known:
+        tag = run.expand(publish.tag or publish.image, job)
+        if publish.tag_kind == "commit" or _is_unique(tag, run.contexts[job]):
+            yield job, publish
+    for job, context in () if known else run.contexts.items():
+        if _may_build(context):
+            yield job, None
+
+
+def _is_built(run: Run) -> bool:
+    return any(context.actions.publishes or context.actions.builds for context in run.contexts.values())
+
+
+def _may_build(context: JobContext) -> bool:
+    """Return whether a job has a command that may push an image."""
+    actions = context.actions
+    has_program = actions.unknown_effects or any(check.of == "build" for check in actions.checks)
+    return bool(has_program) and not actions.publishes
+
+
+def _name_event(typed: re.Match[str]) -> str:
+    return "workflow_dispatch" if typed[1] else "repository_dispatch"
