@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.access import is_harmless
 from auditor.analysis.production.declared import on_production
+from auditor.collect.named_branches import add_branches
 from auditor.collect.plan import Plan
 from auditor.collect.resolve.hosting import ENVIRONMENTS
 from auditor.collect.runner import EvidenceBuilder
@@ -27,7 +28,7 @@ _GITHUB = "GitHub Actions"
 def add_settings(plan: Plan, context: CollectContext, gathered: EvidenceBuilder) -> None:
     """Add the facts in KINDS. A request that a recording does not contain gives neither a fact nor a gap."""
     wanted, start = list_wanted(gathered.facts["job"], context.scope, gathered), len(gathered.gaps)
-    read_wanted(wanted, context, gathered)
+    read_wanted(add_branches(wanted, gathered.facts, gathered), context, gathered)
     gaps = [gap for gap in dict.fromkeys(gathered.gaps[start:]) if not gap.unconfigured]
     gaps = [gap for gap in gaps if gap.kind not in KINDS or gap.path not in gathered.facts[gap.kind]]
     # without auditor.yaml, the exit code must not depend on the permissions of the token

@@ -70,6 +70,8 @@ class WantedSettings(Struct, frozen=True):
     apps: bool = False
     deploy_keys: bool = False
     runners: bool = False
+    branches: tuple[str, ...] = ()
+    """Names and patterns of the branches whose rules are read."""
 
 
 class SettingsReader(Struct, frozen=True):

@@ -198,7 +198,7 @@ CASES = {
     "an environment without GitHub": Case((1, 0), PRODUCTION, None),
     "an environment for main": Case((2, 2), PRODUCTION, guarded()),
     "an environment that does not exist": Case((1, 1), PRODUCTION, github()),
-    "an environment outside of the scope": Case((1, 2), workflow(environment="live"), github()),
+    "an environment outside of the scope": Case((1, 1), workflow(environment="live"), github()),
     "an environment of a called workflow": Case((2, 2), workflow(on={"workflow_call": {}}, environment="production") | CALLED, guarded()),
     "an environment that a variable names": Case((1, 0), workflow(environment="${{ vars.TARGET }}"), guarded()),
     "a gate on a needed job": Case((1, 1), workflow(before={"approve": {"environment": "production"}}, needs="approve"), guarded("sre", self_review=False)),

@@ -11,6 +11,7 @@ from auditor.collect.resolve.services.refs import intersect, is_accepted, list_e
 from auditor.readers.text.ref_patterns import matches
 from tests.github import patterns
 from tests.services import organization as org
+from tests.services.cases import application
 from tests.services.laws import check_lost_facts
 from tests.services.organization import FORBIDDEN, PAGE, PAY
 
@@ -118,6 +119,10 @@ ONE, TWO, OPEN = (1, 1), (2, 2), (1, 2)
 LIVE, RELEASES = {"branches": ["live"]}, {"branches": ["release/1"]}
 ROLE = {"files": org.workflow(org.WITH_ROLE) | org.trust("ref:refs/tags/v*")}
 MAIN = classic("main")
+CHECKOUT = {"uses": "actions/checkout@" + "a" * 40, "with": {"ref": "live"}}
+INPUT = {"files": org.workflow([CHECKOUT, *org.WITH_SECRET], environment="production"), **LIVE}
+TRUSTED = {"files": org.workflow(org.WITH_ROLE) | org.trust("ref:refs/heads/live"), **LIVE}
+ARGO, VERSIONS = {"files": application(revision="live"), **LIVE}, {"files": application(revision="1.*")}
 CASES = {
     "tags without rules": case(ONE, "the new tag `v9`", "tag v*"),
     "narrower tag rules": case(ONE, "to `v*` without", "tag v*", tags("v*.*.*")),
@@ -174,6 +179,13 @@ CASES = {
     "unread protected branches": case(
         OPEN, "Administration: read", "protected", rules=[MAIN], changes={CLASSIC: FORBIDDEN}
     ),
+    "a checkout of a weak branch": case(ONE, "`live`", "", **INPUT),
+    "a checkout of a reviewed branch": case(TWO, "", "", ruleset("live", "pull_request deletion"), **INPUT),
+    "a role accepts a weak branch": case(ONE, "`live`", "", **TRUSTED),
+    "a role accepts a reviewed branch": case(TWO, "", "", ruleset("live", "pull_request deletion"), **TRUSTED),
+    "Argo CD tracks a weak branch": case(ONE, "Restrict deletions", "", **ARGO),
+    "Argo CD tracks a reviewed branch": case(TWO, "", "", ruleset("live", "pull_request deletion"), **ARGO),
+    "Argo CD accepts versions without v": case(ONE, "`9.9.9`", "", tags("v*"), **VERSIONS),
     "another environment for main": case(TWO, "", "", name="release"),
     "another environment for tags": case(ONE, "the new tag `v9`", "tag v*", name="release"),
 }  # fmt: skip
@@ -189,7 +201,7 @@ def test_people(tmp_path, name):
     texts += [f"{gap.reason} {gap.hint}" for gap in evidence.gaps if gap.kind == "service.exact"]
     assert (service.least, service.most or 2) == interval, texts
     assert says in " ".join(texts)
-    assert bool(service.fixes) or interval != ONE or "files" in options
+    assert bool(service.fixes) or interval != ONE
 
 
 def test_earlier_recordings_do_not_evaluate_other_protected_branches(tmp_path):

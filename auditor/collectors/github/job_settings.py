@@ -9,6 +9,7 @@ from typing import Any
 
 import msgspec
 
+from auditor.collectors.github import ref_rules
 from auditor.collectors.github.api import Api, encode_path
 from auditor.collectors.github.granting import is_missing_in_plan
 from auditor.collectors.github.permissions import list_keys
@@ -36,7 +37,16 @@ def read(name: str, wanted: WantedSettings, api: Api) -> Content:
             items.append((identity, check_format(read_fact)))
         except RequestError as error:
             items.append(msgspec.structs.replace(build_gap(kind, identity, error), unconfigured=bool(error.unrecorded)))
+    try:
+        items += check_format(lambda: _read_branches(api, name, wanted.branches)) if wanted.branches else []
+    except RequestError as error:
+        items += [build_gap("ref_rules", f"{name}#refs/heads/{branch}", error) for branch in wanted.branches]
     return name, items
+
+
+def _read_branches(api: Api, name: str, branches: tuple[str, ...]) -> list[Item]:
+    repository = GithubRepository(api, name, api.get(f"/repos/{name}"))
+    return list(ref_rules.read_branches(repository, set(branches), is_late=True))
 
 
 def guess_wanted(content: Content) -> WantedSettings:

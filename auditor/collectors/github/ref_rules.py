@@ -8,6 +8,7 @@ from contextlib import suppress
 from typing import Any
 
 from auditor.collectors.github import classic, rulesets
+from auditor.collectors.github.bypasses import DEPLOY_KEYS
 from auditor.collectors.github.granting import is_missing_in_plan
 from auditor.collectors.github.people import name_actor
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
@@ -42,23 +43,24 @@ def read(repository: GithubRepository) -> Iterator[Item]:
     yield from read_branches(repository, names | repository.deploying_branches)
 
 
-def read_branches(repository: GithubRepository, names: set[str]) -> Iterator[Item]:
-    """Yield the rules of branches, and those of all branches if a name is a pattern or does not exist."""
+def read_branches(repository: GithubRepository, names: set[str], *, is_late: bool = False) -> Iterator[Item]:
+    """Yield the rules of branches, and those of all branches if a name is a pattern or does not exist. `is_late`:
+    the deploy keys are not read afterward."""
     literal = sorted(name for name in names - {repository.default_branch} if not is_pattern(name))
     needs_all = len(literal) > MAX_BRANCHES or any(map(is_pattern, names))
     for name in literal[:MAX_BRANCHES]:
-        rules = _Rules(repository, f"refs/heads/{name}")
+        rules = _Rules(repository, f"refs/heads/{name}", is_late=is_late)
         yield from rules.read_branch(name)
         needs_all = needs_all or rules.is_missing
     if needs_all:
-        yield from _Rules(repository, "refs/heads").read_all_branches()
+        yield from _Rules(repository, "refs/heads", is_late=is_late).read_all_branches()
 
 
 class _Rules:
     """The rules of the refs below `prefix`, while they are read."""
 
-    def __init__(self, repository: GithubRepository, prefix: str) -> None:
-        self._repository, self._prefix = repository, prefix
+    def __init__(self, repository: GithubRepository, prefix: str, *, is_late: bool = False) -> None:
+        self._repository, self._prefix, self._is_late = repository, prefix, is_late
         self._rules, self._errors, self._hidden = list[RefRule](), list[RequestError](), list[RequestError]()
         self._existing, self._all_existing = list[str](), False
         self.is_missing = False
@@ -230,6 +232,10 @@ class _Rules:
         for actor in exempt or ():
             listed[actor.actor] = actor.name or listed.get(actor.actor, "")
         names = None if exempt is None else sorted({name_actor(self._repository, actor) for actor in exempt})
+        if self._is_late and DEPLOY_KEYS in (names or ()):
+            reason = f"The deploy keys that can bypass a rule for `{self._prefix}` were not read."
+            self._hidden.append(RequestError(reason, "Add the branch to `scope.production.branches`."))
+            names = None
         return RefRestriction(action=action, exempt=names)
 
 

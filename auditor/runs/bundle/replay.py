@@ -23,7 +23,7 @@ from msgspec.structs import replace
 
 from auditor import collectors, config
 from auditor import evidence as documents
-from auditor.collect import job_settings, resolve, steps
+from auditor.collect import job_settings, named_branches, resolve, steps
 from auditor.collect.runner import EvidenceBuilder, create_tasks
 from auditor.compare.facts import Changes
 from auditor.errors import AuditorError
@@ -166,7 +166,8 @@ def _collect(
             context = replace(context, scope=evidence.scope, images=list(images))
         builder.run(task, context)
     wanted = job_settings.list_wanted(evidence.job, evidence.scope, builder)
-    job_settings.read_wanted(wanted, context, builder)
+    facts = {kind: getattr(evidence, kind) for kind in named_branches.KINDS}
+    job_settings.read_wanted(named_branches.add_branches(wanted, facts, builder), context, builder)
     return builder
 
 

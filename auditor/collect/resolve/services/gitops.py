@@ -15,6 +15,7 @@ from auditor.collect.resolve.services.handovers import Handovers
 from auditor.collect.resolve.services.inputs import add_input_paths
 from auditor.collect.resolve.services.inputs.writes import list_uses
 from auditor.collect.resolve.services.production_jobs import SelectedJob
+from auditor.collect.resolve.services.refs import ANY_TAG, VERSION_TAGS, of_environment
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.collect.resolve.services.triggers import MANUALLY, ON_PUSH
@@ -113,7 +114,8 @@ def _list_deployments(fact: DeployedBranch, repository: Repository) -> Iterator[
         reason = f"It is unknown who can sync `{fact.name}`, because the permissions in Argo CD are not read."
         unread = doubt(reason, "Review these permissions manually.", fact.at, unconfigured=True)
         starters = repository.accounts.unknown("a person who can sync", "argocd", unread, fact.at)
-    for branch in repository.branches.resolve(fact.ref or repository.branches.default_ref):
+    refs = map(of_environment, VERSION_TAGS) if fact.ref == ANY_TAG else [fact.ref or repository.branches.default_ref]
+    for branch in (branch for ref in refs for branch in repository.branches.resolve(ref)):
         trigger = ON_PUSH if fact.automatic else MANUALLY
         job = Job(name=f"{fact.name} ({fact.tool})", source=branch, trigger=trigger, starters=starters, at=fact.at)
         yield from repository.with_owners(job)

@@ -13,11 +13,22 @@ from functools import lru_cache
 
 from auditor.readers.text.ref_patterns import compile_pattern, is_pattern
 
-__all__ = ["ANY_REF", "ANY_TAG", "intersect", "is_accepted", "is_pattern", "list_examples", "of_environment"]
+__all__ = [
+    "ANY_REF",
+    "ANY_TAG",
+    "VERSION_TAGS",
+    "intersect",
+    "is_accepted",
+    "is_pattern",
+    "list_examples",
+    "of_environment",
+]
 
 ANY_REF = "*"
 """Every branch and tag, and the code of every pull request."""
 ANY_TAG = "tag *"
+VERSION_TAGS = "tag v[0-9]*.[0-9]*.[0-9]*", "tag [0-9]*.[0-9]*.[0-9]*"
+"""The tags that a range of semantic versions can select."""
 MAX_STATES = 5000
 """Limit of the search for examples."""
 Patterns = tuple[tuple[str, bool], ...]

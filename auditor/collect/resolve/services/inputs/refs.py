@@ -62,10 +62,13 @@ def _list_writers(use: Use, fix: Fix) -> Iterator[Write]:
 
 
 def _complete(ref: str, repository: Repository) -> str:
-    """Return a ref with its type. A name that is no production branch is a tag if it looks like a version."""
+    """Return a ref with its type. A name that is no production branch is a tag if it exists as one, or looks like a
+    version."""
     if not ref:
         return repository.branches.default_ref
     if ref == "*" or " " in ref:
         return ref
-    is_tag = f"branch {ref}" not in repository.branches.production_refs and _VERSION.fullmatch(ref)
+    is_tag = f"branch {ref}" not in repository.branches.production_refs and (
+        _VERSION.fullmatch(ref) or repository.branches.refs.find("tag", ref).exists
+    )
     return f"tag {ref}" if is_tag else f"branch {ref}"

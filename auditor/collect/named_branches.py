@@ -1,0 +1,65 @@
+"""Find the branches that the files connect with production, so that their rules are read."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+from msgspec.structs import replace
+
+from auditor.collect.runner import EvidenceBuilder
+from auditor.evidence.collected import WantedSettings
+from auditor.model.facts.inputs import Input
+from auditor.model.record import prefixes
+
+KINDS = ("deployed_branch", "federation_trust", "job", "pipeline")
+_NO_BRANCH = re.compile(r"|\*+|tag .*|v?\d[\w.+-]*|.*\$.*")
+"""The default branch, any ref, tags, and names that are known only when the job runs."""
+
+
+def add_branches(
+    wanted: Mapping[str, WantedSettings], facts: Mapping[str, Mapping[str, Any]], gathered: EvidenceBuilder
+) -> dict[str, WantedSettings]:
+    """Return the settings with the branches whose rules were not read yet. `facts`: those of the types in KINDS."""
+    hosted, read = gathered.facts["hosted_repository"], gathered.facts["ref_rules"]
+    names = {name.lower(): name for name in hosted}
+    result = dict(wanted)
+    for identity, ref in sorted(set(_list_refs(facts)) if names else ()):
+        name = next((names[folder] for folder in prefixes(identity.partition("#")[0].lower()) if folder in names), "")
+        branch, own = ref.removeprefix("branch "), f"{name}#refs/heads"
+        if not name or _NO_BRANCH.fullmatch(ref) or own in read or f"{own}/{branch}" in read:
+            continue
+        if branch not in {hosted[name].default_branch, "*", "**"}:
+            settings = result.get(name, WantedSettings())
+            result[name] = replace(settings, branches=(*settings.branches, branch))
+    return result
+
+
+def _list_refs(facts: Mapping[str, Mapping[str, Any]]) -> Iterator[tuple[str, str]]:
+    """Yield each ref with the ID of its repository, or of something in it."""
+    for fact in facts["deployed_branch"].values():
+        yield fact.repository, fact.ref
+        yield from _of_inputs(fact.repository, fact.inputs or ())
+    for identity, trust in facts["federation_trust"].items():
+        for pattern in (text for claims in trust.accepts for claim in claims for text in claim.patterns):
+            before, _, branch = pattern.partition("refs/heads/")
+            named = re.match(r"repo:([^:]+)", before)
+            yield named[1] if named else identity, branch and f"branch {branch.partition(':')[0]}"
+    deploying, inputs = set[str](), list[tuple[str, str, str]]()
+    for identity, job in facts["job"].items():
+        repository = identity.partition("#")[0]
+        inputs += [(repository, *ref) for ref in _of_inputs(repository, job.inputs or ())]
+        if job.touches == [] and not job.publishes:
+            continue
+        deploying.add(repository)
+        commits = (commit for touch in job.touches or () for commit in touch.commits if not commit.new_branch)
+        yield from ((commit.repository or repository, commit.branch) for commit in commits)
+        if job.product == "gocdnext" and (pipeline := facts["pipeline"].get(job.pipeline)):
+            starts = (start for start in pipeline.starts or () if start.cause in {"push", "poll"})
+            yield from ((repository, f"branch {name}") for start in starts for name in start.branches)
+    yield from ((owner, ref) for user, owner, ref in inputs if user in deploying)
+
+
+def _of_inputs(repository: str, inputs: Iterable[Input]) -> Iterator[tuple[str, str]]:
+    return ((each.repository or repository, each.ref) for each in inputs if each.origin in {"ref", "run"})
