@@ -136,7 +136,7 @@ def resolve_references(plan: Plan, context: CollectContext, gathered: EvidenceBu
     gathered.replace_facts(resolve.resolve_unprotected_branches(facts, list(gathered.gaps), context.scope, containers))
     if not declared or any(assumption.what == "scope.production.namespaces" for assumption in gathered.assumed):
         gathered.replace_facts(resolve.mark_uncertain_scope(facts, list(gathered.gaps), context.scope))
-    if has_workflows and gathered.hosted_repositories:
+    if gathered.hosted_repositories:
         from auditor.collect import job_settings
 
         job_settings.add_settings(plan, context, gathered)

@@ -119,8 +119,8 @@ ONE, TWO, OPEN = (1, 1), (2, 2), (1, 2)
 LIVE, RELEASES = {"branches": ["live"]}, {"branches": ["release/1"]}
 ROLE = {"files": org.workflow(org.WITH_ROLE) | org.trust("ref:refs/tags/v*")}
 MAIN = classic("main")
-CHECKOUT = {"uses": "actions/checkout@" + "a" * 40, "with": {"ref": "live"}}
-INPUT = {"files": org.workflow([CHECKOUT, *org.WITH_SECRET], environment="production"), **LIVE}
+ACTION = {"uses": f"{PAY}/actions/setup@live"}
+INPUT = {"files": org.workflow([ACTION, *org.WITH_SECRET], environment="production"), **LIVE}
 TRUSTED = {"files": org.workflow(org.WITH_ROLE) | org.trust("ref:refs/heads/live"), **LIVE}
 ARGO, VERSIONS = {"files": application(revision="live"), **LIVE}, {"files": application(revision="1.*")}
 CASES = {
@@ -179,8 +179,8 @@ CASES = {
     "unread protected branches": case(
         OPEN, "Administration: read", "protected", rules=[MAIN], changes={CLASSIC: FORBIDDEN}
     ),
-    "a checkout of a weak branch": case(ONE, "`live`", "", **INPUT),
-    "a checkout of a reviewed branch": case(TWO, "", "", ruleset("live", "pull_request deletion"), **INPUT),
+    "an action in a weak branch": case(ONE, "`live`", "", **INPUT),
+    "an action in a reviewed branch": case(TWO, "", "", ruleset("live", "pull_request deletion"), **INPUT),
     "a role accepts a weak branch": case(ONE, "`live`", "", **TRUSTED),
     "a role accepts a reviewed branch": case(TWO, "", "", ruleset("live", "pull_request deletion"), **TRUSTED),
     "Argo CD tracks a weak branch": case(ONE, "Restrict deletions", "", **ARGO),

@@ -105,7 +105,7 @@ class Environments:
         refs += [ref for ref in listed if any(rule.classic for rule in branches.refs.find(*ref.split(" ", 1)).rules)]
         others = [*listed, *(_as_ref(pattern) for rule in rules if not rule.classic for pattern in rule.include)]
         reason = f"It is unknown whether branches without a classic rule can use environment `{name}`."
-        possible = doubt(reason, _SELECT_HINT, fact and fact.at)
+        possible = doubt(reason, _SELECT_HINT, fact.at if fact else None)
         failed = (
             () if is_complete else (*failed, *self._find_gaps(identity, "environment_refs", "environment_refs.refs"))
         )

@@ -18,6 +18,7 @@ from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.refs import is_accepted, list_examples
 from auditor.model.facts.refs import RefAction, RefRule, RefRules
+from auditor.model.place import At
 from auditor.readers.text.ref_patterns import matches
 
 REQUIREMENTS: frozenset[Requirement] = frozenset(get_args(Requirement))
@@ -133,18 +134,13 @@ class Refs:
             if name not in skipped:
                 ref = Ref(ref_type, name, exists, applied, unread, hidden)
                 (old if exists else new).setdefault(tuple(map(id, applied)), ref)
-        strict = (rule for ref in new.values() for rule in ref.rules if _restricts(rule, "creation"))
-        narrower = next((rule for rule in strict if not rule.classic), None)
+        narrower = self._find_narrower(ref_type, rules, [rule for ref in new.values() for rule in ref.rules])
         for key, ref in new.items():
             creators, has_reviews = self._find_actors(ref, "creation"), any(rule.reviews for rule in ref.rules)
             text = _describe_fix(ref, accepted, narrower, has_reviews) if creators is None else ""
             control = controls.TAGS if ref_type == "tag" else ""
-            created = self._create(ref, f"the new {ref_type} `{ref.name}`{self._label}", creators, text, control)
-            yield (
-                replace(created, restriction=replace(created.restriction, at=narrower.at))
-                if created.restriction and narrower
-                else created
-            )
+            name = f"the new {ref_type} `{ref.name}`{self._label}"
+            yield self._create(ref, name, creators, text, control, narrower.at if narrower else None)
             if creators is None and not has_reviews:  # no other way is easier
                 old.pop(key, None)
             elif key not in old and not (_is_empty(creators) and fact.all_existing):
@@ -152,7 +148,7 @@ class Refs:
                     () if creators is None else self._doubt(f"whether a {ref_type} such as `{ref.name}` will exist")
                 )
                 updated = self.update(ref._replace(unread=(*unread, *possible)))
-                yield from () if _is_empty(updated.pushers) else [updated]
+                yield from () if _is_empty(updated.pushers) or (creators and updated.pushers == creators) else [updated]
         for ref in old.values():
             yield from (branch for branch in self.list_writes(ref) if not _is_empty(branch.pushers))
 
@@ -186,6 +182,16 @@ class Refs:
             at=strictest.at,
         )
 
+    def _find_narrower(self, ref_type: str, rules: list[RefRule], applied: list[RefRule]) -> RefRule | None:
+        """Return a ruleset that would protect all refs of a pattern if it covered them: one that covers some of them, or
+        one for tags that no person can bypass."""
+        for rule in applied + (rules if ref_type == "tag" else []):
+            if not rule.classic and _restricts(rule, "creation") and (rule.reviews or _restricts(rule, "update")):
+                exempt = (actor for entry in rule.restrictions for actor in entry.exempt or ())
+                if rule in applied or all(actor.startswith("app ") for actor in exempt):
+                    return rule
+        return None
+
     def _list_bypasses(self, ref: Ref) -> Iterator[Bypass]:
         """Yield the accounts that can bypass all reviews. Those that can bypass only some rules count in the open run."""
         groups = list(self._list_exempt(ref, "unreviewed update"))
@@ -198,7 +204,9 @@ class Refs:
                 possible = replace(group, accounts=frozenset(), unread=unread)
                 yield Bypass(group=possible, requirements=REQUIREMENTS, at=group.at)
 
-    def _create(self, ref: Ref, name: str, actors: Group | None, fix: str = "", control: str = "") -> Branch:
+    def _create(
+        self, ref: Ref, name: str, actors: Group | None, fix: str = "", control: str = "", fix_at: At | None = None
+    ) -> Branch:
         at = actors.at if actors else ref.rules[0].at if ref.rules else self._template.at
         return replace(
             self._template,
@@ -206,7 +214,7 @@ class Refs:
             type="tags" if ref.type == "tag" else "branches",
             pushers=actors,
             unread=ref.unread,
-            restriction=Fix(control=control, text=fix, at=at) if fix else None,
+            restriction=Fix(control=control, text=fix, at=fix_at or at) if fix else None,
             at=at,
         )
 
