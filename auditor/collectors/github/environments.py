@@ -71,17 +71,17 @@ def read_refs(repository: GithubRepository) -> Iterator[Item]:
         is_production = _matches_any(repository.api.context.scope.production.environments, name)
         if not is_protected and (is_production or not (policy or entry["protection_rules"])):
             continue
-        refs: list[str] | msgspec.UnsetType | None = ["*"]
+        refs: list[str] | None = ["*"]
         try:
             if is_protected:
                 repository.deploying_branches.add("*")
                 refs = [f"branch {branch}" for branch in repository.list_branches(protected="true")]
             elif policy is not None:
                 refs = _list_refs(policy, list(_read_patterns(repository, name)))
-            repository.deploying_branches.update(_list_branches(refs) if isinstance(refs, list) else ())
+            repository.deploying_branches.update(_list_branches(refs) if refs else ())
         except RequestError as error:
-            refs = msgspec.UNSET if error.unrecorded else None
-            yield from () if error.unrecorded else [build_gap("environment_refs.refs", identity, error)]
+            refs = None
+            yield build_gap("environment_refs.refs", identity, error)
         fact = EnvironmentRefs(
             at=page.at("environments", number, _POLICY),
             origin="live",

@@ -7,6 +7,8 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from typing import Any
 
+from msgspec.structs import replace
+
 from auditor.collectors.github import classic, rulesets
 from auditor.collectors.github.bypasses import DEPLOY_KEYS
 from auditor.collectors.github.granting import is_missing_in_plan
@@ -92,14 +94,15 @@ class _Rules:
 
     def _build(self) -> Iterator[Item]:
         identity = f"{self._repository.name}#{self._prefix}"
-        failed = [error for error in self._errors if not error.unrecorded]
-        yield from (build_gap("ref_rules.complete", identity, error) for error in failed[:1])
+        if self._errors:
+            gap = build_gap("ref_rules.complete", identity, min(self._errors, key=lambda error: bool(error.unrecorded)))
+            yield replace(gap, unconfigured=gap.unconfigured and not self._is_late)  # a fact keeps its gap
         yield from (build_gap("ref_rules.rules.restrictions.exempt", identity, error) for error in self._hidden[:1])
         fact = RefRules(
             at=self._repository.settings.at(),
             origin="live",
             rules=self._rules,
-            complete=None if failed else not (self._errors or self.is_missing),
+            complete=None if self._errors else not self.is_missing,
             existing=self._existing,
             all_existing=self._all_existing,
         )

@@ -310,7 +310,7 @@ class GithubRepository:
 
 
 _HISTORY = ("change", "bypass_use", "branch.created", "deployment")
-_ACCESS = ("repository_access", "team")
+_ACCESS = ("repository_access", "team", "environment_refs", "ref_rules")
 """Fact types whose requests earlier versions did not record. Such recordings keep their exit code."""
 
 

@@ -50,7 +50,7 @@ class RefRules(Fact, frozen=True, kw_only=True):
     rules: list[RefRule] = []
     """The rules."""
     complete: bool | None = True
-    """Whether there are no other rules. `false` if the others were not requested or recorded."""
+    """Whether there are no other rules. `false` for a branch that does not exist, whose classic rules GitHub omits."""
     existing: list[str] = []
     """Names of refs that exist."""
     all_existing: bool = True
@@ -66,9 +66,8 @@ class EnvironmentRefs(Fact, frozen=True, kw_only=True):
 
     name: str
     """Name of the environment."""
-    refs: list[str] | UnsetType | None = UNSET
-    """Patterns as in `environment.refs`, `*` for all refs, or the branches that have a rule. Missing if the recorded
-    responses do not contain them."""
+    refs: list[str] | None = []
+    """Patterns as in `environment.refs`, `*` for all refs, or the branches that have a rule."""
     protected_branches: bool = False
     """Whether only protected branches can deploy."""
     administrators_bypass: bool | UnsetType = UNSET

@@ -7,6 +7,8 @@ import pytest
 from auditor.collectors.github.tags import covers
 from auditor.readers.text.ref_patterns import matches
 from tests.github import patterns
+from tests.github.environments import Environment
+from tests.github.world import Actors, Protection
 
 
 @pytest.mark.parametrize(
@@ -52,3 +54,16 @@ def test_a_hostile_pattern_takes_no_time():
 def test_what_is_excluded_is_not_covered(include, exclude, covered):
     """An empty `include` means everything else, and two empty lists mean nothing."""
     assert covers({"include": include, "exclude": exclude}, "refs/tags/v1.0.0") is covered
+
+
+def test_classic_rules_are_read_for_protected_branches(github, collect):
+    pay = github.world.repositories["my-org/pay"]
+    pay.environments = [Environment("release", 1, refs=[])]
+    pay.protections = [Protection("release/*", pushers=Actors(), block_creations=True), Protection("main", approvals=1)]
+    evidence = collect(github, repositories=("my-org/pay",))
+    fact = evidence.ref_rules["my-org/pay#refs/heads"]
+    names, pattern = (rule for rule in fact.rules if rule.classic)
+    assert fact.complete
+    assert (names.include, pattern.include) == (["refs/heads/main"], ["refs/heads/release/*"])
+    assert [entry.exempt for entry in pattern.restrictions if entry.action == "creation"] == [["role maintain"]]
+    assert evidence.environment_refs["my-org/pay#environments/release"].refs == ["branch main"]

@@ -83,7 +83,7 @@ class Environments:
         reason = f"It is unknown which branches can use environment `{name}`, because it is not in the scope."
         possible = doubt(reason, "Add it to `scope.production.environments`.")
         if fact is None or not isinstance(fact.refs, list):
-            return Protection(default, unread=unread or possible)
+            return Protection(default, unread=tuple(gap for gap in unread if not gap.unconfigured) or possible)
         if fact.protected_branches:
             has_classic = any(rule.classic for rule in self._branches.refs.find_all("branch")[0])
             reason = f'Without classic branch protection, "Protected branches only" may let any branch use `{name}`.'
@@ -109,6 +109,7 @@ class Environments:
         failed = (
             () if is_complete else (*failed, *self._find_gaps(identity, "environment_refs", "environment_refs.refs"))
         )
+        failed = tuple(gap for gap in failed if not gap.unconfigured)  # an earlier recording lacks the request
         return Protection(
             tuple(map(of_environment, dict.fromkeys(refs))),
             unread=(*unread, *failed),

@@ -245,7 +245,7 @@ class Refs:
             return (), hidden
         gaps = list_gaps("ref_rules.complete") if fact else self._audit.gaps_around(identity, "ref_rules")
         reason = f"The rules for {what} in {self._repository} were not read{' completely' if fact else ''}."
-        hint = "Record the responses again with `--record`." if fact else "Add it to `scope.production.branches`."
+        hint = "Add it to `scope.production.branches`."
         return self._audit.explain_unhosted(self._repository) or gaps or doubt(reason, hint, self._template.at), hidden
 
     def _doubt(self, question: str) -> Unread:
