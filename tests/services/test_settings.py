@@ -216,3 +216,33 @@ def test_a_runner_that_only_tests_does_not_count(tmp_path):
     files = workflow(WITH_ROLE, before={"test": {"runs-on": LABELS}}, environment="production")
 
     assert interval(audit(tmp_path, files, runners(PROD))) == TWO
+
+
+def test_the_runner_of_the_build_counts(tmp_path):
+    build = {"runs-on": LABELS, "outputs": {"digest": "${{ steps.push.outputs.digest }}"}}
+    build["steps"] = [
+        {"id": "push", "uses": "docker/build-push-action@v6", "with": {"push": True, "tags": "ghcr.io/my-org/pay"}}
+    ]
+    steps = [WITH_ROLE[0], {"run": HELM + " --set image.digest=${{ needs.build.outputs.digest }}"}]
+    files = workflow(steps, before={"build": build}, needs="build", environment="production")
+
+    assert interval(audit(tmp_path, files, runners(PROD))) == ONE
+
+
+@pytest.mark.parametrize(("command", "expected"), [("make clean", TWO), ("${{ inputs.command }}", ONE)])
+def test_the_inputs_of_another_selected_workflow_count(tmp_path, command, expected):
+    on = {"workflow_dispatch": {"inputs": {"command": {}}}}
+    files = workflow(WITH_ROLE, environment="production", **{"runs-on": LABELS})
+    files |= workflow([{"run": command}], on, name="tools.yml", **{"runs-on": LABELS})
+    answers = runners(shared=PROD, workflows=[*ON_MAIN, f"{PAY}/.github/workflows/tools.yml@refs/heads/main"])
+
+    assert interval(audit(tmp_path, files, answers)) == expected
+
+
+@pytest.mark.parametrize(("called", "expected"), [({"environment": "production"}, TWO), ({}, OPEN)])
+def test_any_branch_can_call_a_selected_workflow(tmp_path, called, expected):
+    files = workflow(WITH_ROLE, "workflow_call", **called, **{"runs-on": LABELS})
+    caller = {"on": {"push": {"branches": ["main"]}}, "permissions": {"id-token": "write", "contents": "read"}}
+    files["pay/.github/workflows/main.yml"] = caller | {"jobs": {"ship": {"uses": "./.github/workflows/deploy.yml"}}}
+
+    assert interval(audit(tmp_path, files, runners(shared=PROD, workflows=ON_MAIN))) == expected

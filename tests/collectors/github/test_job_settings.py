@@ -19,6 +19,7 @@ from tests.github import compliant
 from tests.github.environments import Environment
 from tests.github.server import GitHub
 from tests.github.settings import RunnerGroup
+from tests.github.wire import Fault
 from tests.github.world import Key, Token
 from tests.services.organization import PAY, WITH_ROLE, WITH_SECRET, workflow
 
@@ -42,7 +43,7 @@ def github(world):
         ("variables", "repository"): {"FLAGS": VALUE},
         ("variables", "organization"): {"REGION": VALUE},
     }
-    pay.runners, pay.keys = [["self-hosted", "Linux"]] * 2, [Key(1, "release", read_only=False)]
+    pay.runners, pay.keys = [["self-hosted", "Linux"]] * 2, [Key("release", 1, read_only=False)]
     world.organizations["my-org"].runner_groups = [
         RunnerGroup("Default", 1, hosted=["big"]),
         RunnerGroup("shop", 2, repositories=["my-org/shop"]),
@@ -121,6 +122,16 @@ def test_an_environment_that_does_not_exist_has_no_secrets(read):
     evidence = read(workflow(environment="production-eu"))
 
     assert evidence.stored_names[f"{PAY}#secrets/environment/production-eu"].names == []
+
+
+def test_the_rate_limit_gives_gaps_and_keeps_the_checkpoint(read, github, tmp_path):
+    headers = {"retry-after": "3600"}
+    github.faults.append(Fault("*/actions/secrets*", status=429, message="rate limit exceeded", headers=headers))
+
+    evidence = read(workflow(environment="production"))
+
+    assert "rate limit" in next(gap.reason for gap in evidence.gaps if gap.kind == "stored_names")
+    assert PAY.encode() in ResponseStore(tmp_path / "answers").find(f"CHECKPOINT {github.url}/my-org").body
 
 
 def test_the_replay_of_a_bundle_has_the_same_facts(read, tmp_path):

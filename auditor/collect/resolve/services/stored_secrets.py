@@ -39,9 +39,9 @@ def add_shared_secrets(paths: ServicePaths, item: SelectedJob, repository: Repos
         paths.not_evaluated.update(ENVIRONMENT_SECRETS for place in stored.values() if place.place == "not recorded")
     if secrets := proven or shared or {name: place for name, place in stored.items() if place.unread}:
         fix, name = _move(secrets, item), _describe(secrets)
-        action = f"push{{es}} a workflow to a new branch that reads a secret of the {_name_places(secrets)}"
+        action = f"read{{s}} the secrets of the {_name_places(secrets)} with a workflow on a new branch"
         at = next((secret.at for secret in job.secrets if secret.name in secrets), job.at)
-        named = JobInput(name=f"{name} from there", action=action, fix=fix, entered=fix.at, at=at)
+        named = JobInput(name=name, action=action, fix=fix, entered=fix.at, at=at)
         source, unread = repository.branches.resolve(ANY_REF)[0], (*item.unread, *unread)
         paths.add(Job(name=item.name, source=source, trigger=ON_PUSH, gates=later, input=named, unread=unread, at=at))
 
