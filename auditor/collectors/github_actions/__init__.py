@@ -12,7 +12,8 @@
    - `other_actions` for composite actions of other repositories, and `declared_actions` for `actions` in auditor.yaml
    - `job_files` to find actions and scripts by their path
    - `step_values` for the variables and outputs that scripts write, `output_expressions` for expressions that select them
-   - `request_code` to detect the code of pull requests
+   - `value_inputs` for texts that become commands and for checked-out code, with `value_origins` and `event_origins`
+   - `request_code` to detect steps that replace the files of the job
 5. `jobs` builds the facts of jobs. Each of the other modules determines one aspect:
    - what the job receives: `images`, `secrets`, `permissions`, `authentication`
    - what it changes: `targets`, `possible_deployment`

@@ -46,6 +46,7 @@ _SETTINGS = ("event.repository.", "event.organization.", "event.sender.", "event
 _REQUESTS = frozenset({"issue_comment", "pull_request", "pull_request_target"})
 _STRING = compile_lazily(r"'([\w./-]+)'")
 _RUN = "github.event.workflow_run."
+_OWN_NAMES = ("github.repository", "github.event.repository.full_name", f"{_RUN}repository.full_name")
 
 
 def has_own_code(event: Event) -> bool:
@@ -78,6 +79,8 @@ def trace_field(path: Path, lookup: Lookup, at: At) -> Traced:
         return either(map(own_ref, (values and values.texts) or ("",)))
     if values is not None and values.texts:
         return Traced(tuple(values.texts))
+    if field in {"repository", "repository_owner", "server_url"}:
+        return Traced((f"${{{{ github.{field} }}}}",))
     if field == "event.repository.default_branch":
         return own_ref()
     if field.startswith("event.client_payload") and event.name == "repository_dispatch":
@@ -123,6 +126,7 @@ def _of_branches(names: list[str], field: str, lookup: Lookup, at: At) -> Traced
 def _list_head_branches(event: Event, lookup: Lookup) -> list[str]:
     """Return the branches whose runs start a job with `workflow_run`, [] if any branch or fork can do so."""
     fork = {f"{_RUN}head_repository.full_name": known("a/fork"), f"{_RUN}head_repository.fork": known(True)}
+    fork |= dict.fromkeys(_OWN_NAMES, known(lookup.run.repository or "an/owner"))
     if event.follows_request and _can_run(lookup, fork):  # a fork can give its branch any name
         return []
     if not _can_run(lookup, {f"{_RUN}head_branch": known("\0")}):

@@ -12,6 +12,7 @@ from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_steps import find_unread_steps, record_unread_steps
 from auditor.analysis.steps import across_jobs
+from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.job_fields import action_fields, job_gap, remove_duplicates
 from auditor.analysis.steps.workspace import Workspace
@@ -49,6 +50,7 @@ from auditor.collectors.github_actions.steps import StepReader
 from auditor.collectors.github_actions.targets import find_target_input, name_target
 from auditor.collectors.github_actions.unread_calls import apply_call_declaration, record_unread_call
 from auditor.collectors.github_actions.upstream_runs import list_run_checks
+from auditor.collectors.github_actions.value_inputs import ValueInputs, keep_call_outputs, uses_request
 from auditor.collectors.github_actions.weakening import count_actions
 from auditor.collectors.github_actions.workflow import Action, Workflow
 from auditor.model.configuration import Scope
@@ -99,13 +101,14 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
     """Return the jobs of a pipeline with their effects. A job with several environments counts as several jobs."""
     done: dict[str, Actions] = {}  # by job ID
     jobs: list[AnalyzedJob] = []
-    nodes = pipeline.graph.nodes
+    nodes, traced = pipeline.graph.nodes, dict[str, Any]()
     for name in _sort(pipeline):
         node = nodes[name]
+        lookup = Lookup(run=pipeline.graph.run, node=node, env=(node.job.env, node.workflow.env), traced=traced)
         if node.is_call and not node.problem:
+            keep_call_outputs(lookup, nodes)
             done[f"{identity}/{name}"] = call_outputs(node, nodes, identity, done, repository.workspace)
             continue
-        lookup = Lookup(run=pipeline.graph.run, node=node, env=(node.job.env, node.workflow.env))
         groups = divide_by_environment(lookup)
         earlier = {
             key: done[key]
@@ -173,6 +176,7 @@ def _analyze(
     reader = StepReader(
         context=context,
         values=StepValues(context),
+        value_inputs=ValueInputs(CheckedOutCode(context)),
         files=files,
         declared=repository.declared_actions,
         locked=repository.locked_actions(node.workflow),
@@ -327,6 +331,7 @@ def _build_job(
             "Use an input of type `choice` or a literal name.",
             node.job.environment.name.at if node.job.environment is not None else at,
         )
+    fetches_request = uses_request(actions.inputs, job.lookup)
     yield (
         job.id,
         facts.Job(
@@ -335,8 +340,8 @@ def _build_job(
             pipeline=identity,
             name=job.id.removeprefix(f"{identity}/"),
             check=_check_name(node),
-            runs_request_code=_runs_request_code(job, pipeline),
-            fetches_request_code=job.reader.runs_request_code,
+            runs_request_code=fetches_request or any(event.runs_request_code for event in pipeline.events),
+            fetches_request_code=fetches_request,
             has_upstream_files=job.reader.has_upstream_files or msgspec.UNSET,
             excludes_forks=node.id
             not in running_jobs(pipeline.graph.nodes, msgspec.structs.replace(pipeline.graph.run, by_outsider=True)),
@@ -369,10 +374,6 @@ def _build_job(
             **lists,
         ),
     )
-
-
-def _runs_request_code(job: AnalyzedJob, pipeline: Pipeline) -> bool:
-    return any(event.runs_request_code for event in pipeline.events) or job.reader.runs_request_code
 
 
 def _check_name(node: JobNode) -> str:

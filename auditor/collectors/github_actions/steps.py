@@ -9,6 +9,7 @@ import msgspec
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.analysis.steps.digest_origin import output_origin
 from auditor.analysis.steps.job_fields import ACTIONS
@@ -33,6 +34,7 @@ from auditor.collectors.github_actions.references import step_key
 from auditor.collectors.github_actions.step_credentials import StepCredentials, count_effects
 from auditor.collectors.github_actions.step_outcomes import is_failure_raised, list_handled_steps
 from auditor.collectors.github_actions.step_values import DIGEST_ORIGINS, StepValues
+from auditor.collectors.github_actions.value_inputs import ValueInputs, keep_outputs, step_outputs_key
 from auditor.collectors.github_actions.weakening import count_actions, weaken
 from auditor.collectors.github_actions.workflow import DEFAULT_REF, Action, Script, Step, local_path, split_reference
 from auditor.model.facts.actions import JobImage, Trace
@@ -64,13 +66,12 @@ class StepReader(Struct, kw_only=True):
     images: list[JobImage] = []
     notifications: list[Notification] = []
     values: StepValues
+    value_inputs: ValueInputs
     credentials: StepCredentials = msgspec.field(default_factory=StepCredentials)
     unread_action: Text | None = None
     """The first local action that could not be read."""
     unread_scan: Text | None = None
     """The first unknown action whose name indicates a scan."""
-    runs_request_code: bool = False
-    """Whether a step checks out the code of a pull request, or inserts text from it into a script."""
     has_upstream_files: bool = False
     """Whether a step extracts an artifact of the run that started the workflow into the workspace."""
     chosen_ref: str = ""
@@ -99,7 +100,10 @@ class StepReader(Struct, kw_only=True):
         lookup.step_outputs.clear()
         if self._action_steps <= MAX_ACTION_STEPS:
             self._action_steps = 0
+        self.value_inputs = ValueInputs(CheckedOutCode(self.context))
+        self.value_inputs.start_job(lookup)
         self._run_steps(lookup.node.job.steps, lookup, 0)
+        self.value_inputs.finish_job(lookup)
 
     def _run_steps(self, steps: Iterable[Step], lookup: Lookup, level: int) -> None:
         """Evaluate steps. `level`: the number of composite actions that contain them."""
@@ -162,13 +166,15 @@ class StepReader(Struct, kw_only=True):
         if step.folder is not None:
             actions.current["folder"] = lookup.fill(step.folder.text)
         errexit, pipefail = _SHELLS.get(shell, ("-e" in shell, "pipefail" in shell))
-        if shell and shell.split()[0] not in {"bash", "sh"}:
+        is_shell = not shell or shell.split()[0] in {"bash", "sh"}
+        is_optional = self._in_optional_action or can_be_skipped(step, lookup)
+        may_fail = is_optional or step.continue_on_error is not None
+        self.value_inputs.run_script(step, script, lookup, is_shell=is_shell, is_optional=may_fail)
+        if not is_shell:
             first = next((line.strip() for line in script.text.splitlines() if line.strip()), "")
             self.context.add_unknown_command(first[:60], script.at, f"{shell[:40]} script")
             self._set_outputs(step, lookup, {}, has_unknown_outputs=True)
             return
-        self.runs_request_code |= request_code.switches_to_request(script.text, lookup)
-        self.runs_request_code |= request_code.inserts_request_text(script.text)
         actions.files = {name: text for name, text in actions.files.items() if name not in {OUTPUTS, ENVIRONMENT}}
         tags = self.context.variables.get(TAGS_VARIABLE, ("",))[0]
         text = expand_tag_loops(expand_tag_options(lookup.fill(script.text), tags), self.context.variables)
@@ -191,7 +197,6 @@ class StepReader(Struct, kw_only=True):
             actions.unreadable_reason, actions.unreadable_at, actions.unreadable_script = "", None, ""
         origins = {name: origin for name, (_, origin) in read_outputs(self.context, OUTPUTS).items()}
         self._set_outputs(step, lookup, origins)
-        is_optional = self._in_optional_action or can_be_skipped(step, lookup)
         if step.id and len(actions.unknown_effects) == unknown_count:
             self.values.record_outputs(step.id, script.text, origins, lookup, is_optional=is_optional)
         self.values.certain.record_variables(state, is_optional=is_optional)
@@ -212,6 +217,7 @@ class StepReader(Struct, kw_only=True):
             self._run_local_action(step, uses, folder or ".", lookup, level)
             return
         if uses.text.startswith("docker://"):
+            self.value_inputs.run_action(step, uses, lookup)
             self._add_image(container_image(uses.text, "image", uses.at))
             self.context.add_unknown_command(uses.text[:120], uses.at, "container")
             self._note_scan(uses)
@@ -230,7 +236,6 @@ class StepReader(Struct, kw_only=True):
             self._check_out(step, action, lookup)
         self.has_upstream_files |= request_code.downloads_into_workspace(step)
         if action.name == "actions/github-script" and (code := step.inputs.get("script")) is not None:
-            self.runs_request_code |= request_code.inserts_request_text(code.text)
             self.values.may_be_replaced |= "exportVariable" in code.text
         actions = self.context.actions
         unknown_count, touch_count = len(actions.unknown_effects), len(actions.touches)
@@ -260,6 +265,7 @@ class StepReader(Struct, kw_only=True):
         if definition is not None:
             self._run_composite_action(step, definition, lookup, level)
             return ""
+        self.value_inputs.run_action(step, uses, lookup)
         if not known_actions.run_action(action):
             self.context.add_unknown_command(uses.text[:120], uses.at, "action")
             self._note_scan(uses)
@@ -270,7 +276,6 @@ class StepReader(Struct, kw_only=True):
 
     def _check_out(self, step: Step, action: ActionStep, lookup: Lookup) -> None:
         """Record which code `actions/checkout` provides to later steps."""
-        self.runs_request_code |= request_code.checks_out_request(step)
         if not step.inputs.keys() & {"path", "repository"}:
             self.chosen_ref = request_code.find_chosen_ref(step, lookup)
         repository, folder = action.value("repository"), action.value("path", ".")
@@ -304,7 +309,9 @@ class StepReader(Struct, kw_only=True):
             self._add_image(image)
         if action is None:
             self.unread_action = self.unread_action or uses
+        self.value_inputs.code.note_command(None, [folder])
         if action is None or action.using != "composite":
+            self.value_inputs.run_action(step, uses, lookup)
             self._set_outputs(step, lookup, {}, has_unknown_outputs=True)
             self.context.add_unknown_command(uses.text[:120], uses.at, "action")
             return
@@ -324,6 +331,7 @@ class StepReader(Struct, kw_only=True):
         self._in_optional_action |= can_be_skipped(step, lookup)
         self._run_steps(action.steps, inner, level + 1)
         self._in_optional_action = was_optional
+        keep_outputs(step_outputs_key(step, lookup), action.outputs, inner)
         outputs = {name: output_origin(inner.fill(value.text), self.context) for name, value in action.outputs.items()}
         self._set_outputs(step, lookup, outputs)
         for name, value in action.outputs.items():

@@ -180,8 +180,8 @@ class _Tracer:
         ]
         if legs:
             return either(self.trace_text(text, lookup.descend(1)) for text in texts)
-        key = name.partition(".")[0]
-        texts = [matrix.computed[key]] if key in matrix.computed else list(matrix.computed.values())
+        starts = (f"{name.partition('.')[0]}:", "include:", ":") if name else ("",)
+        texts = [text for key, text in matrix.computed.items() if key.startswith(starts)]
         value = derive(self.trace_text(text, lookup.descend(1)) for text in texts)
         return value if value.origins or not path else Traced(tuple(lookup(("matrix", *path)).texts or OTHER.texts))
 

@@ -136,7 +136,8 @@ class Matrix(Struct, frozen=True):
     (`target.env`). Empty if they are computed by an expression."""
     at: At
     computed: dict[str, Text] = {}
-    """The expressions that compute the values, if `legs` is empty."""
+    """The expressions that compute the values, if `legs` is empty. `KEY:NUMBER` for each expression at any level below
+    a key, with an empty KEY for the whole matrix."""
 
 
 class Job(Struct, frozen=True, kw_only=True):

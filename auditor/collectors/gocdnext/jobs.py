@@ -21,6 +21,7 @@ from auditor.collectors.gocdnext.markers import TOOL, record_markers
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin
 from auditor.collectors.gocdnext.plugin_steps import run_plugin
 from auditor.collectors.gocdnext.plugins import plugin_of
+from auditor.collectors.gocdnext.value_inputs import record_value_inputs
 from auditor.model.facts import pipelines as facts
 from auditor.model.facts.actions import IdentityToken, JobImage, Secret
 from auditor.model.gap import Gap
@@ -107,6 +108,7 @@ def _analyze_job(job: Job, pipeline_context: PipelineContext, done: Mapping[str,
     # upstream: klinux/gocdnext docs/src/content/docs/concepts/native-deploy.md, up to 0.93
     if not job.is_gate and (job.deploy is None or job.deploy.target is None):
         _analyze_steps(job, context, pipeline_context)
+        record_value_inputs(job, context, pipeline_context)
     if not job.is_gate:
         record_markers(job, context, pipeline_context.locate)
     signs, actions = _describe_job(job, context, pipeline_context), context.actions

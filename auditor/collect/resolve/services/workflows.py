@@ -9,7 +9,6 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Fix, Gate, Job, Unread
 from auditor.collect.resolve.hosting import ENVIRONMENTS
-from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.entrances import Entrance
 from auditor.collect.resolve.services.environments import Protection
 from auditor.collect.resolve.services.production_jobs import SelectedJob
@@ -18,7 +17,6 @@ from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.collect.resolve.services.triggers import MANUALLY, ON_PUSH, describe_trigger
 from auditor.collect.resolve.services.workflow_credentials import Credentials
-from auditor.model.facts import pipelines
 
 FOLDER = ".github/workflows"
 _OTHER_BRANCHES = "protected branches other than the production branches"
@@ -36,8 +34,6 @@ class _Run(Struct, frozen=True):
     needs_starter: bool = False
     by_machine: bool = False
     """Whether no person counts as the starter, so that "Prevent self-review" excludes no reviewer."""
-    other_code: bool = False
-    """Whether the job checks out the code of any branch or pull request."""
     needs_edit: bool = False
     """Whether the change must add the trigger."""
     unread: Unread = ()
@@ -84,8 +80,8 @@ def add_workflow_job(
 def _list_runs(item: SelectedJob, repository: Repository) -> Iterator[_Run]:
     """Yield the runs that the triggers start. For a trigger without a filter, this is the run of the default branch,
     because the job may have a condition. Other branches are covered by the references of its credentials."""
-    job, default, starts = item.job, repository.branches.default_ref, repository.list_starts(item.job)
-    for start in starts:
+    job, default = item.job, repository.branches.default_ref
+    for start in repository.list_starts(job):
         is_sent = bool(start.sender) and start.cause != "manual"
         run = _Run(default, describe_trigger(start), start.cause in _BY_PEOPLE and not is_sent, is_sent)
         if start.cause is None:
@@ -98,30 +94,10 @@ def _list_runs(item: SelectedJob, repository: Repository) -> Iterator[_Run]:
             yield replace(run, ref=ANY_TAG)
         elif start.event in _ON_ANY_REF:
             yield replace(run, ref=ANY_REF)
-        elif job.runs_request_code is not False and job.fetches_request_code and _may_run_other_code(start, starts):
-            yield from _with_other_code(run, start, item)
         elif start.cause != "pull_request":
             yield replace(run, by_machine=is_sent or start.cause == "schedule")
         else:  # it deploys the default branch, when a person opens a pull request
             yield replace(run, needs_starter=True)
-
-
-def _may_run_other_code(start: pipelines.Start, starts: list[pipelines.Start]) -> bool:
-    """Return whether `runs_request_code` can refer to this trigger. It is always true for the event `pull_request`."""
-    if start.cause in {"manual", "dispatch"}:
-        return not any(other.event == "pull_request" and other.cause == "pull_request" for other in starts)
-    return start.cause in {"pull_request", "comment"} and start.event != "merge_group"
-
-
-def _with_other_code(run: _Run, start: pipelines.Start, item: SelectedJob) -> Iterator[_Run]:
-    """Yield a run that checks out other code than that of its reference."""
-    if item.job.runs_request_code and (start.cause == "comment" or start.event == "pull_request_target"):
-        yield replace(run, other_code=True)
-        return
-    reason = f"Job `{item.name}` checks out a reference from its event, which may contain unreviewed code."
-    unread = doubt(reason, "Remove `ref` from `actions/checkout`, so that the job runs its own commit.", item.job.at)
-    yield run
-    yield replace(run, other_code=True, unread=(*run.unread, *unread))
 
 
 def _list_needed_gates(item: SelectedJob, repository: Repository) -> list[Gate]:
@@ -182,16 +158,15 @@ def _build_jobs(
     for run, ref in (*matching, *((_Run(ref, ON_PUSH, needs_edit=True), ref) for ref in fallback)):
         gates = tuple(replace(gate, excludes="") if run.by_machine else gate for gate in template.gates)
         for branch in resolve(ref):
-            source = branches.resolve(ANY_REF)[0] if run.other_code else branch
             definition = resolve(allowed)[0] if allowed == ANY_REF else branch
             yield replace(
                 template,
-                source=source,
+                source=branch,
                 definition=definition,
                 protected=branches.default if definition.fix is not None else None,
                 trigger=run.trigger,
                 needs_edit=run.needs_edit,
-                starters=source.writers if run.needs_starter or run.trigger == MANUALLY else None,
+                starters=branch.writers if run.needs_starter or run.trigger == MANUALLY else None,
                 gates=gates,
                 unread=(*template.unread, *run.unread),
             )

@@ -34,6 +34,11 @@ def build_matrix(matrix: Node, read_text: Callable[[Node], Text | None], diagnos
         legs = _combine(matrix, None if _has_expression(matrix) else diagnostics)
     except _ComputedMatrix:
         computed = {key.lower(): read_text(node) for key, node in matrix.pairs() if is_expression(node.text)}
+        computed |= {
+            f"{key.lower()}:{number}": read_text(inner)
+            for key, node in [*matrix.pairs()] or [("", matrix)]
+            for number, inner in enumerate(_list_expressions(node))
+        }
         return Matrix((), at, {key: text for key, text in computed.items() if text is not None})
     if len(legs) > MAX_LEGS:
         diagnostics.refuse(
@@ -143,6 +148,11 @@ def _flatten(path: str, node: Node) -> Iterator[tuple[str, Node]]:
         yield path, node
     for key, value in [*node.pairs(), *((str(index), item) for index, item in enumerate(node.children()))]:
         yield from _flatten(f"{path}.{key}" if path else key, value)
+
+
+def _list_expressions(node: Node) -> list[Node]:
+    inner = [*node.children(), *(value for _, value in node.pairs())]
+    return [node] if "${{" in node.text else [found for child in inner for found in _list_expressions(child)]
 
 
 def _has_expression(node: Node) -> bool:

@@ -2,28 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Fix
+from auditor.analysis.people.permissions import Unread
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.inputs.registries import list_publishers
 from auditor.collect.resolve.services.inputs.writes import Use, Write, by_any_writer, describe, name_of
-from auditor.collect.resolve.services.triggers import MANUALLY, ON_DISPATCH
+from auditor.collect.resolve.services.triggers import MANUALLY, ON_DISPATCH, describe_trigger
 
 VARIABLES = "who can change the variables that production jobs insert into commands"
 
 
 def list_starters(use: Use) -> Iterator[Write]:
     """Yield the people who can start a run with any value."""
-    name, triggers = name_of(use), (MANUALLY, ON_DISPATCH)
+    name = name_of(use)
     if use.input.type == "image":
-        writes = list_publishers(use)
+        writes: Iterable[Write] = list_publishers(use)
+    elif use.input.source == "repository_dispatch":
+        writes = [_write(use, f"send{{s}} a dispatch with any `{name}`", f"Replace `{name}` with a fixed value.")]
     else:
-        fix = _fix_value(use, f"Give `{name}` the type `choice`, or remove it.")
-        writes = iter([by_any_writer(use, use.repository, f"start{{s}} a run and choose{{s}} `{name}`", fix)])
-    yield from (replace(write, triggers=triggers) for write in writes)
+        other = f"Give `{name}` the type `choice`, or remove it."
+        writes = [_write(use, f"start{{s}} a run and choose{{s}} `{name}`", other)]
+    triggers = {"repository_dispatch": (ON_DISPATCH,), "workflow_dispatch": (MANUALLY,)}
+    yield from (replace(write, triggers=triggers.get(use.input.source, (MANUALLY, ON_DISPATCH))) for write in writes)
 
 
 def list_variable_writers(use: Use) -> Iterator[Write]:
@@ -37,27 +40,43 @@ def list_variable_writers(use: Use) -> Iterator[Write]:
         other = (
             f"Store `{name}` in environment `{environment}`." if environment else f"Replace `{name}` with its value."
         )
-        fix, unread = _fix_value(use, other), stored.unread if stored is not None else ()
-        yield by_any_writer(use, use.repository, f"set{{s}} the variable `{name}` of the repository", fix, unread)
+        write = _write(use, f"set{{s}} the variable `{name}` of the repository", other, stored.unread if stored else ())
+        yield replace(write, fix=use.fix(other)) if environment else write
 
 
 def list_authors(use: Use) -> Iterator[Write]:
     """Yield the people who write the text of an event, or the code of a pull request."""
-    fix = _fix_value(use, f"Do not use `{name_of(use)}`, so that the job runs only its own commit.")
-    action = (
-        "write{s} the text" if use.input.type == "text" else "push{es} code without a review, and select{s} it with"
-    )
-    yield by_any_writer(use, use.repository, f"{action} `{name_of(use)}`", fix)
+    name = name_of(use)
+    if use.input.type == "code":
+        action = f"push{{es}} code without a review, and cause{{s}} a run in which `{name}` selects it"
+        other = f"Do not check out `{name}`, so that the job runs only its own commit."
+        if use.input.source == "workflow_run":
+            other = (
+                "Set `branches` to the production branches, and require `github.event.workflow_run.event == 'push'`."
+            )
+    else:
+        action, other = f"write{{s}} the text of `{name}`", f"Replace `{name}` with a fixed value."
+    starts = use.repository.list_starts(use.job) if use.job is not None else []
+    triggers = tuple(describe_trigger(start) for start in starts if use.input.source in {start.event, start.cause})
+    yield replace(_write(use, action, other), triggers=triggers)
 
 
 def list_unknown(use: Use, reason: str) -> Iterator[Write]:
     """Yield a path that may exist, because the origin of an input was not determined."""
     hint = "Write its commit, checksum or digest into the file."
-    unread = doubt(f"It is unknown who can change {describe(use)}. {reason}".strip(), hint, use.input.at)
+    start = f"It is unknown who can change {describe(use)}."
+    if use.input.type == "text":
+        start = f"`{name_of(use)}` may become a command."
+        hint = "Use a value that only reviewed files determine, such as an input of type `choice`."
+    unread = doubt(f"{start} {reason}".strip(), hint, use.input.at)
     yield by_any_writer(use, use.repository, f"change{{s}} `{name_of(use)}`", use.fix(hint), unread)
 
 
-def _fix_value(use: Use, otherwise: str) -> Fix:
-    if use.input.type != "text":
-        return use.fix(otherwise)
-    return use.fix(f'Pass `{name_of(use)}` in `env`, and use it only as a quoted argument, such as "$VALUE".')
+def _write(use: Use, action: str, fix: str, unread: Unread = ()) -> Write:
+    """Return a change of a value. `fix` applies unless the value is a text in a command."""
+    if use.input.type == "text":
+        fix = f'Pass `{name_of(use)}` in `env`, and use it only as a quoted argument, such as "$VALUE", never as a command.'
+    elif use.input.type == "runner":  # the person also needs access to a runner
+        reason = f"`{name_of(use)}` selects the runner. It is unknown who controls the runners that it can select."
+        unread = (*unread, *doubt(reason, "Write the labels in `runs-on`.", use.input.at))
+    return by_any_writer(use, use.repository, action, use.fix(fix), unread)

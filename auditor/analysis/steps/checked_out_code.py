@@ -1,0 +1,215 @@
+"""Track the code that a job checks out in addition to its own commit, and convert it to inputs."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterable, Iterator, Sequence
+
+from msgspec import Struct
+
+from auditor.analysis.steps import options
+from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.deployment_repository import repository_name
+from auditor.analysis.steps.traced_values import CHOSEN, EMPTY, OWN, Traced, either, join, own_ref, plain
+from auditor.model.facts.inputs import Input, InputOrigin
+from auditor.model.place import At
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
+
+NEWEST_TAG = plain("refs/tags/*")
+_COMMIT = compile_lazily(r"[0-9a-f]{40}|[0-9a-f]{64}")
+_OWN = compile_lazily(r"\$\{\{ own:(\S*) \}\}")
+_PREFIX = compile_lazily(r"^\+?(?:refs/remotes/)?(?:origin/)?")
+_ANCESTOR = compile_lazily(r"(?:[~^]\d*|\^\{\w*\})+$")
+_FILE = compile_lazily(r"^(?!refs/)(?:\.|.*(?:/$|\*|\.[a-z]{2,5}$))")
+_HOST = compile_lazily(r"(?:[a-z+]+://(?:[^/]*@)?|[\w-]+@)([\w.-]+)[:/]")
+_VALUED = frozenset(
+    {"-b", "-B", "--branch", "-c", "--config", "--create", "--depth", "--filter", "-j", "-m", "--message", "-o", "--onto",
+     "--origin", "--orphan", "--reference", "-R", "--repo", "-s", "--source", "--strategy", "-X"}
+)  # fmt: skip
+_CREATING = ("-b", "-B", "-c", "--create", "--orphan")
+
+
+class _Code(Struct):
+    """Code that a command or step has put into a folder."""
+
+    folder: str
+    inputs: list[Input]
+    is_merged: bool = False
+    """Whether it was added to the files of another commit."""
+    is_available: bool = False
+    """Whether a later command can read it."""
+    is_used: bool = False
+    """Whether a later command runs in its folder or names it."""
+
+
+class CheckedOutCode(Struct):
+    """The checkouts of one variant of a job. Folders are relative to the workspace."""
+
+    context: JobContext
+    _code: list[_Code] = []
+    _repositories: dict[str, Traced] = {}
+    """Folder or name of a remote -> its repository."""
+    _refs: dict[str, tuple[Traced, Traced] | None] = {}
+    """Local name, such as FETCH_HEAD -> its repository and ref. None for a branch that the job has created."""
+    _committed: set[str] = set()
+
+    def list_inputs(self) -> Iterator[Input]:
+        """Yield the inputs, except for checkouts that only receive a commit."""
+        for code in self._code:
+            is_target = code.folder in self._committed and not (code.is_used or code.is_merged)
+            if code.is_available or code.is_merged:
+                yield from (each for each in code.inputs if not is_target or each.origin not in {"ref", "unknown"})
+
+    def check_out(self, folder: str, repository: Traced, ref: Traced, at: At, *, is_certain: bool = True) -> None:
+        """Record that a folder gets the files of a ref. `is_certain`: whether they always replace the earlier files."""
+        self._code = [
+            code for code in self._code if code.folder != folder or code.is_available or not is_certain
+        ]  # fmt: skip
+        self._repositories[folder] = repository
+        self._code.append(_Code(folder, list(self._describe(repository, ref, at))))
+
+    def note_command(self, folder: str | None, paths: Iterable[str] = ()) -> None:
+        """Record a later command. `folder`: where it runs, None if it only edits files. `paths`: those that it names."""
+        used = {self.find_root(path) for path in (*paths, folder) if path is not None} if self._code else ()
+        for code in self._code:
+            code.is_available, code.is_used = True, code.is_used or code.folder in used
+
+    def note_commit(self, folder: str) -> None:
+        """Record that the job commits the files of a folder."""
+        self._committed.add(self.find_root(folder))
+
+    def find_root(self, path: str) -> str:
+        """Return the folder of the innermost checkout that contains a path."""
+        return max((name for name in self._repositories if f"{path}/".startswith(f"{name}/")), key=len, default=".")
+
+    def resolve_path(self, folder: str, name: str) -> str:
+        """Return a path relative to the workspace."""
+        inside = name.removeprefix(self.context.workspace.mount)
+        return posixpath.normpath(posixpath.join(folder, name) if inside == name else f".{inside}")
+
+    def run_git(self, words: Sequence[Traced], folder: str, at: At, *, is_certain: bool) -> None:
+        """Record a command of `git`. `words`: its arguments."""
+        while words and words[0].text.startswith("-"):
+            folder = self.resolve_path(folder, words[1].text) if words[0].text == "-C" and words[1:] else folder
+            words = words[2:] if words[0].text in {"-C", "-c"} else words[1:]
+        verb, by_text = words[0].text if words else "", {word.text: word for word in words}
+        texts = [word.text for word in words[1:]]
+        has_paths = "--" in texts and verb != "clone"
+        arguments = options.parse(texts[: texts.index("--")] if has_paths else texts, _VALUED)
+        operands, root = [by_text[text] for text in arguments.positional], self.find_root(folder)
+        named = arguments.last("-b", "--branch", "--source")
+        option = by_text.get(named) or join(words).part(named)
+        if verb == "clone" and operands:
+            name = arguments.positional[1:2] or [posixpath.basename(operands[0].text.rstrip("/")).removesuffix(".git")]
+            ref = option if named else plain("HEAD")
+            self.check_out(self.resolve_path(folder, name[0]), operands[0], ref, at, is_certain=is_certain)
+        elif verb == "remote" and arguments.verb in {"add", "set-url"} and len(operands) > 2:
+            self._repositories[f"{root} {operands[1].text}"] = operands[2]
+        elif verb in {"fetch", "pull"}:
+            self._fetch(operands, root)
+            if verb == "pull" and operands[1:]:
+                self._switch(root, plain("FETCH_HEAD"), at, is_certain=False)
+        elif verb in {"checkout", "switch", "reset", "rebase", "worktree"}:
+            if verb == "worktree":
+                operands = operands[2:] if arguments.verb == "add" else []
+            has_paths |= len(operands) > 1
+            if operands and (has_paths or not _FILE.search(operands[0].text)):
+                is_merged = has_paths or verb == "worktree"
+                if verb != "reset" or arguments.has("--hard", "--merge", "--keep"):
+                    is_whole = is_certain and not is_merged and verb != "rebase"
+                    self._switch(root, operands[0], at, is_certain=is_whole, is_merged=is_merged)
+            self._refs |= {f"{root} {name}": None for name in arguments.all(*_CREATING)}
+        elif verb in {"merge", "cherry-pick", "restore"}:
+            for ref in operands if verb != "restore" else [option] if named else []:
+                self._switch(root, ref, at, is_certain=False, is_merged=True)
+        elif verb == "submodule" and arguments.has("--remote"):
+            reason = "`git submodule update --remote` uses the newest commit of each submodule."
+            unknown = Input(type="code", name="submodules", origin="unknown", source=reason, at=at)
+            self._code.append(_Code(root, list(self._list_submodules(root, at)) or [unknown]))
+        elif verb == "commit":
+            self.note_commit(folder)
+        elif verb == "push":
+            self.note_command(None if arguments.verb in {"", "origin"} or root in self._committed else folder)
+
+    def _fetch(self, operands: Sequence[Traced], root: str) -> None:
+        remote = operands[0] if operands else plain("origin")
+        repository = self._find_remote(root, remote.text) or remote
+        sources = []
+        for spec in operands[1:]:
+            sources.append(spec.part(*(_split_refspec(text)[0] for text in spec.texts)))
+            if (name := _split_refspec(spec.text)[1]) and "*" not in name:
+                self._refs[f"{root} {_PREFIX.sub('', name).removeprefix('refs/heads/')}"] = (repository, sources[-1])
+        self._refs[f"{root} FETCH_HEAD"] = (repository, either(sources) if sources else own_ref())
+
+    def _find_remote(self, root: str, name: str) -> Traced | None:
+        default = self._repositories.get(root, EMPTY) if name == "origin" else None
+        return self._repositories.get(f"{root} {name}", default)
+
+    def _switch(self, root: str, ref: Traced, at: At, *, is_certain: bool, is_merged: bool = False) -> None:
+        name, (remote, _, branch) = _ANCESTOR.sub("", _PREFIX.sub("", ref.text)), ref.text.partition("/")
+        other = self._find_remote(root, remote) if branch and remote != "origin" else None
+        default = (other, ref.part(branch)) if other else (self._find_remote(root, "origin") or EMPTY, ref)
+        found = self._refs.get(f"{root} {name}", default)
+        if found is None or (name in {"HEAD", "-", "@", "@{u}"} and len(ref.texts) == 1):
+            return
+        if is_certain:
+            self._code = [code for code in self._code if code.folder != root or code.is_available]
+        self._code.append(_Code(root, list(self._describe(*found, at)), is_merged))
+
+    def _list_submodules(self, root: str, at: At) -> Iterator[Input]:
+        try:
+            text = self.context.workspace.text(".gitmodules", {}) if root == "." else None
+        except Unreadable:
+            return
+        for section in (text or "").split("[submodule")[1:]:
+            keys = {
+                key.strip(): value.strip() for key, _, value in (line.partition("=") for line in section.split("\n"))
+            }
+            url, branch = keys.get("url", "$"), keys.get("branch", "HEAD")
+            url = posixpath.normpath(f"{self.context.identity.partition('#')[0]}/{url}") if url[:1] == "." else url
+            yield from self._describe(plain(url), own_ref() if branch == "." else plain(branch), at)
+
+    def _describe(self, repository: Traced, ref: Traced, at: At) -> Iterator[Input]:
+        """Yield the inputs for a ref in a repository. A pinned commit is the same in every repository."""
+        is_pinned = all(map(_COMMIT.fullmatch, ref.texts))
+        is_fixed = any(origin.is_commit for origin in ref.origins)
+        yield from (origin.as_input("code", at) for origin in (() if is_pinned or is_fixed else repository.origins))
+        for address in repository.texts:
+            name = repository_name(address, self.context) if address and OWN not in address else ""
+            for origin in ref.origins:
+                yield origin.as_input("code", at)
+            for text in ref.texts if is_pinned or CHOSEN not in address else ():
+                if CHOSEN not in text and (described := _describe_ref(name, address, text, at)) is not None:
+                    yield described
+
+
+def _split_refspec(text: str) -> tuple[str, str]:
+    source, _, target = text.replace(OWN, "\0").partition(":")
+    return source.replace("\0", OWN), target.replace("\0", OWN)
+
+
+def _describe_ref(repository: str, address: str, written: str, at: At) -> Input | None:
+    """Return the input for a ref that the files name, None for the run's own commit."""
+    ref = _ANCESTOR.sub("", _PREFIX.sub("", written))
+    if own := _OWN.fullmatch(ref.removeprefix("refs/heads/").removeprefix("refs/").removeprefix("tags/")):
+        ref = (own[1] or "*") if repository else ""
+    if not repository and not ref:
+        return None
+    ref = "" if ref == "HEAD" else ref
+    name = "@".join(filter(None, (repository, ref))).replace("${}", "*") or "HEAD"
+
+    def create(origin: InputOrigin, ref: str = "", source: str = "") -> Input:
+        known = "" if "$" in repository else repository
+        return Input(type="code", name=name, origin=origin, repository=known, ref=ref, source=source, at=at)
+
+    if _COMMIT.fullmatch(ref):
+        return create("pinned")
+    if (host := _HOST.match(address)) is not None and "github" not in host[1] and "." in host[1]:
+        return Input(type="code", name=f"{host[1]}/{repository}", origin="download", at=at)
+    if ref.removeprefix("refs/").startswith("pull/"):
+        return create("ref", "*")
+    if "$" in repository or "$" in ref:
+        return create("unknown", source="The files do not show which commit is checked out.")
+    kind, _, short = ref.removeprefix("refs/").partition("/")
+    return create("ref", {"heads": f"branch {short}", "tags": f"tag {short}"}.get(kind, ref))

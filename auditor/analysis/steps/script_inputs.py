@@ -1,0 +1,445 @@
+"""Follow values with origins through a shell script, and record where they become commands or select code.
+
+Unlike `scripts`, this keeps the quotes of each word and takes every branch.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Sequence
+from functools import partial
+
+from msgspec import Struct
+
+from auditor.analysis.steps.checked_out_code import CheckedOutCode
+from auditor.analysis.steps.printed_values import (
+    FILTERS,
+    LISTS,
+    is_safe_pattern,
+    removes_special_characters,
+    trace_output,
+)
+from auditor.analysis.steps.traced_values import (
+    CHOSEN,
+    EMPTY,
+    OTHER,
+    Form,
+    Traced,
+    ValueOrigin,
+    derive,
+    either,
+    join,
+    plain,
+)
+from auditor.model.place import At
+from auditor.readers.shell import tree
+from auditor.readers.shell.parse import parse
+from auditor.readers.shell.simple import DECLARING, SHELLS, unwrap
+from auditor.readers.shell.state import MAX_COMMANDS, MAX_LEVEL, Script
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
+
+LOADING = LISTS.words("loading")
+_DEPLOYING, _EVALUATING, _INTERPRETERS = map(LISTS.words, ("deploying", "evaluating", "interpreters"))
+_EDITING = LISTS.words("editing") | FILTERS
+_CODE_OPTIONS = {name: options.split() for name, options in LISTS.mapping("code_options").items()}
+_CONTAINERS = frozenset({"docker", "kubectl", "oc", "podman"})
+_EXPRESSION = compile_lazily(r"(\$\{\{ #\d+\s*\}\})")
+_FIRST_WORD = compile_lazily(r"\s*(?:\$\{\{[^{}]*\}\}|\S)*")
+_NAME = compile_lazily(r"[A-Za-z_]\w*")
+Output = list[Traced]
+"""What commands print, in order."""
+Checked = dict[str, Traced]
+"""Variable -> its value if a test has a certain result."""
+
+
+class ScriptInputs(Struct, kw_only=True):
+    """Evaluates one script. `${{ #N }}` in its text stands for `expressions[N]`."""
+
+    code: CheckedOutCode
+    read_variable: Callable[[str], Traced]
+    """Returns a variable of the environment."""
+    look_up: Callable[[str, Form, At], Traced]
+    """Returns a value that a command reads from GitHub or Git. A name that starts with `.` is a field of the event."""
+    locate: Callable[[int], At]
+    expressions: Sequence[Traced] = ()
+    folder: str = "."
+    files: dict[str, Output] = {}
+    """Path -> what the job has written to the file."""
+    is_certain: bool = True
+    """Whether the current command always runs."""
+    _variables: dict[str, Traced] = {}
+    _tested: set[str] = set()
+    _assigned: set[str] = set()
+    _functions: dict[str, tuple[tree.Item, ...]] = {}
+    _has_ended: bool = False
+    _may_end_early: bool = False
+    _level: int = 0
+    _steps: int = 0
+
+    def run(self, text: str) -> list[ValueOrigin]:
+        """Add the inputs of a script to the job. Return the origins that it checks, so that it fails for free text."""
+        try:
+            self._run_items(parse(text), EMPTY)
+        except (tree.ShellError, RecursionError):
+            self.record_unknown(map(self.read_variable, set(_NAME.findall(text))), "The script was not evaluated.")
+            self.code.note_command(self.folder)
+            return []
+        names = () if self._may_end_early else sorted(self._tested - self._assigned)
+        return [o for name in names if not self._read(name).free_texts for o in self.read_variable(name).origins]
+
+    def record(self, values: Iterable[Traced], at: At) -> None:
+        """Record that values become a command."""
+        self.code.context.actions.inputs += [o.as_input("text", at) for value in values for o in value.free_texts]
+
+    def record_unknown(self, values: Iterable[Traced], reason: str) -> None:
+        """Record that values may become a command."""
+        origins = sorted({origin.name: origin for value in values for origin in value.free_texts}.items())
+        unknown = (ValueOrigin(name, "unknown", reason, each.at, fixed=each.fixed) for name, each in origins)
+        self.record([Traced(("",), tuple(unknown))], self.locate(0))
+
+    def _read(self, name: str) -> Traced:
+        return self._variables.get(name) or self.read_variable(name)
+
+    def _assign(self, name: str, value: Traced, at: At) -> None:
+        self._variables[name] = value
+        self._assigned.add(name)
+        self.record([value] if name in LOADING else (), at)
+
+    def _run_items(self, items: Iterable[tree.Item], stdin: Traced) -> Output:
+        output = Output()
+        for item in items:
+            if self._has_ended:
+                break
+            output += self._run_pipe(item.pipes[0], stdin)
+            results = self._test(item.pipes[0])
+            for operator, pipe in zip(item.operators, item.pipes[1:], strict=True):
+                skipped, taken = results if operator == "&&" else results[::-1]
+                output += self._branch([(taken, partial(self._run_pipe, pipe, stdin)), (skipped, Output)])
+                results = ({}, {}) if operator == "||" else (results[0], {})
+        return output
+
+    def _test(self, pipe: tree.Pipe) -> tuple[Checked, Checked]:
+        """Return the variables that are harmless if a test such as `[[ $NAME =~ ^[0-9]+$ ]]` fails, and if it succeeds."""
+        node = pipe.parts[0].node
+        if not isinstance(node, tree.SimpleCommand) or not node.words or node.words[0].raw != "[[":
+            return {}, {}
+        words = [word for word in node.words[1:] if word.raw != "!"]
+        if len(words) != 3 or words[1].raw != "=~" or (name := _name_variable(words[0])) is None:
+            return {}, {}
+        variable = _name_variable(words[2])
+        if not all(map(is_safe_pattern, self._read(variable).texts if variable else [words[2].raw])):
+            return {}, {}
+        self._tested.add(name)
+        checked = {name: self._read(name).limit("word")}
+        return (checked, {}) if pipe.negated != (len(node.words) == 5) else ({}, checked)
+
+    def _branch(self, arms: Iterable[tuple[Checked, Callable[[], Output]]]) -> Output:
+        """Evaluate alternatives, and unite the variables of those that do not end the script."""
+        before, was_certain, has_ended, folder = self._variables, self.is_certain, self._has_ended, self.folder
+        output, ends, folders = Output(), list[dict[str, Traced]](), [folder]
+        for checked, run in arms:
+            self._variables, self.is_certain, self._has_ended, self.folder = before | checked, False, False, folder
+            output += run()
+            ends += [] if self._has_ended else [self._variables]
+            folders += [self.folder] if self.folder != folder else []
+        self._variables, self.is_certain, self._has_ended = dict(before), was_certain, has_ended or not ends
+        self.folder = folders[-1]
+        for name in {name for end in ends for name, value in end.items() if before.get(name) is not value}:
+            values = [end.get(name) or self.read_variable(name) for end in ends]
+            self._variables[name] = either([value for value in values if value != OTHER] or values)
+        return output
+
+    def _run_pipe(self, pipe: tree.Pipe, stdin: Traced) -> Output:
+        output = Output()
+        for index, part in enumerate(pipe.parts):
+            self._steps += 1
+            if self._steps > MAX_COMMANDS:
+                raise tree.ShellError("too many commands", 0)
+            stdin = join(output, "\n") if index else stdin
+            targets = [(redirect.operator, self._expand(redirect.target)) for redirect in part.redirects]
+            for operator, target in targets:
+                stdin = self._read_file(target) if operator == "<" else target if operator[0] == "<" else stdin
+            output = self._run_node(part.node, stdin)
+            for operator, target in targets:
+                if operator in {">", ">>"} and target.text != "/dev/null":
+                    self._write(target.text, output, self.locate(part.redirects[0].target.line))
+                    output = []
+        return output
+
+    def _read_file(self, path: Traced) -> Traced:
+        if path.text.startswith(("<(", "$GITHUB_EVENT_PATH")):
+            return path
+        return join(self.files[path.text], "\n") if path.text in self.files else OTHER
+
+    def _write(self, path: str, output: Output, at: At) -> None:
+        """Record the content of a file. A further line in GITHUB_ENV sets any variable, unless a random delimiter ends it."""
+        self.files[path] = [*self.files.get(path, ()), *output][-200:]
+        has_delimiter = any(
+            "<<" in text and "$" in text.split("\n")[0] for part in self.files[path] for text in part.texts
+        )
+        for part in output if path == "$GITHUB_ENV" and not has_delimiter else ():
+            is_name = part.text.startswith(CHOSEN) and not any("<<" in other.text for other in self.files[path])
+            self.record([Traced(part.texts, tuple(o for o in part.origins if is_name or o.form == "lines"))], at)
+        self.record(output if path == "$GITHUB_PATH" else (), at)
+
+    def _run_node(self, node: tree.Node, stdin: Traced) -> Output:
+        if isinstance(node, tree.SimpleCommand):
+            return self._run_simple(node, stdin)
+        if isinstance(node, tree.Function):
+            self._functions[node.name] = node.body
+            return []
+        if isinstance(node, tree.Group):
+            run = partial(self._run_items, node.body, stdin)
+            return self._run_nested(run) if node.subshell else run()
+        if isinstance(node, tree.If):
+            return self._run_if(node.branches, node.otherwise, stdin)
+        if isinstance(node, tree.Case):
+            return self._run_case(node, stdin)
+        if node.variable:
+            self._assign(node.variable, either(map(self._expand, node.words)), self.locate(0))
+        return self._branch([({}, partial(self._run_items, (*node.condition, *node.body), stdin)), ({}, Output)])
+
+    def _run_if(
+        self,
+        branches: Sequence[tuple[tuple[tree.Item, ...], tuple[tree.Item, ...]]],
+        otherwise: tuple[tree.Item, ...],
+        stdin: Traced,
+    ) -> Output:
+        if not branches:
+            return self._run_items(otherwise, stdin)
+        (condition, body), failed, passed = branches[0], Checked(), Checked()
+        self._run_items(condition, stdin)
+        for last in condition[-1:]:
+            for results in map(self._test, last.pipes):
+                failed |= {} if "&&" in last.operators else results[0]
+                passed |= {} if "||" in last.operators else results[1]
+        rest = partial(self._run_if, branches[1:], otherwise, stdin)
+        return self._branch([(passed, partial(self._run_items, body, stdin)), (failed, rest)])
+
+    def _run_case(self, node: tree.Case, stdin: Traced) -> Output:
+        self._expand(node.word)
+        name, arms = _name_variable(node.word), list[tuple[Checked, Callable[[], Output]]]()
+        for patterns, body in zip(node.patterns, node.arms, strict=False):
+            is_literal = not node.falls_through and not any(set("*?[$") & set(word.raw) for word in patterns)
+            checked = {name: either(map(self._expand, patterns))} if name and is_literal else {}
+            self._tested.update(checked)
+            arms.append((checked, partial(self._run_items, body, stdin)))
+        has_default = any(word.raw == "*" for patterns in node.patterns for word in patterns)
+        return self._branch(arms if has_default else [*arms, ({}, Output)])
+
+    def _run_nested(self, run: Callable[[], Output], arguments: Sequence[Traced] | None = None) -> Output:
+        """Evaluate a function, script or subshell. Its variables are kept, except for its arguments."""
+        if self._level >= MAX_LEVEL:
+            raise tree.ShellError("too many levels", 0)
+        outer = (self._has_ended, self.folder, self.locate)
+        names = [] if arguments is None else ["@", "*", *"123456789"]
+        saved = {name: self._variables.get(name, OTHER) for name in names}
+        self._set_arguments(arguments)
+        self._level += 1
+        output = run()
+        self._level -= 1
+        self._has_ended, self.folder, self.locate = outer
+        self._variables |= saved
+        return output
+
+    def _set_arguments(self, arguments: Sequence[Traced] | None) -> None:
+        if arguments is not None:
+            self._variables |= dict(zip("123456789", [*arguments, *[EMPTY] * 9], strict=False))
+            self._variables |= dict.fromkeys("@*", join(arguments, " "))
+
+    def _run_script(self, script: Script, arguments: Sequence[Traced] | None, stdin: Traced) -> Output:
+        def run() -> Output:
+            self.locate = script.locate
+            return self._run_items(parse(script.text), stdin)
+
+        return self._run_nested(run, arguments)
+
+    def _expand(self, word: tree.Word) -> Traced:
+        return join(map(self._expand_piece, word.pieces))
+
+    def _expand_piece(self, piece: tree.Piece) -> Traced:
+        if piece.kind == "command":
+            output = self._run_nested(partial(self._run_items, piece.body, EMPTY))
+            value = either(output) if output else OTHER
+            return join([plain("<("), value]) if piece.text.startswith("<(") else value
+        if piece.kind != "variable":
+            parts = enumerate(_EXPRESSION.split(piece.text))
+            return join(self._find_expression(part) if index % 2 else plain(part) for index, part in parts if part)
+        value = self._read(piece.text)
+        argument = self._expand(piece.argument) if piece.argument is not None else EMPTY
+        if piece.operator in {":-", "-", ":=", "="}:
+            return argument if value in {EMPTY, OTHER} else either([value, argument])
+        if piece.operator in {":+", "+"}:
+            return argument
+        if piece.operator == "//" and removes_special_characters(argument.text):
+            return value.limit("word")
+        return value
+
+    def _find_expression(self, placeholder: str) -> Traced:
+        index = int(placeholder.strip("${}# \t\r\n")[:6])
+        return self.expressions[index] if index < len(self.expressions) else OTHER
+
+    def _run_simple(self, node: tree.SimpleCommand, stdin: Traced) -> Output:
+        at, words, unquoted = self.locate(node.line), list[Traced](), list[Traced]()
+        for word in node.words:
+            pieces = [self._expand_piece(piece) for piece in word.pieces]
+            unquoted += [value for piece, value in zip(word.pieces, pieces, strict=True) if not piece.quoted]
+            value = join(pieces)
+            is_split = (
+                len(pieces) == 1 and not word.pieces[0].quoted and len(value.texts) == 1 and "$" not in value.text
+            )
+            words += map(plain, value.text.split()) if is_split else [value]
+        texts = [word.text for word in words]
+        remaining, prefix = unwrap(texts, {})
+        assigned = {name: self._expand(word) for name, word in node.assigns}
+        assigned |= {name: join(words).part(text) for name, text in prefix.items()}
+        saved = {name: self._read(name) for name in assigned} if words else {}
+        for name, value in assigned.items():
+            self._assign(name, value, at)
+        words = words[len(texts) - len(remaining) :]
+        if words and words[0].text.rpartition("/")[2] in _DEPLOYING:
+            self.record(unquoted, at)
+        output = self._run_command(words, stdin, at) if words else [stdin] if not assigned else []
+        self._variables |= saved
+        return output
+
+    def _run_command(self, words: Sequence[Traced], stdin: Traced, at: At) -> Output:
+        program, arguments = words[0], words[1:]
+        name, texts = program.text.rpartition("/")[2], [word.text for word in arguments]
+        if program.free_texts:  # a list such as "$@" starts with its program
+            self.record([program.part(*(_FIRST_WORD.findall(text)[0] for text in program.texts))], at)
+        if program.text in self._functions:
+            return self._run_nested(partial(self._run_items, self._functions[program.text], stdin), arguments)
+        if self._run_builtin(name, arguments, stdin, at):
+            return []
+        if name in SHELLS or name in {".", "source"}:
+            return self._run_shell(arguments, stdin, at)
+        if "/" in program.text and (output := self._run_file(words, stdin, at)) is not None:
+            return output
+        self._record_code(name, arguments, stdin, at)
+        if name == "git":
+            self.code.run_git(arguments, self.folder, at, is_certain=self.is_certain)
+        elif name == "gh" and texts[:2] == ["pr", "checkout"]:
+            request = self.look_up("gh pr checkout", "word", at)
+            selected = derive(arguments)
+            self.code.check_out(self.folder, EMPTY, selected if selected.origins else request, at, is_certain=False)
+        elif name == "gh" and texts[:2] == ["repo", "clone"]:
+            words = [plain("clone"), *(word for word in arguments[2:] if word.text != "--")]
+            self.code.run_git(words, self.folder, at, is_certain=self.is_certain)
+        elif name not in {"echo", "printf"}:
+            self._note_use(name, [program.text, *texts])
+        for path in texts if name == "tee" else ():
+            self._write(path, [stdin], at)
+        if name in FILTERS:
+            contents = [self._read_file(word) for word in arguments if word.text in self.files and name != "tee"]
+            stdin = join(contents, "\n") if contents else stdin
+            if "$GITHUB_EVENT_PATH" in texts or stdin.text == "$GITHUB_EVENT_PATH":
+                return [self.look_up(next((text for text in texts if text.startswith(".")), "."), "lines", at)]
+        return [trace_output(name, arguments, stdin, lambda command, form: self.look_up(command, form, at))]
+
+    def _note_use(self, name: str, texts: list[str]) -> None:
+        paths = [
+            self.code.resolve_path(self.folder, text.rpartition("=")[2])
+            for text in texts
+            if text[:1] != "-" or "=" in text
+        ]
+        if name in _EDITING or texts[:2] == ["kustomize", "edit"]:
+            is_copy = name in {"cp", "mv"} and len({self.code.find_root(path) for path in paths[1:]}) > 1
+            self.code.note_command(None, paths[1:-1] if is_copy else ())
+        else:
+            self.code.note_command(self.folder, paths)
+
+    def _run_builtin(self, name: str, arguments: Sequence[Traced], stdin: Traced, at: At) -> bool:
+        """Evaluate a command that changes the state of the shell. Return False for other commands."""
+        texts = [word.text for word in arguments]
+        if name in DECLARING:
+            for word in (word for word in arguments if "=" in word.text):
+                value = Traced(tuple(text.partition("=")[2] for text in word.texts), word.origins)
+                self._assign(word.text.partition("=")[0], value, at)
+        elif name in {"read", "mapfile", "readarray"}:
+            for variable in filter(_NAME.fullmatch, texts):
+                self._assign(variable, derive([stdin]).limit("line"), at)
+        elif name in {"cd", "pushd", "popd"}:
+            is_back = name == "popd" or texts in ([], ["-"])
+            self.folder = "." if is_back else self.code.resolve_path(self.folder, texts[-1])
+        elif name in {"exit", "return"}:
+            self._has_ended = True
+            self._may_end_early |= name == "exit" and texts in ([], ["0"])
+        elif name == "shift":
+            self._set_arguments([self._variables.get(digit, OTHER) for digit in "23456789"])
+        elif name == "set" and "--" in texts:
+            self._set_arguments(arguments[texts.index("--") + 1 :])
+        else:
+            return name == "set"
+        return True
+
+    def _run_shell(self, arguments: Sequence[Traced], stdin: Traced, at: At) -> Output:
+        """Evaluate `sh -c TEXT`, `sh FILE`, or a shell that reads its input."""
+        flags = ""
+        while arguments and arguments[0].text.startswith("-"):
+            flags += "" if arguments[0].text.startswith("--") else arguments[0].text
+            arguments = arguments[2:] if re.fullmatch(r"-[a-z]*o", arguments[0].text) else arguments[1:]
+        if arguments and not {"c", "s"} & set(flags):
+            self.record(arguments[:1], at)
+            output = self._run_file(arguments, stdin, at)
+            if output is None:
+                self._note_use("sh", ["sh", *(word.text for word in arguments)])
+            return output or []
+        script = arguments[0] if arguments and "c" in flags else stdin
+        self.record([script], at)
+        self.code.note_command(None)
+        return [] if script.origins else self._run_text(script.text, arguments[2:] if "c" in flags else arguments, at)
+
+    def _run_text(self, text: str, arguments: Sequence[Traced] | None, at: At) -> Output:
+        return self._run_script(Script(text.replace("${}", "$UNKNOWN"), lambda _: at), arguments, EMPTY)
+
+    def _run_file(self, words: Sequence[Traced], stdin: Traced, at: At) -> Output | None:
+        """Evaluate a script that the job has written, or one of the repository. Return None for other programs."""
+        if words[0].text in self.files or words[0].text.removeprefix("./") in self.files:
+            self.record(self.files.get(words[0].text) or self.files.get(words[0].text.removeprefix("./"), ()), at)
+            return None
+        path = self.code.resolve_path(self.folder, words[0].text)
+        try:
+            script = self.code.context.find_script(path) if "$" not in path and self._level < MAX_LEVEL - 3 else None
+        except Unreadable:
+            self.record_unknown(words, f"`{path}` could not be read.")
+            return None
+        if script is not None:
+            self.code.note_command(None, [path])
+        return None if script is None else self._run_script(script, words[1:], stdin)
+
+    def _record_code(self, name: str, arguments: Sequence[Traced], stdin: Traced, at: At) -> None:
+        """Record the arguments that a program runs as code."""
+        texts = [word.text for word in arguments]
+        if name in _EVALUATING:
+            self.record([*arguments, stdin], at)
+            if name == "eval" and not any(word.origins for word in arguments):
+                self._run_text(" ".join(texts), None, at)
+        elif name in _INTERPRETERS:
+            operands = [word for word in arguments if not word.text.startswith("-")]
+            reads_input = not operands or "-" in texts or name in {"mongosh", "mysql", "psql"}
+            self.record([stdin] if reads_input else operands[:1] if texts[0][:1] != "-" else (), at)
+        elif name in _CONTAINERS and {"exec", "run", "debug"} & set(texts):
+            shells = [index for index, text in enumerate(texts) if text.rpartition("/")[2] in SHELLS | _INTERPRETERS]
+            start = texts.index("--") + 1 if "--" in texts else shells[0] if shells else len(texts)
+            if inner := arguments[start:]:
+                self._run_nested(partial(self._run_command, inner, stdin, at))
+            elif "exec" in texts and len(texts) > 2 and not texts[-2].startswith("-"):
+                operands = [word for word in arguments[texts.index("exec") + 1 :] if not word.text.startswith("-")]
+                self.record(operands[1:2], at)
+        elif name == "xargs" and SHELLS & set(texts):
+            self.record([*arguments, stdin], at)
+        programs = [name, *(text.rpartition("/")[2] for text in texts[:3] if name in {"bundle", "poetry", "uv"})]
+        for option in (option for program in programs for option in _CODE_OPTIONS.get(program, ())):
+            for index, text in enumerate(texts):
+                following = arguments[index + 1 : index + 2 if option.startswith("-") else None]
+                self.record(
+                    following if text == option else [arguments[index]] if text.startswith(f"{option}=") else (), at
+                )
+
+
+def _name_variable(word: tree.Word) -> str | None:
+    """Return the name of a variable if a word consists only of it."""
+    piece = word.pieces[0] if len(word.pieces) == 1 else None
+    return piece.text if piece is not None and piece.kind == "variable" and not piece.operator else None

@@ -1,0 +1,42 @@
+# Programs whose options can change what is deployed. An unquoted variable can add options.
+deploying: [
+  ansible, ansible-playbook, argocd, aws, az, cdk, docker, doctl, firebase, flux, fly, flyctl, gcloud, helm, helmfile, heroku,
+  kamal, kubectl, kustomize, netlify, nomad, oc, podman, pulumi, rsync, sam, scp, serverless, skaffold, sls, terraform,
+  terragrunt, tofu, vercel, wrangler,
+]
+# Programs that pass their arguments to a shell, or expand them in a similar way.
+evaluating: [eval, make, ssh, sshpass, su, trap, watch]
+# Program -> its options and subcommands whose value is code.
+code_options:
+  aws: --command --parameters --overrides
+  az: --command --scripts
+  fly: --command -C
+  flyctl: --command -C
+  gcloud: --command
+  heroku: run
+  kamal: exec
+  mongosh: --eval
+  mysql: --execute -e
+  node: --eval --print -e -p
+  npx: --call -c
+  perl: -E -e
+  php: -r
+  psql: --command -c
+  pwsh: -Command -c
+  python: -c
+  python3: -c
+  rails: runner
+  ruby: -e
+# Programs that run their input, or the file in their first argument.
+interpreters: [mongosh, mysql, node, npx, perl, php, psql, pwsh, python, python3, ruby]
+# Programs that print parts of their input and arguments.
+filters: [awk, base64, basename, cat, cut, dirname, envsubst, grep, head, jq, rev, sed, sort, tail, tee, tr, uniq, xargs, yq]
+# Commands that run no file of the current folder.
+editing: [
+  ":", "[", "[[", chmod, cp, curl, date, diff, exit, "false", find, gh, ls, mkdir, mv, rm, sleep, test, touch, "true", wc,
+]
+# Variables with which programs load code or get further options.
+loading: [
+  BASH_ENV, GIT_SSH_COMMAND, JAVA_TOOL_OPTIONS, LD_PRELOAD, NODE_OPTIONS, PERL5OPT, RUBYOPT, TF_CLI_ARGS,
+  TF_CLI_ARGS_apply,
+]

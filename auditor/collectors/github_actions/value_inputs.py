@@ -1,0 +1,246 @@
+"""Record the texts that become commands in the steps of a job, and the code that the steps check out."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor.analysis.steps.checked_out_code import CheckedOutCode
+from auditor.analysis.steps.printed_values import find_form
+from auditor.analysis.steps.script_inputs import LOADING, Output, ScriptInputs
+from auditor.analysis.steps.traced_values import (
+    EMPTY,
+    OTHER,
+    Form,
+    Traced,
+    ValueOrigin,
+    chosen,
+    derive,
+    either,
+    own_ref,
+    plain,
+)
+from auditor.collectors.github_actions.event_origins import has_own_code, ignores_results, is_about_request
+from auditor.collectors.github_actions.expand import JobNode
+from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.value_origins import ANY_NAME, trace
+from auditor.collectors.github_actions.workflow import Script, Step
+from auditor.model.facts.inputs import Input, InputType
+from auditor.model.place import At
+from auditor.readers.github_expressions import find_expressions
+from auditor.readers.text.located import Text
+from auditor.readers.text.regex import compile_lazily
+
+_RELEVANT = compile_lazily(r"\$|\bg(?:it|h)\b|\./|sh\b")
+_CODE_INPUT = compile_lazily(
+    r"(?:inline|pre|post|custom)?[-_]?(?:script|commands?|cmd|run)|entrypoint|(?:(?:extra|helm|helmfile)[-_])?args|flags"
+)
+_EVALUATES = compile_lazily(r"(?i)\b(?:eval|exec|execSync|iex|Invoke-Expression|system|shell\s*=\s*True)\b")
+_COMMITS = compile_lazily(r"commit|create-pull-request|push-action$(?<!build-push-action)|yaml-update")
+_RUNS_NO_FILES = compile_lazily(r"checkout|setup|install|login|auth|token|credentials|slack|/yq")
+_RELEASES = compile_lazily(r"release|tag|commit|changesets|version")
+_CLEANS_OUTPUTS = ("actions/", "aws-actions/", "azure/", "docker/", "google-github-actions/")
+_FIELD = compile_lazily(r"(?:\.\w+)+")
+_WORDS = compile_lazily(r"\w+")
+_OF_MEMBERS = compile_lazily(r"\blabels?\b|milestone|release")
+_CONTEXT_VARIABLES = {
+    f"GITHUB_{name.upper()}": name
+    for name in ("base_ref", "head_ref", "ref", "ref_name", "repository", "repository_owner", "server_url", "sha",
+                 "workspace", "action_path")
+}  # fmt: skip
+_FILES = frozenset({"GITHUB_ENV", "GITHUB_EVENT_PATH", "GITHUB_OUTPUT", "GITHUB_PATH"})
+
+
+class ValueInputs(Struct):
+    """Follows values through the steps of one variant of a job."""
+
+    code: CheckedOutCode
+    _files: dict[str, Output] = {}
+
+    def start_job(self, lookup: Lookup) -> None:
+        """Forget the earlier variant, and record the values that select the machine or reach an unread workflow."""
+        job, traced = lookup.node.job, lookup.traced
+        for key in [key for key in traced if key.startswith(f"{lookup.node.id}#")]:
+            del traced[key]
+        traced[f"{lookup.node.id}#checked"] = dict(_list_earlier_checks(lookup))
+        self._record("runner", job.runs_on, lookup)
+        self._record("action", (text for _, text in job.images), lookup)
+        if lookup.node.problem:
+            values = [trace(text, lookup) for text in job.inputs.values() if "vars." not in text.text]
+            self._start_script(lookup, job.at).record_unknown(values, "The called workflow was not read.")
+
+    def finish_job(self, lookup: Lookup) -> None:
+        """Record the checkouts, and keep the outputs for later jobs."""
+        self.code.context.actions.inputs += self.code.list_inputs()
+        keep_outputs(f"outputs#{lookup.node.id}", lookup.node.job.outputs, lookup)
+
+    def run_script(self, step: Step, script: Script, lookup: Lookup, *, is_shell: bool, is_optional: bool) -> None:
+        """Record the inputs of a script. `is_optional`: whether the job can continue without its success."""
+        self._record("text", (text for layer in lookup.env for name, text in layer.items() if name in LOADING), lookup)
+        folder = step.folder or (lookup.node.job.folder if lookup.call is None else None)
+        reader = self._start_script(lookup, script.at)
+        reader.locate, reader.is_certain = script.locate, not is_optional
+        reader.folder = self.code.resolve_path(".", trace(folder, lookup).text) if folder is not None else "."
+        if not _RELEVANT.search(script.text) and is_shell:
+            self.code.note_command(
+                reader.folder, [self.code.resolve_path(reader.folder, w) for w in script.text.split()]
+            )
+            return
+        parts, position, values = list[str](), 0, list[Traced]()
+        for start, end, _ in find_expressions(script.text):
+            written, at = script.text[start:end], script.locate(script.text.count("\n", 0, start))
+            value = trace(Text(written, at), lookup)
+            reader.record([value], at)
+            is_literal = len(value.texts) == 1 and not {"$", "\n"} & set(value.text) and "\n" not in written
+            placeholder = f"${{{{ #{len(values)}{chr(10) * written.count(chr(10))} }}}}"
+            parts += [script.text[position:start], value.text if is_literal else placeholder]
+            values.append(value)
+            position = end
+        if not is_shell:
+            self._run_other_language(step, script.text, reader, lookup)
+            return
+        reader.expressions = values
+        checked = reader.run("".join([*parts, script.text[position:]]))
+        if not is_optional:
+            lookup.traced[f"{lookup.node.id}#checked"] |= {origin.name: EMPTY for origin in checked}
+        variables = lookup.traced.setdefault(f"{lookup.node.id}#env", {})
+        for name, value in _parse_assignments(self._files.pop("$GITHUB_ENV", [])).items():
+            variables[name] = either([variables[name], value]) if name in variables and is_optional else value
+            reader.record([value] if name in LOADING else (), script.at)
+        outputs = _parse_assignments(self._files.pop("$GITHUB_OUTPUT", []))
+        lookup.traced[step_outputs_key(step, lookup)] = {name.lower(): value for name, value in outputs.items()}
+
+    def run_action(self, step: Step, uses: Text, lookup: Lookup) -> None:
+        """Record the inputs of an action whose steps are not evaluated."""
+        name, inputs = uses.text.partition("@")[0].lower(), {key.lower(): text for key, text in step.inputs.items()}
+        values = {key: trace(text, lookup) for key, text in inputs.items()}
+        folder = self.code.resolve_path(
+            ".", values.get("path", values.get("cwd", values.get("repository", EMPTY))).text
+        )
+        if name == "actions/checkout":
+            folder = self.code.resolve_path(".", values.get("path", EMPTY).text)
+            repository, at = values.get("repository", EMPTY), inputs.get("ref", inputs.get("repository", uses)).at
+            self.code.check_out(folder, repository, values.get("ref", EMPTY), at, is_certain=step.condition is None)
+            return
+        self._record("text", (text for key, text in inputs.items() if _CODE_INPUT.fullmatch(key)), lookup)
+        if _COMMITS.search(name):
+            self.code.note_commit(folder)
+        words = [uses.text, *(word for value in values.values() for word in value.text.split()[:50])]
+        is_passive = _COMMITS.search(name) or (_RUNS_NO_FILES.search(name) and not name.startswith("."))
+        paths = () if is_passive else [self.code.resolve_path(".", word) for word in words]
+        self.code.note_command(None if is_passive else ".", paths)
+        if name == "actions/github-script" and "script" in inputs:
+            self._run_other_language(step, inputs["script"].text, self._start_script(lookup, uses.at), lookup)
+        elif step.id and not name.startswith(_CLEANS_OUTPUTS):
+            reason = f"It is unknown whether the outputs of `{name[:120]}` contain it."
+            origins = [
+                origin for value in values.values() for origin in value.free_texts if origin.origin != "variable"
+            ]
+            unknown = chosen(*(replace(origin, origin="unknown", source=reason) for origin in origins))
+            is_release = not origins and _RELEASES.search(name)  # it tags or commits what the run has checked out
+            lookup.traced[step_outputs_key(step, lookup)] = {ANY_NAME: own_ref() if is_release else unknown}
+
+    def _run_other_language(self, step: Step, text: str, reader: ScriptInputs, lookup: Lookup) -> None:
+        """Record a script that is not evaluated. Its outputs can contain each variable and field that it names."""
+        names = set(_WORDS.findall(text))
+        values = [reader.read_variable(name) for layer in lookup.env for name in layer if name in names]
+        if _EVALUATES.search(text.replace("exec.exec", "").replace(".exec(", "")):
+            reader.record_unknown(values, "The script can run it as a command.")
+        if any(map(is_about_request, lookup.run.events)) and names & {"payload", "pulls", "issues"}:
+            values.append(reader.look_up(step.id or "script", find_form(text), step.at))
+        self.code.note_command(reader.folder)
+        reason = "It is unknown whether the outputs of the script contain it."
+        origins = [
+            replace(o, origin="unknown", source=reason) if o.form != "word" else o for o in derive(values).origins
+        ]
+        lookup.traced[step_outputs_key(step, lookup)] = {ANY_NAME: chosen(*origins)}
+
+    def _record(self, kind: InputType, texts: Iterable[Text], lookup: Lookup) -> None:
+        for text in texts:
+            self.code.context.actions.inputs += [o.as_input(kind, text.at) for o in trace(text, lookup).free_texts]
+
+    def _start_script(self, lookup: Lookup, at: At) -> ScriptInputs:
+        variables: dict[str, Traced] = {}
+
+        def read_variable(name: str) -> Traced:
+            if name in _FILES:
+                return plain(f"${name}")
+            if name not in variables:
+                path = f"github.{_CONTEXT_VARIABLES[name]}" if name in _CONTEXT_VARIABLES else f"env.{name}"
+                variables[name] = trace(Text(f"${{{{ {path} }}}}", at), lookup) if name.isidentifier() else OTHER
+            return variables[name]
+
+        def look_up(name: str, form: Form, at: At) -> Traced:
+            if name.startswith("."):
+                return trace(Text(f"${{{{ github.event{''.join(_FIELD.findall(name)[:1])} }}}}", at), lookup)
+            events = dict.fromkeys(event.name for event in lookup.run.events if not has_own_code(event))
+            is_fixed = name == "git log"
+            return chosen(*(ValueOrigin(name, "event", event, at, form, is_fixed) for event in events))
+
+        return ScriptInputs(
+            code=self.code, read_variable=read_variable, look_up=look_up, locate=lambda _: at, files=self._files
+        )
+
+
+def step_outputs_key(step: Step, lookup: Lookup) -> str:
+    """Return the key of a step's outputs in `Lookup.traced`."""
+    return f"{lookup.node.id}#steps.{lookup.step_prefix}{step.id.lower()}"
+
+
+def keep_outputs(key: str, outputs: Mapping[str, Text], lookup: Lookup) -> None:
+    """Add the outputs of a job, called workflow or composite action to those of its other variants."""
+    owner, separator, name = key.rpartition("/" if "/" in key else "#")
+    kept = lookup.traced.setdefault(f"{owner}{separator}{name.lower()}", {})
+    for output, text in outputs.items():
+        kept[output.lower()] = either(filter(None, [kept.get(output.lower()), trace(text, lookup)]))
+
+
+def keep_call_outputs(lookup: Lookup, nodes: Mapping[str, JobNode]) -> None:
+    """Keep the outputs of the workflow that a job calls."""
+    for called in [nodes[name] for name in lookup.node.called if name in nodes][:1]:
+        trigger = called.workflow.trigger("workflow_call")
+        keep_outputs(f"outputs#{lookup.node.id}", trigger.outputs if trigger else {}, replace(lookup, node=called))
+
+
+def uses_request(inputs: Iterable[Input], lookup: Lookup) -> bool:
+    """Return whether a job runs code or text of a pull request, or code that the person who starts it selects."""
+    events = {event.name for event in lookup.run.events if is_about_request(event)}
+    return any(
+        (each.origin == "event" and each.source in events and not _OF_MEMBERS.search(each.name))
+        or (each.type == "code" and (each.origin == "starter" or (each.origin == "unknown" and bool(events))))
+        or (each.type == "code" and "pull/" in each.name)
+        for each in inputs
+        if each.type in {"code", "text"}
+    )
+
+
+def _list_earlier_checks(lookup: Lookup) -> Iterator[tuple[str, Traced]]:
+    """Yield the origins that a needed job has checked, if its failure prevents this job."""
+    node: JobNode | None = lookup.node
+    while node is not None:
+        if node.job.condition is None or not ignores_results(node.job.condition.text):
+            for need in node.needs:
+                yield from lookup.traced.get(f"{need}#checked", {}).items()
+        node = node.caller
+
+
+def _parse_assignments(output: Output) -> dict[str, Traced]:
+    """Return the values of the lines `NAME=VALUE`, and of the lines between `NAME<<END` and `END`."""
+    values: dict[str, list[Traced]] = {}
+    block, end = "", ""
+    for part in output:
+        for line in (line for text in part.texts for line in text.split("\n")):
+            name, equals, value = line.partition("=")
+            if block and line != end:
+                values.setdefault(block, []).append(derive([part.part(line)]))
+            elif block:
+                block = ""
+            elif "<<" in name:
+                block, _, end = line.partition("<<")
+            elif equals and "$" not in name:
+                values.setdefault(name.strip(), []).append(part.part(value))
+            elif part.origins:
+                values.setdefault(ANY_NAME, []).append(derive([part.part(line)]))
+    return {name: either(parts) for name, parts in values.items()}
