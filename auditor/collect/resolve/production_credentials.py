@@ -101,11 +101,7 @@ def _find_credential(
     received = replace(received, authenticates=any(use.authenticates for use in uses))
     if any(use.identity == identity for use in uses):
         return replace(received, used_by=identity)
-    results = []
-    for use in uses:
-        same = _is_same_secret(job, use, stored)
-        same = _is_same(job, use, received, jobs, scope) if same is None else same
-        results += [(use, same)] if same is not False else []
+    results = [(use, same) for use in uses if (same := _is_same(job, use, received, jobs, scope, stored)) is not False]
     use, same = min(results, key=lambda result: (not result[1], bool(result[0].job.environment)), default=(None, False))
     return None if use is None else replace(received, used_by=use.identity, same=same)
 
@@ -146,9 +142,18 @@ def _is_same_secret(job: Job, use: _Use, stored: Mapping[str, StoredNames]) -> b
     return True if True in shared and all(has is False for has in own) else None
 
 
-def _is_same(job: Job, use: _Use, received: ProductionCredential, jobs: Mapping[str, Job], scope: Scope) -> bool | None:
+def _is_same(
+    job: Job,
+    use: _Use,
+    received: ProductionCredential,
+    jobs: Mapping[str, Job],
+    scope: Scope,
+    stored: Mapping[str, StoredNames],
+) -> bool | None:
     """Return whether a job receives the same value as the production job. Each environment of GitHub can have its own
     secrets and variables, which replace those of the repository."""
+    if (is_same := _is_same_secret(job, use, stored)) is not None:
+        return is_same
     if job.product != _GITHUB or (use.kind == "role" and "$" not in use.name):
         return True
     if use.kind == "role" and "$" in _STORED_VALUE.sub("", use.name):  # it is computed in each job
