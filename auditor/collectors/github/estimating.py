@@ -17,6 +17,7 @@ from auditor.collectors.github.handover import previous_reader, read_part, read_
 from auditor.collectors.github.pool import Pool
 from auditor.collectors.github.quota import GRAPHQL, REST, Cost
 from auditor.collectors.github.repositories import ConfiguredRepository
+from auditor.evidence.collected import WantedSettings
 from auditor.readers.http.rate_limits import format_reset
 from auditor.readers.http.response_store import ResponseStore
 
@@ -88,7 +89,8 @@ def _measure(pool: Pool, repositories: list[ConfiguredRepository], *, files: boo
         for sample in samples:
             results = [read_with_any(empty, sample, files=files) for _ in range(2)]
             if all(result.is_complete and result.attempt.is_visible for result in results):
-                read = partial(job_settings.read, results[0].content[0], job_settings.guess_wanted(results[0].content))
+                wanted = job_settings.guess_wanted(results[0].content) if files else WantedSettings()
+                read = partial(job_settings.read, results[0].content[0], wanted)
                 cold, warm = (result.attempt.cost + read_part(empty, sample, read).attempt.cost for result in results)
                 first += cold
                 unchanged += _with_next_token(previous_reader(empty, sample.name), cold, warm)
