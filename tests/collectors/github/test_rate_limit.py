@@ -86,6 +86,7 @@ def clock(monkeypatch):
 @pytest.fixture
 def github(clock):
     world = compliant.world()
+    world.repositories["my-org/pay"].environments[0].refs = None  # the limits below do not include its requests
     compliant.copies(world, "my-org/pay", 6)
     world.organizations["my-org"].owners.add("bo")
     world.tokens[BO] = Token(BO, "bo")
