@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from functools import cache
+from functools import cache, lru_cache
 from pathlib import Path
 
 import msgspec
@@ -16,6 +16,8 @@ from auditor.readers.text.word_lists import load_table
 
 OTHER = "other"
 """The platform of deployment keys for which there is no specific fix."""
+_CACHED_NAMES = 4096
+"""Each change of a job looks up the names of all secrets that reach it."""
 _BOUNDARY = compile_lazily(r"(?<=[a-z])(?=[A-Z])|[^A-Za-z0-9]+")
 
 
@@ -51,6 +53,7 @@ def _has_word(patterns: list[str], name: str) -> bool:
     return re.search(rf"(?:^|_){_any_of(patterns)}\d*(?:_|$)", _normalize(name)) is not None
 
 
+@lru_cache(maxsize=_CACHED_NAMES)
 def names_key(name: str) -> bool:
     """Return whether a name indicates a token, password or key."""
     return _has_word(_table().keys, name) and not _names_setting(name)
@@ -64,6 +67,7 @@ def _names_setting(name: str) -> bool:
     return is_public_name(name) or re.search(rf"(?:^|_){_any_of(_table().settings)}$", name) is not None
 
 
+@lru_cache(maxsize=_CACHED_NAMES)
 def gives_no_access(name: str, variable: str = "") -> bool:
     """Return whether a secret is only a setting, or belongs to a service that cannot change production. `variable`: the
     variable or input that receives it, which says more than the name of the secret."""
@@ -83,18 +87,21 @@ def _is_secret_url(name: str) -> bool:
     return _normalize(name).endswith(("URL", "URI")) and _has_word(_table().secret_urls, name)
 
 
+@lru_cache(maxsize=_CACHED_NAMES)
 def platform_of_tool(tool: str) -> str:
     """Return the only platform that a tool changes, "" for tools such as Terraform."""
     platforms = _table().platforms.items()
     return next((name for name, platform in platforms if re.fullmatch(_any_of(platform.tools), tool)), "")
 
 
+@lru_cache(maxsize=_CACHED_NAMES)
 def platform_of_variable(variable: str) -> str:
     """Return the platform whose tools read their key from a variable or input, "" if there is none."""
     platforms, variable = _table().platforms.items(), _normalize(variable)
     return next((name for name, platform in platforms if re.fullmatch(_any_of(platform.variables), variable)), "")
 
 
+@lru_cache(maxsize=_CACHED_NAMES)
 def platform_of_name(text: str) -> str:
     """Return the platform that the name of a secret or variable mentions, "" if there is none."""
     return next((name for name, platform in _table().platforms.items() if _has_word(platform.words, text)), "")
