@@ -16,7 +16,18 @@ from auditor.readers.text import files
 
 Touched = Callable[[set[int], Iterable[SourceLine]], bool]
 """Whether a file with one of these inodes, or one of these sources, differs in the folder that is read now."""
-_INPUT = ("as_of", "scope", "places", "own", "risk_paths", "rule_paths", "period", "products", "older")
+_INPUT = (
+    "as_of",
+    "scope",
+    "places",
+    "own",
+    "risk_paths",
+    "rule_paths",
+    "period",
+    "products",
+    "older",
+    "deployed_merges",
+)
 """Fields of the context that change what the collectors of files yield."""
 
 

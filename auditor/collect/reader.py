@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from msgspec import Struct, field
 from msgspec.structs import replace
 
-from auditor.collect import archives, parallel, steps
+from auditor.collect import archives, parallel, resolve, steps
 from auditor.collect.baseline_evidence import BaselineEvidence
 from auditor.collect.cache import CollectorCache
 from auditor.collect.plan import Plan
@@ -96,19 +96,36 @@ class Reader(Struct, frozen=True, kw_only=True):
         return Reuse(self.cache, context, self.workers) if file_access.IS_SUPPORTED else None
 
     def _read_sources(self, tasks: list[Task], context: CollectContext, reuse: Reuse | None) -> EvidenceBuilder:
-        """Read the checkouts and the servers."""
+        """Read the checkouts and the servers. The collectors that depend on the pipelines are a second round, so that
+        they are also cached, reused and read in parallel."""
+        first = [task for task in tasks if not task.collector.USES_MERGES]
+        gathered = self._read_round(first, context, reuse, is_first=True)
+        if second := [task for task in tasks if task.collector.USES_MERGES]:
+            merges = resolve.find_deployed_merges(gathered.facts["pipeline"], gathered.facts["job"], context.scope)
+            context = replace(context, deployed_merges=merges)
+            later = self._read_round(second, context, reuse, is_first=False)
+            gathered.stopped |= later.stopped
+            gathered.assumed, later.assumed = later.assumed + gathered.assumed, []  # reports list these first
+            if not gathered.merge(later):  # running them together raises the error that names the two sources
+                steps.run_collectors(second, context, gathered)
+        gathered.gaps += gaps_of_searches(gathered.searches)
+        return gathered
+
+    def _read_round(
+        self, tasks: list[Task], context: CollectContext, reuse: Reuse | None, *, is_first: bool
+    ) -> EvidenceBuilder:
         independent = set(map(id, parallel.independent_tasks(tasks, context)))
         # the order must not depend on whether other processes read the independent tasks
         tasks = sorted((task for task in tasks if not task.needs_images), key=lambda task: id(task) not in independent)
         if reuse is not None:
             gathered, remaining = EvidenceBuilder(), list[Task]()
-            reuse.read(tasks, replace(context, reusable_commits=reuse.entries.old_commits), gathered)
+            with_commits = replace(context, reusable_commits=reuse.entries.old_commits)
+            reuse.read(tasks, with_commits, gathered, list_unread=is_first)
         elif self.collector_cache is not None:
             gathered, remaining = self.collector_cache.read(tasks, context)
         else:
             gathered, remaining = parallel.read(tasks, context, self.workers)
         steps.run_collectors(remaining, context, gathered)
-        gathered.gaps += gaps_of_searches(gathered.searches)
         return gathered
 
     def _read_archives(

@@ -155,6 +155,8 @@ class Collector(Struct, frozen=True):
     reported as unsupported."""
     render_chart: Callable[[ChartInstallation, CollectContext], list[tuple[Document, Node]]] | None = None
     """Renders the objects of a chart for other collectors. Raises Unreadable."""
+    USES_MERGES: bool = False
+    """Whether it uses `context.deploys_each_merge`. It then runs after the collectors that read pipelines."""
     USES_FILE_SERVER: bool = False
     """Whether it reads files from a `file_server`. It then runs in the main process, which limits the requests."""
 

@@ -7,6 +7,7 @@ import json
 import os
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import datetime
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, Literal, Protocol
 from urllib.parse import quote
@@ -60,6 +61,14 @@ class ChartDeployment(Struct, frozen=True):
     """Values from the command line, as in the fact `Release`."""
     doubt: str = ""
     """Why it is uncertain that the job deploys the chart, as a clause."""
+
+
+class DeployedMerges(Struct, frozen=True):
+    """The branches for which a job deploys each push to production."""
+
+    patterns: list[str]
+    excluded: list[str]
+    """Branches that match a pattern, but for which the job is skipped."""
 
 
 class ChartInstallation(Struct, frozen=True):
@@ -174,6 +183,8 @@ class CollectContext(Struct, frozen=True):
     """Name of the collector that runs."""
     deployed: Callable[[str], list[ChartDeployment]] = _no_deployments
     """Returns how jobs deploy the chart with an ID."""
+    deployed_merges: Mapping[str, list[DeployedMerges]] = {}
+    """Repository -> the pushes that its pipelines deploy, for collectors with `USES_MERGES`."""
     render_chart: Callable[[ChartInstallation, CollectContext], list[tuple[Document, Node]]] = _no_objects
     """Returns the objects that a chart renders. Raises Unreadable."""
     images: Sequence[NamedImage] = ()
@@ -239,6 +250,13 @@ class CollectContext(Struct, frozen=True):
                     for alias in ("/".join(parts[-2:]), f"{self.scope.organization.lower()}/{parts[-1]}"):
                         self._by_hosted_name.setdefault(alias, place)
         return self._by_hosted_name.get(name.lower())
+
+    def deploys_each_merge(self, repository: str, branch: str) -> bool:
+        """Return whether a push to a branch deploys the application to production, and no Git tag does."""
+        return any(
+            branch not in merges.excluded and any(fnmatchcase(branch, pattern) for pattern in merges.patterns)
+            for merges in self.deployed_merges.get(repository, ())
+        )
 
     def uri(self, path: Path) -> str:
         """Return `path` as reports show it: relative to the configuration's folder, with `/`."""

@@ -45,7 +45,6 @@ class SourceLedger(Struct):
     """File -> the secrets in its text."""
     _hidden: dict[str, set[str]] = {}
     """File -> the secrets that it repeats without their keys."""
-    _other_secrets: set[str] = set()
     _new_secrets: list[tuple[str, set[str]]] = []
     _excerpts: dict[str, list[Excerpt]] = {}
     """The sources that were read, but whose text is not available."""
@@ -69,13 +68,9 @@ class SourceLedger(Struct):
         new, self._new_secrets = self._new_secrets, []
         return new
 
-    def remember_secrets(self, other: SourceLedger) -> None:
-        """Remember the secrets of files that were read, but that do not become sources."""
-        self._other_secrets.update(*other._secrets.values())
-
     def contains_secret(self, text: str) -> bool:
         """Return whether a text contains a secret of a file that was read."""
-        return any(redact.KnownValues(self._other_secrets.union(*self._secrets.values())).find(text))
+        return any(redact.KnownValues(set[str]().union(*self._secrets.values())).find(text))
 
     def hide(self, identity: str, known: redact.KnownValues) -> None:
         """Remove these secrets from the quoted lines of a file too."""

@@ -1,8 +1,11 @@
 """Whether the commits of a repository are its releases."""
 
 import pytest
+from msgspec.structs import replace
 
-from auditor.collectors.repository.deployed_merges import deploys_each_merge
+from auditor import collectors
+from auditor.collect.resolve import find_deployed_merges
+from auditor.collect.runner import EvidenceBuilder, Task
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.configuration import Production, Scope
 from tests import auditing
@@ -31,6 +34,8 @@ def test_each_merge_is_deployed(tmp_path, workflows, expected):
         (folder / f"w{number}.yml").write_text(WORKFLOW % (f"w{number}", trigger, script))
     place = RepositoryRoot("my-org/shop", tmp_path, tmp_path)
     scope = Scope(organization="my-org", production=Production(namespaces=["prod"], environments=["production"]))
-    context = CollectContext(tmp_path, auditing.AS_OF, scope, [place], products=frozenset({"GitHub Actions"}))
-    assert deploys_each_merge(place, context, "main") == expected
-    assert not context.ledger.sources
+    context = CollectContext(tmp_path, auditing.AS_OF, scope, [place])
+    gathered, collector = EvidenceBuilder(), collectors.load("github_actions")
+    gathered.run(Task(collector, collector.Config()), context)
+    merges = find_deployed_merges(gathered.facts["pipeline"], gathered.facts["job"], scope)
+    assert replace(context, deployed_merges=merges).deploys_each_merge(place.name, "main") == expected

@@ -176,6 +176,21 @@ def test_migrations_are_read_again_when_a_release_leaves_the_audit_period(folder
     assert audits.compare(folder, as_of="2099-01-01T00:00:00Z") == 3
 
 
+def test_migrations_are_read_again_when_a_called_workflow_deploys_each_merge(folder, audits):
+    def is_assumed() -> bool:
+        audits.compare(folder)
+        return any("merge" in assumed.what + assumed.value for assumed in audits.collect(folder).assumed)
+
+    called = "on: workflow_call\njobs: {deploy: {runs-on: ubuntu-24.04, steps: [{run: '%s'}]}}\n"
+    caller = f"on: {{push: {{branches: [main]}}}}\njobs: {{call: {{uses: my-org/ci/{WORKFLOW}@main}}}}\n"
+    services = Organization(folder / "services")
+    services.commit("ci", {WORKFLOW: called % "echo"})
+    services.commit("db", {".github/workflows/main.yml": caller})
+    assert not is_assumed()
+    services.commit("ci", {WORKFLOW: called % "kubectl -n prod set image deployment/a web=r/a:1"})
+    assert is_assumed()
+
+
 def test_configured_migrations_are_missing_if_no_repository_contains_them(folder, audits):
     (folder / "auditor.yaml").write_text(CONFIGURATION.replace("*}", "*, migrations: [{path: migrations}]}"))
     assert not any("no migration" in gap.reason for gap in audits.collect(folder).gaps)

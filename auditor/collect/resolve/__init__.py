@@ -9,6 +9,7 @@ from auditor.collect.resolve.called_workflows import find_called_pipelines
 from auditor.collect.resolve.chart_ownership import resolve_chart_ownership
 from auditor.collect.resolve.charts import connect_charts, deployments_of
 from auditor.collect.resolve.default_permissions import reject_calls
+from auditor.collect.resolve.deployed_merges import find_deployed_merges
 from auditor.collect.resolve.handovers import resolve_handovers
 from auditor.collect.resolve.hosting import Hosting
 from auditor.collect.resolve.images import connect_images, sets_images
@@ -31,6 +32,7 @@ __all__ = [
     "connect_images",
     "deployments_of",
     "find_called_pipelines",
+    "find_deployed_merges",
     "find_unread_attestations",
     "mark_uncertain_scope",
     "production_images",

@@ -69,11 +69,12 @@ class Reuse:
         self._workers = workers
         self._names = frozenset(place.name for place in context.places)
 
-    def read(self, tasks: list[Task], context: CollectContext, gathered: EvidenceBuilder) -> None:
-        """Run collectors in order, and list the files that none of them reads. Raises ConfigurationError."""
+    def read(self, tasks: list[Task], context: CollectContext, gathered: EvidenceBuilder, *, list_unread: bool) -> None:
+        """Run collectors in order. `list_unread`: also list the files that no collector reads. Raises
+        ConfigurationError."""
         early = parallel.independent_tasks(tasks, context)
         parts = {id(task): self._parts(task, context) for task in early}
-        checkouts = unread_files.list_checkouts(context, repository_folders(context))
+        checkouts = unread_files.list_checkouts(context, repository_folders(context)) if list_unread else []
         unread = [self._part("", _Work("", checkout)) for checkout in checkouts]
         independent = [*(part for some in parts.values() for part in some), *unread]
         self._find_unchanged(independent, context)

@@ -96,6 +96,7 @@ class Outcomes:
             "checkout": lambda name, _: folder.encode(context.find_checkout(name)),
             "field": lambda name, _: self._field(name),
             "deployed": lambda chart, _: folder.encode(context.deployed(chart)),
+            "merges": context.deploys_each_merge,
             "time": self._compare_time,
             "program": lambda name, _: _hash_program(shutil.which(name)),
         }

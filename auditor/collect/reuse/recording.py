@@ -162,6 +162,11 @@ class _ObservedContext(CollectContext, frozen=True):
         with inputs.unrecorded():
             return super().find_checkout(name)
 
+    def deploys_each_merge(self, repository: str, branch: str) -> bool:
+        inputs.depend_on("merges", repository, branch)
+        with inputs.unrecorded():
+            return super().deploys_each_merge(repository, branch)
+
     def time(self) -> inputs.Moment:
         with inputs.unrecorded():
             return super().time()

@@ -21,6 +21,7 @@ from auditor.readers.text.yaml import Node
 
 KINDS = ("repository", "code_owners", "risk_path", "rule_file", *migrations.KINDS)
 ELSEWHERE = {"implementation": "", "operation": ""}
+USES_MERGES = True  # they are the releases of migrations
 
 
 class Config(Record, frozen=True, kw_only=True):

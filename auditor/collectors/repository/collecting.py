@@ -18,7 +18,6 @@ from auditor.analysis.migrations.declared import Declaration, Declarations, reso
 from auditor.collectors import pipeline_folders
 from auditor.collectors.repository import KINDS, Config, Part
 from auditor.collectors.repository.content import find_by_content
-from auditor.collectors.repository.deployed_merges import deploys_each_merge
 from auditor.collectors.repository.dividing import divide
 from auditor.collectors.repository.locations import PATHS
 from auditor.collectors.repository.owners import RepositoryOwners, read_owners
@@ -117,7 +116,7 @@ def _migration_facts(
     declarations = [declaration for entry in entries.values() for declaration in entry]
     declared = resolve(declarations, tree.files)
     unreadable = tree.unreadable | tree.empty_submodules
-    is_deployed = partial(deploys_each_merge, tree.repository, context)
+    is_deployed = partial(context.deploys_each_merge, tree.repository.name)
     yield from facts(tree.repository, tree.files, unreadable, tree.folder_links, context, declared, is_deployed)
     for path in tree.submodules:
         yield from _submodule_migrations(tree, path, declarations, declared, context)

@@ -1,0 +1,55 @@
+"""Find the repositories whose pipelines deploy each merge to production. Their commits are their releases."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from auditor.analysis.production.declared import on_production
+from auditor.evidence.compressed import candidates
+from auditor.evidence.context import DeployedMerges
+from auditor.model.configuration import Scope
+from auditor.model.facts.pipelines import Job, Pipeline, Start
+
+_WEBSITES = frozenset({"cloudflare-pages", "gh-pages", "github-pages", "netlify"})
+"""Hosts of documentation and other sites without a database."""
+_VERBS = ("deploy", "migrate")
+
+
+def find_deployed_merges(
+    pipelines: Mapping[str, Pipeline], jobs: Mapping[str, Job], scope: Scope
+) -> dict[str, list[DeployedMerges]]:
+    """Return the pushes that deploy the application to production, for each repository in which no Git tag does."""
+    by_repository: dict[str, list[str]] = {}
+    for identity in pipelines:
+        by_repository.setdefault(identity.partition("#")[0], []).append(identity)
+    merges: dict[str, list[DeployedMerges]] = {}
+    by_tag: set[str] = set()
+    for _, job in candidates(jobs, "verb", *_VERBS):
+        deployments = [
+            touch
+            for touch in job.touches or ()
+            if touch.verb in _VERBS and touch.tool not in _WEBSITES and on_production(touch, scope)
+        ]
+        if not deployments or job.pipeline not in pipelines:
+            continue
+        repository = job.pipeline.partition("#")[0]
+        starts = _list_starts(pipelines[job.pipeline], by_repository[repository], pipelines)
+        if any(start.cause == "tag" for start in starts):
+            by_tag.add(repository)
+        if job.product == "gocdnext" and job.gates != []:  # an approval selects the commits that are deployed
+            continue
+        # With a filter for paths, the job must show that it deploys more than a part such as the documentation.
+        is_application = any(touch.images or touch.verb == "migrate" for touch in deployments)
+        for start in starts:
+            if start.cause == "push" and (is_application or not start.paths):
+                merges.setdefault(repository, []).append(DeployedMerges(start.branches or ["*"], job.excluded_branches))
+    return {repository: found for repository, found in merges.items() if repository not in by_tag}
+
+
+def _list_starts(pipeline: Pipeline, neighbors: list[str], pipelines: Mapping[str, Pipeline]) -> list[Start]:
+    """Return the triggers of a pipeline, and of the pipelines whose end starts it. `neighbors`: the IDs of the
+    pipelines of its repository."""
+    sources = {start.source for start in pipeline.starts or () if start.cause == "upstream"}
+    others = [pipelines[identity] for identity in neighbors] if sources else []
+    earlier = [other for other in others if {other.name, other.title} & sources]
+    return [start for other in (pipeline, *earlier) for start in other.starts or ()]
