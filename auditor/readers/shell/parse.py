@@ -41,8 +41,14 @@ def _parse(text: str) -> tuple[Item, ...]:
         raise ShellError("the script is nested too deeply", cursor.line()) from None
 
 
-parse = cache_short_texts(_parse, entries=256, length=2048)
-"""Return the syntax tree of a script. Do not modify it. Raises ShellError."""
+_SHORT = 2048
+_parse_short = cache_short_texts(_parse, entries=256, length=_SHORT)
+_parse_long = cache_short_texts(_parse, entries=16, length=32 * 1024)  # files that several jobs run or source
+
+
+def parse(text: str) -> tuple[Item, ...]:
+    """Return the syntax tree of a script. Do not modify it. Raises ShellError."""
+    return _parse_short(text) if len(text) <= _SHORT else _parse_long(text)
 
 
 def parse_items(cursor: Cursor, until: frozenset[str]) -> list[Item]:
