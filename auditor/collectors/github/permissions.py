@@ -13,7 +13,6 @@ from auditor.collectors.github.members import Members
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
 from auditor.model.facts.hosting import DeployKey, RepositoryAccess
 from auditor.readers.http.errors import RequestError
-from auditor.readers.text import redact
 
 
 def read(repository: GithubRepository) -> Iterator[Item]:
@@ -50,5 +49,5 @@ def read(repository: GithubRepository) -> Iterator[Item]:
 def _list_keys(repository: GithubRepository) -> Iterator[DeployKey]:
     """Yield the deploy keys with write access. Raises RequestError."""
     for at, key in repository.writing_keys():
-        title = redact.remove_secrets(str(key.get("title") or key["id"]))
+        title = str(key.get("title") or key["id"])
         yield DeployKey(title=title, added_by=str(key.get("added_by") or ""), at=at)

@@ -14,7 +14,6 @@ from auditor.collectors.github.repository import GithubRepository, Item, build_g
 from auditor.model import Gap
 from auditor.model.facts.hosting import UNKNOWN_ACCOUNT, Branch, Change
 from auditor.readers.http.errors import RequestError
-from auditor.readers.text import redact
 
 MIN_DAYS = 30
 """Minimum number of days of activity to read: the age of branches is also evaluated for short audit periods."""
@@ -110,7 +109,6 @@ def _change_facts(
         except RequestError as keys_error:
             keys = None
             yield build_gap("change.keys", identity, keys_error)
-    title = entry.title and redact.remove_secrets(entry.title)
     change = Change(
         at=entry.at,
         origin="history",
@@ -118,7 +116,7 @@ def _change_facts(
         commit=entry.commit,
         when=entry.when,
         entered=entry.way,
-        title=title,
+        title=entry.title,
         merged_by=entry.actor,
         keys=keys,
         entered_with=entry.last and f"{branch}/{entry.last[:12]}",

@@ -10,7 +10,6 @@ from dataclasses import dataclass, replace
 from auditor.collectors.github import moment
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.place import At
-from auditor.readers.text import redact
 from auditor.readers.text.json_locations import ResponseDocument
 
 NO_COMMIT = "0" * 40
@@ -154,7 +153,7 @@ def find_deploy_keys(repository: GithubRepository, pusher: str, when: str) -> li
     if pusher == UNKNOWN_ACTOR or pusher.endswith("[bot]"):
         return []
     return sorted(
-        redact.remove_secrets(str(key["title"]))
+        str(key["title"])
         for _, key in repository.writing_keys(with_disabled=True)
         if str(key.get("added_by", pusher)).lower() == pusher.lower() and moment(key["created_at"]) <= when
     )
