@@ -21,6 +21,11 @@ def _matches_any(patterns: tuple[str, ...], name: str) -> bool:
     return any(fnmatchcase(name, pattern) for pattern in patterns)
 
 
+def list_targets(touch: Touch) -> list[str]:
+    """Return the known names of the environment, namespace and cluster of an action."""
+    return [name for name in (touch.environment, touch.namespace, touch.cluster) if name]
+
+
 def on_production(touch: Touch, scope: Scope) -> bool:
     """Return whether an action changes or reads production, like `on_production` in policies/lib/jobs.rego."""
     production = scope.production

@@ -18,7 +18,6 @@ from auditor.model.configuration import Production, Scope, Stage
 from auditor.model.facts.pipelines import Job
 from auditor.readers.text.regex import compile_lazily
 
-_NAME = compile_lazily(r"[A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])?")
 _NAMESPACE = compile_lazily(r"[a-z0-9](?:[a-z0-9-]*[a-z0-9])?")
 """Matches the names that Kubernetes accepts. Others, such as `SERVICE_NAME-prod`, are placeholders."""
 

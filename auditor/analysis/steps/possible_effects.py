@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 
 from msgspec.structs import replace
 
+from auditor.analysis.production.declared import list_targets
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.steps.commands import HARMLESS
 from auditor.analysis.steps.context import Actions, Clues, JobContext
@@ -57,8 +58,8 @@ def mark_possible_effects(choices: Sequence[Choice], added: Added, context: JobC
         if not context.environment and actions.possible_targets.intersection(inserted):
             actions.clues.setdefault(command.at, Clues()).is_possible = True
         for index in lists["touches"]:
-            names = [name for name in _list_names(actions.touches[index]) if name not in written]
-            names = names if _list_names(actions.touches[index]) else inserted
+            targets = list_targets(actions.touches[index])
+            names = [name for name in targets if name not in written] if targets else inserted
             if any(value in name for name in names for value in actions.possible_targets):
                 _clear_target(actions, index, context.environment)
 
@@ -95,15 +96,11 @@ def _mark_touches(choice: Choice, added: Added, context: JobContext) -> None:
 
 
 def _may_change_production(touch: Touch) -> bool:
-    return touch.verb != "observe" and not _is_elsewhere(_list_names(touch))
+    return touch.verb != "observe" and not _is_elsewhere(list_targets(touch))
 
 
 def _list_indexes(arm: Arm, name: str, added: Added) -> list[int]:
     return [index for command in arm.commands if command in added for index in added[command][name]]
-
-
-def _list_names(touch: Touch) -> list[str]:
-    return [name for name in (touch.namespace, touch.environment, touch.cluster) if name]
 
 
 def _is_elsewhere(names: Sequence[str]) -> bool:

@@ -11,7 +11,7 @@ from typing import Any
 
 import msgspec
 
-from auditor.analysis.production.declared import on_production
+from auditor.analysis.production.declared import list_targets, on_production
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.model.configuration import Production, Scope
 from auditor.model.facts.actions import Touch
@@ -82,7 +82,7 @@ def mark_uncertain_scope(
 
 def _is_uncertain(touch: Touch, scope: Scope) -> bool:
     """Return whether a job changes a target that only the unreadable file could identify as production."""
-    names = [name for name in (touch.namespace, touch.environment, touch.cluster) if name]
+    names = list_targets(touch)
     return (
         touch.verb != "observe"
         and not on_production(touch, scope)

@@ -23,7 +23,7 @@ _PLATFORMS = frozenset({
     "aws lambda", "cf", "cloudflare-pages", "eb", "firebase", "gcloud app", "gcloud functions", "gh-pages",
     "github-pages", "heroku", "netlify", "sam", "serverless", "sls", "vercel", "wrangler",
 })  # fmt: skip
-"""Tools that deploy to a platform without Kubernetes, as in policies/lib/jobs.rego."""
+"""Tools that deploy to a platform without Kubernetes, as in policies/lib/platforms.rego."""
 SOME_NAMESPACE, MAYBE_CLUSTER = "", "?"
 """Stand for a production namespace whose name is unknown, and for a target that may not be a cluster."""
 
