@@ -103,7 +103,8 @@ class Reader(Struct, frozen=True, kw_only=True):
         if second := [task for task in tasks if task.collector.USES_MERGES]:
             merges = resolve.find_deployed_merges(gathered.facts["pipeline"], gathered.facts["job"], context.scope)
             context = replace(context, deployed_merges=merges)
-            later = self._read_round(second, context, reuse, is_first=False)
+            with context.ledger.keep_collectors():  # `repository` also searches the files of the other collectors
+                later = self._read_round(second, context, reuse, is_first=False)
             gathered.stopped |= later.stopped
             gathered.assumed, later.assumed = later.assumed + gathered.assumed, []  # reports list these first
             if not gathered.merge(later):  # running them together raises the error that names the two sources

@@ -7,6 +7,7 @@ import sys
 import zlib
 from array import array
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from pathlib import Path
 
 import msgspec
@@ -62,6 +63,15 @@ class SourceLedger(Struct):
         self.sources[identity], self._texts[identity] = source, packed
         if self._secrets.get(identity):
             self._new_secrets.append((identity, self._secrets[identity]))
+
+    @contextmanager
+    def keep_collectors(self) -> Iterator[None]:
+        """Keep the collector of each source that was read, even if another one reads it again within the context."""
+        earlier = {identity: source.collector for identity, source in self.sources.items() if source.sha256}
+        yield
+        for identity, collector in earlier.items():
+            if self.sources[identity].collector != collector:
+                self.sources[identity] = msgspec.structs.replace(self.sources[identity], collector=collector)
 
     def take_secrets(self) -> list[tuple[str, set[str]]]:
         """Return the files with secrets that were added since the last call, and these secrets."""

@@ -39,3 +39,8 @@ def test_each_merge_is_deployed(tmp_path, workflows, expected):
     gathered.run(Task(collector, collector.Config()), context)
     merges = find_deployed_merges(gathered.facts["pipeline"], gathered.facts["job"], scope)
     assert replace(context, deployed_merges=merges).deploys_each_merge(place.name, "main") == expected
+
+
+def test_a_file_keeps_its_collector_in_the_second_round():
+    sources = auditing.demo().sources.values()
+    assert {source.collector for source in sources if source.uri.endswith(".tf")} == {"terraform"}
