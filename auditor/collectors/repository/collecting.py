@@ -19,7 +19,6 @@ from auditor.analysis.migrations.finding import NOT_RUN
 from auditor.collectors import pipeline_folders
 from auditor.collectors.repository import KINDS, Config, Part
 from auditor.collectors.repository.content import find_by_content
-from auditor.collectors.repository.deployed_merges import deploys_each_merge
 from auditor.collectors.repository.dividing import divide
 from auditor.collectors.repository.locations import PATHS
 from auditor.collectors.repository.owners import RepositoryOwners, read_owners
@@ -119,7 +118,7 @@ def _migration_facts(
     declared = resolve(declarations, tree.files)
     missing = {path: why for path, why in tree.empty_submodules.items() if NOT_RUN.isdisjoint(path.split("/"))}
     unreadable = tree.unreadable | missing
-    is_deployed = partial(deploys_each_merge, tree.repository, context)
+    is_deployed = partial(context.deploys_each_merge, tree.repository.name)
     yield from facts(tree.repository, tree.files, unreadable, tree.folder_links, context, declared, is_deployed)
     for path in tree.submodules:
         yield from _submodule_migrations(tree, path, declarations, declared, context)
