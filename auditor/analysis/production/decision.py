@@ -17,7 +17,7 @@ from typing import Literal, NamedTuple
 from msgspec.structs import replace
 
 from auditor.analysis.production.access import may_deploy_with
-from auditor.analysis.production.declared import matches_any, on_production
+from auditor.analysis.production.declared import list_targets, matches_any, on_production
 from auditor.analysis.production.names import (
     is_platform_namespace,
     names_production,
@@ -87,10 +87,6 @@ def _is_declared(scope: Scope) -> bool:
     return any(setting in scope.places for setting in _TARGET_SETTINGS)
 
 
-def _list_targets(touch: Touch) -> list[str]:
-    return [name for name in (touch.environment, touch.namespace, touch.cluster) if name]
-
-
 def _classify_job(job: JobSigns, scope: Scope) -> Iterator[_Change]:
     """Yield the changes of a job. A change without a target has that of the other deployments in its job. In a job that
     is named after production, one of its deployments goes there."""
@@ -99,11 +95,11 @@ def _classify_job(job: JobSigns, scope: Scope) -> Iterator[_Change]:
     stages = {statuses[number] for number, touch in enumerate(touches) if _deploys(touch, job)}
     if stages & {"declared", "named"} and "other" not in stages:  # the job has only one target
         for number, touch in enumerate(touches):
-            if statuses[number] == "unnamed" and not (_list_targets(touch) or touch.commits):
+            if statuses[number] == "unnamed" and not (list_targets(touch) or touch.commits):
                 statuses[number] = "named"
     if set(statuses.values()) == {"other"} and any(stages_of_title(name) == {"production"} for name in job.names):
         for number, touch in enumerate(touches):
-            if not _list_targets(touch) and _deploys(touch, job) and not job.declaration(scope):
+            if not list_targets(touch) and _deploys(touch, job) and not job.declaration(scope):
                 statuses[number] = "question"
     is_settled = _is_declared(scope) or job.declaration(scope) or any(_deploys(touch, job) for touch in touches)
     if set(statuses.values()) == {"other"} and not is_settled:
@@ -135,7 +131,7 @@ def _classify(touch: Touch, job: JobSigns, scope: Scope) -> _Status:
         return "other"
     if matches_any(scope.stage.environments, touch.environment) and not names_production(touch.namespace or ""):
         return "other"
-    targets = _list_targets(touch)
+    targets = list_targets(touch)
     if touch.namespace is None and (is_declared or touch.commits or job.clues(touch.at).is_possible):
         return "question"
     if matches_any(scope.stage.namespaces, touch.namespace or ""):
@@ -148,13 +144,13 @@ def _classify(touch: Touch, job: JobSigns, scope: Scope) -> _Status:
 def _classify_by_names(touch: Touch, job: JobSigns) -> _Status:
     stage = _find_target_stage(touch)
     if stage is None and touch.commits:  # the manifests show the target, in `collect/resolve/commit_targets.py`
-        return "other" if _list_targets(touch) and not job.has_gate else "unnamed"
+        return "other" if list_targets(touch) and not job.has_gate else "unnamed"
     if stage is None and touch.tool in _PAGES_TOOLS:  # the site can be the application or its documentation
         is_possible = job.is_releasing and not job.is_for_documentation and not job.is_elsewhere(touch.at)
         return "unnamed" if is_possible else "other"
     if stage is None:
         stage = job.find_stage(touch.at, has_unknown_value=touch.namespace is None)
-        has_target = touch.verb == "deploy" and bool(_list_targets(touch))
+        has_target = touch.verb == "deploy" and bool(list_targets(touch))
         if stage != "other" and not has_target and not _has_access(touch, job):
             is_possible = touch.verb != "migrate" and (stage == "production" or _deploys(touch, job))
             return "question" if is_possible else "other"
@@ -223,7 +219,7 @@ def _find_assumption(touch: Touch, job: JobSigns, scope: Scope, credentials: set
     if touch.commits and not touch.environment:
         return ""
     has_own_gate = job.has_gate and touch.tool not in _PAGES_TOOLS  # GitHub creates the environment of Pages
-    if has_own_gate and touch.verb == "deploy" and _list_targets(touch) and set(job.causes) != {"pull_request"}:
+    if has_own_gate and touch.verb == "deploy" and list_targets(touch) and set(job.causes) != {"pull_request"}:
         return "it deploys behind an environment or approval gate that names no other stage"
     if not job.is_releasing:
         return ""
@@ -249,7 +245,7 @@ def _apply(status: _Status, touch: Touch, job: JobSigns, scope: Scope) -> Touch:
 
 def _describe_doubt(touch: Touch) -> str:
     """Return why the target of a change is unknown."""
-    targets = _list_targets(touch)
+    targets = list_targets(touch)
     if touch.namespace is None:
         return "The namespace is set by a value that the files do not contain."
     if touch.tool in _PAGES_TOOLS:

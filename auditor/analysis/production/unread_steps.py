@@ -24,6 +24,7 @@ from auditor.analysis.production.purposes import (
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
 from auditor.analysis.steps.deployments import record_touch
+from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch, UnknownCommand
 from auditor.readers.text.regex import compile_lazily
@@ -60,10 +61,20 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
         steps += [UnreadStep(effect, [""], True) for effect in started]
     if changes:
         steps = [step for step in steps if _adds_to(changes, step, job, scope)]
-    deploying = [step for step in steps if step.deploys]
-    named = [step for step in deploying if names_deployment(step.effect.command)]
-    named = named or [step for step in deploying if _is_named_deployment(step.effect, job)]
-    return named or deploying[-1:] or sorted(steps, key=lambda step: not _is_named_deployment(step.effect, job))[:1]
+    deploying = _select_deployments([step for step in steps if step.deploys], job)
+    return deploying or sorted(steps, key=lambda step: not _is_named_deployment(step.effect, job))[:1]
+
+
+def _select_deployments(steps: list[UnreadStep], job: JobSigns) -> list[UnreadStep]:
+    """Return the commands that are named like deployments, or else the last one with each credential. No choice leaves
+    out production."""
+    stages = {step.effect: job.find_stage(step.effect.at) for step in steps}
+    named = [step for step in steps if names_deployment(step.effect.command)]
+    named = named or [step for step in steps if _is_named_deployment(step.effect, job)]
+    selected = named or list({step.credentials[0]: step for step in steps}.values())
+    if all(stages[step.effect] != "production" for step in selected):
+        selected += [step for step in steps if stages[step.effect] == "production"][-1:]
+    return [step for step in steps if step in selected]
 
 
 def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | None:
@@ -104,9 +115,7 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     if not credentials and is_named and not is_other_work:
         if job.has_own_runner and is_in_deployment:
             return UnreadStep(effect, [""], True)
-        # A token for GitHub can hand the deployment over to another repository.
-        tokens = [name for name in sorted(clues.credentials) if is_for_git_host(name) or name in job.git_tokens]
-        credentials = [name for name in tokens if not is_harmless(name)]
+        credentials = [name for name in sorted(clues.credentials) if _may_be_misnamed(name, effect, job)]
         return UnreadStep(effect, credentials, False) if credentials and not job.is_elsewhere(effect.at) else None
     if not credentials:
         hooks = [name for name in sorted(clues.credentials) if may_be_deploy_hook(name)]
@@ -129,6 +138,15 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     else:
         is_possible = _is_unexplained(job)
     return UnreadStep(effect, credentials, False) if is_possible else None
+
+
+def _may_be_misnamed(secret: str, effect: UnknownCommand, job: JobSigns) -> bool:
+    """Return whether a step that is named like a deployment may deploy with a secret whose name suggests another use. A
+    token for GitHub can hand the deployment over to another repository."""
+    if is_for_git_host(secret) or secret in job.git_tokens:
+        return not is_harmless(secret)
+    is_suggested = names_deployment(secret) or job.find_stage(effect.at) == "production"
+    return is_suggested and names_deployment(effect.command) and not is_public_name(secret)
 
 
 def _is_deployment_job(job: JobSigns) -> bool:
