@@ -26,7 +26,7 @@ from auditor.model.comparison import CHANGES, FAILING, REGRESSIONS, Change, Comp
 from auditor.model.control import SEVERITIES, Aspect, Key, Status, worst_status
 from auditor.model.pipeline_ids import rename_in_message
 from auditor.model.record import prefixes
-from auditor.model.report import Report, Result, needs_unconfigured_source
+from auditor.model.report import Report, Result, lacks_gate_settings, needs_unconfigured_source
 from auditor.model.variants import resource_id
 from auditor.policy import waivers
 from auditor.policy.finding_changes import changed_findings, compare_failures
@@ -177,8 +177,10 @@ def exit_code(differences: Iterable[Difference], report: Report) -> int:
     """Return 1 if a finding is new or worse, 3 if a result is newly unknown or missing, else 0.
 
     Only enforced controls with at least the severity `fail_on` count. Unknown results do not count if `allow_unknown`
-    accepts them, or if they only need a source that is not configured.
+    accepts them, or if they only need a source that is not configured. A finding that an unread approval gate
+    turns into an unknown result does count, because the line `environment` alone would otherwise remove it.
     """
+    unverified = {result.key for result in report.results if lacks_gate_settings(result, report.gaps)}
     unconfigured = {result.key for result in report.results if needs_unconfigured_source(result, report.gaps)}
     lowest_severity = SEVERITIES.index(report.fail_on)
     changes = {
@@ -188,7 +190,7 @@ def exit_code(differences: Iterable[Difference], report: Report) -> int:
         and report.controls[difference.control].enforced
         and SEVERITIES.index(report.controls[difference.control].severity) >= lowest_severity
         and not (difference.after == "unknown" and matches_any(difference.control, report.allow_unknown))
-        and difference.key not in unconfigured
+        and (difference.key not in unconfigured or (difference.before == "fail" and difference.key in unverified))
     }
     return 1 if changes & FAILING else 3 if changes & REGRESSIONS else 0
 

@@ -132,6 +132,14 @@ def needs_unconfigured_source(result: Result, gaps: Sequence[Gap]) -> bool:
     return bool(numbers) and all(gaps[number].unconfigured for number in numbers)
 
 
+def lacks_gate_settings(result: Result, gaps: Sequence[Gap]) -> bool:
+    """Return whether a result is unknown because the approval gate of a job is a setting on GitHub, which is not
+    configured as a source."""
+    return needs_unconfigured_source(result, gaps) and any(
+        reason.gap is not None and gaps[reason.gap].kind == "job.gates" for reason in result.reasons
+    )
+
+
 class Population(Record, frozen=True, kw_only=True):
     """The number of evaluated resources."""
 

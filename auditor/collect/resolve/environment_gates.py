@@ -105,4 +105,7 @@ def _unknown_gap(kind: str, path: str, job: Job, gate: str, hosting: Hosting, un
     """Return the gap for a job or gate that depends on the unread environment `gate`."""
     repository, _, name = gate.partition(ENVIRONMENTS)
     reason, hint, unconfigured = hosting.explain_unread(repository, name, unread)
+    if kind == "job.gates" and unconfigured:
+        secrets = ", and that no deployment secret is left in the repository (`gh secret list`)"
+        reason += f" Also not verified: that only production branches can use it{secrets if job.secrets else ''}."
     return build_gap(kind, path, job.at, reason, hint, unconfigured=unconfigured)

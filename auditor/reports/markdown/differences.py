@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from auditor.model.comparison import REGRESSIONS, Comparison, Difference, FactChange, SettingChange
 from auditor.model.control import Key
 from auditor.model.report import Report, Result
-from auditor.reports.common import causes, changes
+from auditor.reports.common import causes, changes, unverified
 from auditor.reports.common.shared import fixes, short_reasons, web_url
 from auditor.reports.common.words import sentences
 from auditor.reports.markdown import services
@@ -118,6 +118,8 @@ def _head(report: Report, comparison: Comparison, fixed: list[Difference]) -> st
         f"## auditor: {sign} {text(changes.headline(comparison))}",
         text(changes.basis(report, comparison)),
     ]
+    if warning := unverified.describe_findings(report, comparison):
+        lines.append(f"❓ **Not verified:** {text(warning)}")
     if fixed:
         resources = ", ".join(
             f"{code(difference.control)} {code(shorten(difference.subject, LONGEST))}"

@@ -10,7 +10,7 @@ from rich.text import Text
 
 from auditor.model.comparison import REGRESSIONS, SHOWN_WITH_FINDINGS, Comparison, Difference
 from auditor.model.report import Report, Result
-from auditor.reports.common import causes, changes, repeated, shared
+from auditor.reports.common import causes, changes, repeated, shared, unverified
 from auditor.reports.common.words import one_line
 from auditor.reports.text import finding, services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
@@ -26,6 +26,9 @@ def lines(report: Report, comparison: Comparison, width: int, *, verbose: bool =
     """Yield the comparison. Without `verbose`, each improvement has only one line."""
     yield Line(Text(changes.headline(comparison), "bold"), 0, 2)
     yield Line(Text(changes.basis(report, comparison), "dim"), 0, 2)
+    if sentences := unverified.describe_findings(report, comparison):
+        yield EMPTY
+        yield Line(Text.assemble(("NOT VERIFIED: ", "bold yellow"), sentences), 0, 2)
     if comparison.fewer_people:
         yield EMPTY
         yield from services.fewer_people(report, comparison, len(comparison.fewer_people) if verbose else MOST_RESULTS)

@@ -13,7 +13,7 @@ from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.reports.common import repeated, shared, view
 from auditor.reports.common.words import ASPECT_NAMES, KNOWN, one_line, tally
-from auditor.reports.text import finding, heading, imported, services
+from auditor.reports.text import finding, heading, imported, other_results, services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
 from auditor.words import inflect, plural
 
@@ -21,6 +21,7 @@ from auditor.words import inflect, plural
 def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
     """Yield the complete report. `explain` is the command that shows one result, without its control and subject."""
     yield from heading.lines(report, width)
+    yield from other_results.unverified_gates(report)
     yield from services.overview(report, width, explain, verbose=True)
     controls = view.evaluated_controls(report)
     shown_excerpts: finding.ShownExcerpts = set()

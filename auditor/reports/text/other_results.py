@@ -8,11 +8,11 @@ from rich.text import Text
 
 from auditor.model.evidence import PRODUCTION_JOB
 from auditor.model.report import MissingProduction, Report, Result, needs_unconfigured_source
-from auditor.reports.common import first_steps, repeated, shared, view
+from auditor.reports.common import first_steps, repeated, shared, unverified, view
 from auditor.reports.common.words import one_line
 from auditor.reports.text import heading
 from auditor.reports.text.lines import EMPTY, Line
-from auditor.words import inflect, plural
+from auditor.words import inflect, plural, shorten_list
 
 REASONS = 5
 """Maximum number of reasons for unknown results."""
@@ -22,6 +22,15 @@ def lines(report: Report) -> Iterator[Line]:
     """Yield unknown results by reason, then a line for everything that has no result."""
     all_lines = [*_unknown_lines(report), *_count_lines(report)]
     yield from [EMPTY, *all_lines] if all_lines else []
+
+
+def unverified_gates(report: Report) -> Iterator[Line]:
+    """Yield the production jobs whose approval gate was not read, with the reason and the next step for the first."""
+    if results := unverified.jobs(report):
+        names = shorten_list([one_line(result.subject) for result in results], 2)
+        yield EMPTY
+        yield Line(Text.assemble(("NOT VERIFIED: ", "bold yellow"), f"{names} may run without an approval."), 0, 2)
+        yield Line(Text(_reason(report, results[0]) + _step(report, results[:1])), 2, 0)
 
 
 def _count_lines(report: Report) -> Iterator[Line]:
@@ -79,10 +88,12 @@ def _unknown_lines(report: Report) -> Iterator[Line]:
         summary += ", without effect on the exit code"
     yield Line(Text.assemble(("UNKNOWN: ", "bold yellow"), summary))
     ordered = sorted(groups.items(), key=lambda group: (-len(group[1]), group[0]))
+    shown = [_reason(report, result) for result in unverified.jobs(report)[:1]]
     for reason, grouped in ordered[:REASONS]:
         names = sorted({result.control for result in grouped})
         name = f"{names[0]}: " if len(names) == 1 else ""
         text = f"{name}{reason.removesuffix('.')}.{_step(report, examples[reason])}{_others(report, grouped)}"
+        text = f"{name}See NOT VERIFIED above.{_others(report, grouped)}" if reason in shown else text
         yield Line(Text(f"{len(grouped):>5,}  {text}"), 0, 7)
     if len(ordered) > REASONS:
         others = ordered[REASONS:]

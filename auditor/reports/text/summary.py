@@ -41,7 +41,7 @@ def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
         more = "more "
         worst = view.fix_first(high, FEWEST)
         high = [control for control in high if control not in worst]
-    top = list(heading.lines(report, width))
+    top = [*heading.lines(report, width), *other_results.unverified_gates(report)]
     bottom = [
         *_lower_severity_lines(others),
         *other_results.lines(report),

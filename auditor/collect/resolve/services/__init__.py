@@ -2,8 +2,8 @@
 
 1. `audit` indexes the facts and gaps of all sources.
 2. `accounts`, `branches`, `code_owners`, `environments` and `ci_server` turn them into groups, branches and gates.
-3. `production_jobs` selects the jobs of a repository. `workflows` and `gocdnext` determine how each one can run;
-   `workflow_credentials` determines which runs get the credentials of a workflow job.
+3. `production_jobs` selects the jobs of a repository, `packages` those that publish. `workflows` and `gocdnext`
+   determine how each one can run; `workflow_credentials` determines which runs get the credentials of a workflow job.
 4. `handovers` adds the paths through other repositories, `gitops` the branches that Argo CD or Flux deploys, and
    `clusters` the permissions in clusters.
 5. `paths` combines them, and `auditor/analysis/people` counts the people.
@@ -88,6 +88,7 @@ def _count_service(audit: Audit, people: People, paths: ServicePaths) -> Iterato
         count = replace(count, least=1, unread=_NO_PATH)
     # Without GitHub, reading it is the next step: no other evidence can prove that the service passes.
     unread = unhosted if count.unread and lacks_github else count.unread
+    unread = tuple(replace(gap, unconfigured=True) for gap in unread) if paths.is_optional else unread
     yield from _copy_gaps(unread, "service.exact", paths.repository, lacks_github=lacks_github)
     yield (
         paths.repository,

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Gate, Job, Unread
-from auditor.collect.resolve.services import ci_server, clusters
+from auditor.collect.resolve.services import ci_server, clusters, packages
 from auditor.collect.resolve.services.accounts import Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.gitops import GitOps
@@ -51,6 +51,10 @@ class PathFinder:
         unread = (*audit.gaps(name, *_UNREAD_PIPELINES), *self._gitops.unread.get(name, ()))
         senders = {identity: job for identity, job in jobs.items() if job.dispatches}
         locations = [*(item.job.at for item in selected if item.changes), *(fact.at for fact in deployed)]
+        published = list(packages.select_publishers(jobs, audit, may_deploy=bool(selected or deployed or senders)))
+        paths.is_optional = bool(published) and not any(packages.is_declared(it.job, audit.scope) for it in published)
+        selected += published
+        locations += [item.job.at for item in published]
         if not locations and not senders:
             paths.unread = self._explain_possible(name, selected, unread)
             return paths

@@ -36,6 +36,8 @@ class SelectedJob(Struct, frozen=True):
     """Why it is unknown whether the job can change production."""
     trust: FederationTrust | None = None
     """The trust policy that accepts the OIDC token of a job that does not change production itself."""
+    publishes: bool = False
+    """Whether it counts because it publishes a package or a release image."""
 
     @property
     def credential(self) -> str:

@@ -27,6 +27,9 @@ class ServicePaths(Struct):
     administrators: list[Administrators] = []
     unread: Unread = ()
     """Why there may be jobs that change production."""
+    is_optional: bool = False
+    """Whether the repository only publishes packages, outside of production environments. Its gaps then do not affect
+    the exit code."""
     _keys: set[object] = set()
 
     def list_groups(self) -> Iterator[Group]:

@@ -7,6 +7,7 @@ environment. A cloud role needs a token that its trust policy accepts.
 from __future__ import annotations
 
 from auditor.analysis.people.permissions import Fix, Unread
+from auditor.collect.resolve.services import packages
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.cloud_roles import CloudRoles
 from auditor.collect.resolve.services.entrances import Entrance
@@ -36,6 +37,8 @@ class Credentials:
             return self._by_shared_role(item, item.role, repository, own_refs), ""
         if job.unknown_environment:
             return [*own, Entrance(ANY_REF, unread=self._audit.gaps_around(item.identity, "job.gates"))], ""
+        if item.publishes:
+            return packages.list_entrances(item, own_refs)
         if item.secret is None and (job.authentication == "identity" or (job.touches is None and job.cloud_logins)):
             return self._by_identity(item, repository, own_refs)
         if job.environment:  # a job with a stored key can also use a role

@@ -1,0 +1,83 @@
+"""Select the jobs of GitHub Actions that publish a package or a release image. For a library, they change production."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from auditor.analysis.people.permissions import Fix
+from auditor.analysis.production.access import is_for_git_host, is_harmless
+from auditor.analysis.production.declared import matches_any
+from auditor.analysis.production.names import names_other_environment
+from auditor.collect.resolve.services.audit import Audit, doubt
+from auditor.collect.resolve.services.entrances import Entrance
+from auditor.collect.resolve.services.production_jobs import SelectedJob
+from auditor.collect.resolve.services.refs import ANY_REF
+from auditor.model.configuration import Scope
+from auditor.model.facts.actions import Secret
+from auditor.model.facts.pipelines import Job
+from auditor.readers.text.regex import compile_lazily
+
+OTHER_CREDENTIALS = "whether the registry accepts tokens or trusted publishers outside of the job's environment"
+_TEST_REGISTRY = compile_lazily(r"(?i)test[._-]?pypi|pypi[._-]?test|localhost|127\.0\.0\.1")
+_REGISTRY_KEY = compile_lazily(
+    r"(?i)GHCR|DOCKER|REGISTRY|QUAY|NPM|NODE_AUTH|PYPI|TWINE|CARGO|CRATES|GEM|NUGET|MAVEN|OSSRH|SONATYPE|PUBLISH"
+)
+_SIGNING_KEY = compile_lazily(r"(?i)COSIGN|GPG|PGP|SIGNING")
+
+
+def select_publishers(jobs: Mapping[str, Job], audit: Audit, *, may_deploy: bool) -> Iterator[SelectedJob]:
+    """Yield the jobs that publish in a production environment, and all others if the repository deploys nothing."""
+    for identity, job in jobs.items():
+        if job.product != "GitHub Actions" or not (_uploads_package(job) or _publishes_release(job)):
+            continue
+        if is_declared(job, audit.scope) or not (may_deploy or _is_preview(job, audit)):
+            plain = "/".join(part.partition(" (")[0] for part in identity.split("/"))
+            names = [name for full in (identity, plain) for name in (full, full.partition("#")[2])]
+            if not any(matches_any(audit.scope.production.excluded_jobs or (), name) for name in names):
+                unread = tuple(gap for gap in audit.gaps_around(job.pipeline, "pipeline") if gap.unapplied)
+                yield SelectedJob(identity, job, publishes=True, unread=unread)
+
+
+def is_declared(job: Job, scope: Scope) -> bool:
+    """Return whether a job uses a production environment."""
+    return bool(job.environment) and matches_any(map(str.lower, scope.production.environments), job.environment.lower())
+
+
+def _uploads_package(job: Job) -> bool:
+    return any(upload.what == "package" and not _TEST_REGISTRY.search(upload.name) for upload in job.uploads or ())
+
+
+def _publishes_release(job: Job) -> bool:
+    return any(image.tag_kind == "release" and not _TEST_REGISTRY.search(image.image) for image in job.publishes or ())
+
+
+def _is_preview(job: Job, audit: Audit) -> bool:
+    """Return whether a job publishes only for tests or pull requests."""
+    pipeline = audit.facts["pipeline"].get(job.pipeline)
+    causes = {start.cause for start in (pipeline and pipeline.starts) or ()}
+    is_elsewhere = names_other_environment(job.environment) or _TEST_REGISTRY.search(f"{job.environment} {job.name}")
+    return bool(is_elsewhere) or (causes == {"pull_request"} and not job.environment and _find_key(job) is None)
+
+
+def _find_key(job: Job) -> Secret | None:
+    """Return the stored secret with which a job publishes."""
+    keys = [key for key in job.secrets if not is_harmless(key.name) and not _SIGNING_KEY.search(key.name)]
+    named = [key for key in keys if _REGISTRY_KEY.search(key.name)]
+    has_other_access = job.id_tokens or job.cloud_logins or {"packages", "*"} & set(job.token_writes)
+    return next(iter(named or [key for key in keys if not has_other_access and not is_for_git_host(key.name)]), None)
+
+
+def list_entrances(item: SelectedJob, own_refs: list[str]) -> tuple[list[Entrance], str]:
+    """Return the runs that can publish what a job publishes, and what was not evaluated for them."""
+    job, key = item.job, _find_key(item.job)
+    is_trusted = bool(job.id_tokens) and _uploads_package(job) and not job.cloud_logins
+    if key is None and (not is_trusted or "packages" in job.token_writes):
+        reason = f"It is unknown whether the registry of job `{item.name}` accepts a workflow on any branch."
+        hint = "Check who can publish there. A workflow on any branch can request `packages: write`."
+        unread = doubt(reason, hint, job.at, unconfigured=True)
+        return [*(Entrance(ref, job.environment) for ref in own_refs), Entrance(ANY_REF, unread=unread)], ""
+    if job.environment:
+        return [Entrance(ANY_REF, job.environment)], OTHER_CREDENTIALS
+    step = f"store `{key.name}` only there" if key else "require it in the trusted publisher of the registry"
+    text = f"Give job `{item.name}` an environment that only production branches or release tags can use, and {step}."
+    return [Entrance(ANY_REF, fix=Fix(control="duties.environments_guarded", text=text, at=(key or job).at))], ""

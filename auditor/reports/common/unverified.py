@@ -1,0 +1,35 @@
+"""Production jobs whose approval gate is not verified, because the settings on GitHub were not read."""
+
+from __future__ import annotations
+
+from auditor.model.comparison import Comparison
+from auditor.model.report import Report, Result, lacks_gate_settings
+from auditor.words import inflect, plural
+
+_CONTROL = "duties.production_gated"
+
+
+def jobs(report: Report) -> list[Result]:
+    """Return one result for each production job whose approval gate was not read, because GitHub is no source."""
+    return [
+        result
+        for result in report.results
+        if result.control == _CONTROL and result.enforced and lacks_gate_settings(result, report.gaps)
+    ]
+
+
+def describe_findings(report: Report, comparison: Comparison) -> str:
+    """Return that findings became unknown, and how to settle them. Return "" if there are none."""
+    keys = {entry.key for entry in comparison.differences if (entry.before, entry.after) == ("fail", "unknown")}
+    number = sum(lacks_gate_settings(result, report.gaps) for result in report.results if keys and result.key in keys)
+    if not number:
+        return ""
+    step = (
+        "Run the check with the source `github` or with `--evidence`, or accept this with `--allow-unknown`."
+        if comparison.of_change
+        else "Compare with an audit that reads GitHub."
+    )
+    return (
+        f"{plural(number, 'finding')} {inflect(number, 'is', 'are')} now unknown, not fixed. "
+        f"The files alone cannot show that a job waits for an approval. {step}"
+    )
