@@ -23,7 +23,8 @@ def test_own_workflows_have_no_critical_or_high_finding(tmp_path: Path) -> None:
         and "github_actions" in controls[result.control].sources
     ]
     failed = {result.control for result in severe if result.status not in {"pass", "not_applicable"}}
-    assert failed == set(), auditing.describe(report, failed)
+    assert failed == {"duties.two_people_at_least"}, auditing.describe(report, failed)
+    assert {result.status for result in severe if result.control in failed} == {"unknown"}  # it needs the branch rules
     passed = {(result.control, result.subject.partition("#")[2]) for result in severe}
     assert {
         ("pipelines.pr_never_publishes", "ci.yml/group"),

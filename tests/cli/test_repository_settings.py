@@ -1,6 +1,7 @@
 """Settings of a repository on GitHub, without auditor.yaml, with a mock of GitHub."""
 
 import json
+import subprocess
 
 import pytest
 
@@ -106,6 +107,50 @@ def test_environment_without_reviewers_fails(audit, github):
     github.world.repositories["my-org/pay"].environments[0].reviewers.clear()
     got = audit(GITHUB_TOKEN=compliant.AUDITOR)
     assert (status(got), got.code) == ("fail", 1)
+
+
+def test_missing_environment_fails(audit, github):
+    """GitHub creates it without rules."""
+    github.world.repositories["my-org/pay"].environments.clear()
+    got = audit(GITHUB_TOKEN=compliant.AUDITOR)
+    assert (status(got), got.code) == ("fail", 1)
+
+
+def test_environment_alone_does_not_fix_the_finding(audit, auditor, github):
+    """The audit and the comparison keep their exit codes, and warn."""
+    file = audit.folder / ".github/workflows/deploy.yml"
+    workflow = WORKFLOW.replace("prod\n", "production\n", 1) + "        env: {KUBECONFIG: '${{ secrets.KUBE }}'}\n"
+    file.write_text(workflow.replace("    environment: production\n", ""))
+    before, after = audit.folder.parent / "before.json", audit.folder.parent / "after.json"
+    before.write_text(audit().out)
+    file.write_text(workflow)
+    after.write_text((got := audit()).out)
+    assert (status(got), got.code) == ("unknown", 0)
+    for options in ((), ("-v",)):
+        text = " ".join(auditor("report", after, *options).out.split())
+        assert "NOT VERIFIED: my-org/pay#deploy.yml/deploy may run without an approval" in text
+        assert all(part in text for part in ("only production branches", "gh secret list", COMMAND))
+    for name in ("text", "markdown"):
+        compared = auditor("diff", before, after, "--format", name)
+        assert compared.code == 0
+        assert "1 finding is now unknown, not fixed" in compared.out
+        assert "Weaker rules" not in compared.out
+
+
+def test_check_of_an_added_environment_needs_github(audit, auditor, monkeypatch):
+    file = audit.folder / ".github/workflows/deploy.yml"
+    file.write_text(WORKFLOW.replace("    environment: prod\n", ""))
+    for words in (["init", "-q"], ["add", "."], ["commit", "-qm", "Deploy"]):
+        subprocess.run(["git", "-c", "user.name=A", "-c", "user.email=a@example.com", *words], check=True)
+    file.write_text(WORKFLOW)
+    check = ("check", "--base", "main", "--control", "duties.production_gated", *AS_OF)
+    got = auditor(*check)
+    assert (got.code, "NOT VERIFIED" in got.out) == (3, True)
+    assert auditor(*check, "--allow-unknown").code == 0
+    monkeypatch.setenv("GITHUB_TOKEN", compliant.AUDITOR)
+    auditor("collect", "-o", evidence := audit.folder.parent / "evidence.json", *AS_OF)
+    got = auditor(*check, "--evidence", evidence)
+    assert (got.code, "1 fixed finding" in got.out) == (0, True), got.out
 
 
 def test_offline_ignores_the_token(audit, github):

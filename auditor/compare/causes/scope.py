@@ -53,6 +53,7 @@ def scope_settings(scope: dict[str, Any], path: str = "") -> Iterator[tuple[str,
 def scope_changes(audits: Audits) -> Iterator[RuleChange]:
     """Yield a change for each setting of `scope`, for each replaced key of a signer, and for each source."""
     before, after = _lists(audits.old.scope), _lists(audits.new.scope)
+    defaults = _lists(Scope(organization=""))
     for name, new in after.items():
         added, removed = compare_lists(before[name], new)
         if not added and not removed:
@@ -60,6 +61,8 @@ def scope_changes(audits: Audits) -> Iterator[RuleChange]:
         if name == "builder_rules" and before["builders"] != after["builders"] and not removed:
             continue
         setting = ["scope", *("builders" if name == "builder_rules" else name).split(".")]
+        if before[name] == defaults[name] and all(_is_assumed(side, setting) for side in (audits.old, audits.new)):
+            continue  # the files now show the names, and no rule changed
         names = ([_entry_name(entry) for entry in entries] for entries in (added, removed))
         text = describe_entries(".".join(setting), *names)
         renamed = [rename_id(entry, audits.renamed) if isinstance(entry, str) else entry for entry in before[name]]
@@ -69,6 +72,10 @@ def scope_changes(audits: Audits) -> Iterator[RuleChange]:
         yield RuleChange(cause, evaluates=readers, collects=True, finds_files=name in _FINDS_FILES)
     yield from _replaced_keys(audits)
     yield from _source_changes(audits)
+
+
+def _is_assumed(report: Report, setting: list[str]) -> bool:
+    return any(assumption.what == ".".join(setting) for assumption in report.assumed)
 
 
 def _lists(scope: Scope) -> dict[str, list[Any]]:

@@ -108,16 +108,18 @@ def expand_word(word: Word, state: State, substitute: Substitute) -> tuple[str, 
 
 
 def choose_values(words: tuple[Word, ...], state: State) -> list[dict[str, str]]:
-    """Return all combinations of values for the variables with several values. If there are too many, each variable
-    stays a reference."""
+    """Return all combinations of values for the variables with several values. If there are too many, the variables
+    with the most values stay references."""
     names = sorted({name for name in _find_variables(words, 0) if len(state.variables.get(name, ())) > 1})
     if not names:
         return [{}]
-    values = [list_values(name, state) for name in names]
-    count = math.prod(map(len, values))
-    if count > MAX_VALUES:
-        return [{name: f"${{{name}}}" for name in names}]
-    return [dict(zip(names, chosen, strict=True)) for chosen in itertools.product(*values)]
+    values = {name: list_values(name, state) for name in names}
+    count = math.prod(map(len, values.values()))
+    for name in sorted(names, key=lambda name: -len(values[name])):
+        if count > MAX_VALUES:
+            count //= len(values[name])
+            values[name] = (f"${{{name}}}",)
+    return [dict(zip(names, chosen, strict=True)) for chosen in itertools.product(*values.values())]
 
 
 def _find_variables(words: tuple[Word, ...], depth: int) -> set[str]:

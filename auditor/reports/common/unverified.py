@@ -25,7 +25,7 @@ def describe_findings(report: Report, comparison: Comparison) -> str:
     if not number:
         return ""
     step = (
-        "Run the check with the source `github` or with `--evidence`, or accept this with `--allow-unknown`."
+        "Pass the output of `auditor collect` with a GitHub token as `--evidence`, or add `--allow-unknown`."
         if comparison.of_change
         else "Compare with an audit that reads GitHub."
     )

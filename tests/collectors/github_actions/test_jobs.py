@@ -131,3 +131,21 @@ jobs:
 """)
 
     assert sorted(publish.tag for publish in job.publishes) == ["latest", "stable"]
+
+
+def test_tags_of_a_loop_stay_known_if_another_variable_has_many_values(collect_jobs):
+    [job] = collect_jobs("""
+on: {push: {branches: [main]}}
+jobs:
+  publish:
+    runs-on: ubuntu-24.04
+    steps:
+      - run: |
+          for tag in edge latest stable; do
+            for source in a b c d; do
+              docker buildx imagetools create --tag "ghcr.io/my-org/shop:$tag" "ghcr.io/my-org/shop:$source"
+            done
+          done
+""")
+
+    assert sorted(publish.tag for publish in job.publishes) == ["edge", "latest", "stable"]

@@ -55,8 +55,9 @@ def _is_preview(job: Job, audit: Audit) -> bool:
     """Return whether a job publishes only for tests or pull requests."""
     pipeline = audit.facts["pipeline"].get(job.pipeline)
     causes = {start.cause for start in (pipeline and pipeline.starts) or ()}
+    is_for_requests = bool(causes) and causes <= {"pull_request", "comment"} and not job.environment
     is_elsewhere = names_other_environment(job.environment) or _TEST_REGISTRY.search(f"{job.environment} {job.name}")
-    return bool(is_elsewhere) or (causes == {"pull_request"} and not job.environment and _find_key(job) is None)
+    return bool(is_elsewhere) or (is_for_requests and _find_key(job) is None)
 
 
 def _find_key(job: Job) -> Secret | None:
