@@ -111,6 +111,11 @@ SINGLE_JOBS = [
     ("deploy", job(step("zork up --env production"), step("frob up --env staging")), "named"),
     ("go", job(step("zork deploy", "CARGO_TRACKER_DEPLOY_TOKEN")), "unknown"),
     ("go", job(step("zork deploy --prod", "LICENSE_PORTAL_TOKEN")), "unknown"),
+    ("go", job(step("someone/deploy-ecs@v1", ""), environment="web", permissions={"id-token": "write"}), "assumed"),
+    ("purge-prod", job(step('curl -X POST -H "Key: $API_TOKEN" https://cdn.example/all')), "no"),
+    ("apply", job(step("someone/tools-setup@v1", "PROD_KEY"), step("someone/terraform-plan@v1", "PROD_KEY")), "no"),
+    ("services-staging", {"uses": "other/shared/.github/workflows/go.yml@v1", "secrets": "inherit"}, "no"),
+    ("scan", {"uses": "other/shared/.github/workflows/go.yml@v1", "secrets": {"KEY": "${{ secrets.A }}"}}, "no"),
     ("chat", job(step("someone/chat@v1", "BOT_PAT", **{"with": {"commands": "lock\ndeploy\n"}})), "no"),
     ("go", {"uses": "other/shared/.github/workflows/go.yml@v1", "secrets": {"KEY": "${{ secrets.A }}"}}, "unknown"),
     ("go", {"uses": "other/shared/.github/workflows/go.yml@v1", "secrets": {"GH_TOKEN": "${{ secrets.A }}"}}, "no"),
@@ -272,3 +277,18 @@ def test_gocdnext_follows_the_same_rules(tmp_path, name, command, secret, expect
     pipeline = {"name": "main", "when": {"event": ["push"]}, "stages": ["last"], "jobs": jobs}
     (tmp_path / ".gocdnext/main.yaml").write_text(json.dumps(pipeline, indent=1))
     assert statuses(tmp_path) == {name: expected}
+
+
+def test_a_pull_request_does_not_have_the_name_of_a_branch(tmp_path):
+    deploy = job(step("flyctl deploy"), environment="production", **{"if": "github.ref_name == 'main'"})
+    write(tmp_path, {"test": job(step("pytest", "")), "deploy": deploy}, on="pull_request")
+    assert statuses(tmp_path) == {"test": "no"}
+
+
+def test_a_script_dispatches_to_its_own_repository(tmp_path):
+    script = (
+        "const { repo, owner } = context.repo; github.rest.repos.createDispatchEvent({owner, repo, event_type: 'a'})"
+    )
+    write(tmp_path, {"go": job(step("actions/github-script@v8", "", **{"with": {"script": script}}))})
+    (fact,) = auditing.collect(tmp_path).job.values()
+    assert [dispatch.repository for dispatch in fact.dispatches] == [""]

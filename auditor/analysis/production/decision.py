@@ -114,8 +114,7 @@ def _is_unexplained(touch: Touch, job: JobSigns) -> bool:
         return False
     is_elsewhere = _find_target_stage(touch) == "other" or job.is_elsewhere(touch.at)
     is_for_packages = bool(job.context.actions.uploads) or not _REGISTRIES.isdisjoint(clues.arguments)
-    is_other_work = any(names_other_work(name) or names_maintenance(name) for name in clues.titles + job.telling_names)
-    return bool(_list_credentials(touch, job)) and not (is_elsewhere or is_for_packages or is_other_work)
+    return bool(_list_credentials(touch, job)) and not (is_elsewhere or is_for_packages or _is_other_work(touch, job))
 
 
 def _classify(touch: Touch, job: JobSigns, scope: Scope) -> _Status:
@@ -155,14 +154,20 @@ def _classify_by_names(touch: Touch, job: JobSigns) -> _Status:
             is_possible = touch.verb != "migrate" and (stage == "production" or _deploys(touch, job))
             return "question" if is_possible else "other"
     if stage == "production" and touch.tool == "curl" and not _requests_deployment(touch, job):
-        return "question"  # a request can also clear a cache or report an event
+        return "other" if _is_other_work(touch, job) else "question"  # a request can also report an event
     if stage is not None:
         return "named" if stage == "production" else "other"
     if _deploys(touch, job):
         return "unnamed"
     is_request = touch.tool == "curl" and job.is_releasing and may_deploy_with(touch.credential)
-    is_explained = any(map(names_other_work, [*job.clues(touch.at).titles, *job.telling_names]))
-    return "question" if is_request and not is_explained else "other"
+    return "question" if is_request and not _is_other_work(touch, job) else "other"
+
+
+def _is_other_work(touch: Touch, job: JobSigns) -> bool:
+    """Return whether the name of a step or job shows that a change is no deployment."""
+    return any(
+        names_other_work(name) or names_maintenance(name) for name in job.clues(touch.at).titles + job.telling_names
+    )
 
 
 def _requests_deployment(touch: Touch, job: JobSigns) -> bool:

@@ -34,5 +34,6 @@ other_environments:
   - testing
   - testnet
   - tests
+  - training
   - tst
   - uat

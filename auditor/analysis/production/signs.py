@@ -51,6 +51,8 @@ class JobSigns(Struct, kw_only=True):
     """Whether another job of the pipeline is named like a deployment."""
     has_own_runner: bool = False
     """Whether the job runs on a machine of the organization, which may have access without a secret."""
+    has_identity: bool = False
+    """Whether every step can request an OIDC token, and log in by itself."""
     git_tokens: Collection[str] = ()
     """The secrets that the job only passes as a token for GitHub, whatever their names."""
     question: Question | None = None

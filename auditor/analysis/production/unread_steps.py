@@ -113,7 +113,7 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         is_possible = job.is_releasing and not job.is_for_documentation and not job.is_elsewhere(effect.at)
         return UnreadStep(effect, ["a token for GitHub"], False) if is_possible else None
     if not credentials and is_named and not is_other_work:
-        if job.has_own_runner and is_in_deployment:
+        if (job.has_own_runner or job.has_identity) and is_in_deployment:
             return UnreadStep(effect, [""], True)
         credentials = [name for name in sorted(clues.credentials) if _may_be_misnamed(name, effect, job)]
         return UnreadStep(effect, credentials, False) if credentials and not job.is_elsewhere(effect.at) else None
@@ -127,7 +127,7 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     names_production = "production" in stages_of_arguments(clues.arguments)
     if not is_other_work and (is_named or is_in_deployment or names_production):
         return UnreadStep(effect, credentials, not clues.is_possible)
-    if declared and "other" not in stages_of_name(context.environment):
+    if declared and "other" not in stages_of_name(context.environment) and not names_other_work(effect.command):
         return UnreadStep(effect, credentials, False)
     if job.is_elsewhere(effect.at):
         return None
@@ -175,7 +175,7 @@ def _adds_to(changes: list[Touch], step: UnreadStep, job: JobSigns, scope: Scope
     deployments = [touch for touch in changes if touch.verb == "deploy" and not touch.commits]
     if step.deploys and names_deployment(step.effect.command) and not deployments:
         return True
-    if any(on_production(touch, scope) for touch in changes):
+    if any(on_production(touch, scope) or job.find_stage(touch.at) == "production" for touch in changes):
         return False
     is_declared = not job.context.production_secrets.isdisjoint(step.credentials)
     are_elsewhere = all(job.is_elsewhere(touch.at, touch.namespace or touch.environment) for touch in changes)

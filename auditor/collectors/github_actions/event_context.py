@@ -54,7 +54,9 @@ def _split_ref(ref: Value) -> tuple[str, str]:
 
 
 def _short_names(refs: Values) -> Values:
-    """Return `github.ref_name` for the values of `github.ref`."""
+    """Return `github.ref_name` for the values of `github.ref`. That of a pull request starts with its number."""
+    if refs.options == (Prefix("refs/pull/"),):
+        return known(*map(Prefix, "123456789"))
     return known(*(_split_ref(ref)[1] if isinstance(ref, str) else Prefix(_split_ref(ref)[1]) for ref in refs.options))
 
 

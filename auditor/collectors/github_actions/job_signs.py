@@ -11,6 +11,7 @@ from auditor.analysis.steps.clues import list_settings
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.permissions import permissions_of
 from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_branches
 from auditor.collectors.github_actions.secrets import find_secrets, list_git_tokens
 from auditor.collectors.github_actions.targets import TARGET_INPUTS, find_target
@@ -51,6 +52,7 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
             names_deployment(name) for name, node in pipeline.graph.nodes.items() if node is not lookup.node
         ),
         has_own_runner=any("self-hosted" in lookup.fill(text.text) for text in lookup.node.job.runs_on),
+        has_identity=permissions_of(lookup.node).allows_write("id-token"),
         git_tokens=list_git_tokens(lookup) if context.secrets else (),
     )
 

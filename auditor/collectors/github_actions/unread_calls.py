@@ -8,7 +8,12 @@ from collections.abc import Mapping
 from msgspec.structs import replace
 
 from auditor.analysis.production.access import is_harmless, may_deploy_with
-from auditor.analysis.production.purposes import names_deployment, names_documentation, names_other_work
+from auditor.analysis.production.purposes import (
+    names_deployment,
+    names_documentation,
+    names_other_work,
+    stages_of_title,
+)
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_steps import UnreadStep
 from auditor.analysis.steps.context import Clues, JobContext
@@ -49,10 +54,12 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     secrets = [name for name in context.secrets.difference(job.git_tokens) if may_deploy_with(name)]
     secrets += [name for name in context.secrets if is_named and not is_harmless(name)]
     has_access = bool(secrets) or permissions_of(node).allows_write("id-token")
-    is_other_work = (names_other_work(file_name) and "build" not in file_name) or names_documentation(file_name)
+    names = [name for name in (file_name, *job.names) if "build" not in name.lower()]
+    is_other_work = any(map(names_other_work, names)) or names_documentation(file_name)
     is_routine = is_other_work and not (is_named or suggests_deployment(file_name))
     may_deploy = node.job.inherits_secrets or (has_access and not is_routine)
-    is_for_other_stage = job.find_stage(at) == "other" and (bool(job.choices) or is_named)
+    stages = {stage for name in job.names for stage in stages_of_title(name)}
+    is_for_other_stage = job.find_stage(at) == "other" and (bool(job.choices) or is_named or stages == {"other"})
     if job.declaration(scope) == "production":
         context.actions.clues[at] = Clues(credentials=set(context.secrets))
     elif may_deploy and not (is_for_other_stage or job.declaration(scope)):

@@ -43,7 +43,7 @@ _ACTIONS: dict[str, Callable[[ActionStep], None]] = {
     **delegating.ACTIONS,
 }
 _QUIET = WordLists(__file__, "quiet.yaml").words("quiet_actions")
-_INSTALLS = re.compile(r"[^/]+/(?:action-)?setup-[^/]+")
+_INSTALLS = re.compile(r"[^/]+/(?:(?:action-)?setup-[^/]+|[^/]+-(?:setup|installer)(?:-action)?)")
 _QUIET_PREFIXES = tuple(name[:-1] for name in _QUIET if name.endswith("*"))
 
 

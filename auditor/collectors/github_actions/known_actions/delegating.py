@@ -18,6 +18,8 @@ from auditor.model.facts.actions import TagCreation
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 
+_OWN_NAMES = re.compile(r"\{[\w\s,]{0,40}\brepo\b[\w\s,]{0,40}\}\s*=\s*context\.repo\b")
+"""Defines the variable `repo` as the name of the repository of the run."""
 _MAX_CALLS = 20
 # The files and values in `changes` of yaml-update-action: `{"FILE": {"PATH": "VALUE"}}`.
 _CHANGED_FILE = compile_lazily(r'"([^"\n]{1,300})"\s*:\s*\{')
@@ -162,6 +164,7 @@ def _record_script_dispatch(step: ActionStep, call: str, at: At) -> None:
         values = {key: _script_value(value, arguments, step) for key, value in reversed(list(find_pairs(arguments)))}
         owner, name = values.get("owner", UNKNOWN_NAME), values.get("repo", UNKNOWN_NAME)
         is_own = name == "{repo}" or "...context.repo" in arguments.partition("})")[0]
+        is_own |= "repo" not in values and _OWN_NAMES.search(step.value("script")) is not None
         record_dispatch(
             step.context,
             at,
