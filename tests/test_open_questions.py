@@ -36,3 +36,10 @@ def test_an_unknown_environment_outside_of_production_has_no_approval_results(tm
     preview = job(step("flyctl deploy --config fly.staging.toml"), environment="staging-${{ github.run_id }}")
     write(tmp_path, {"preview": preview})
     assert [key for key in results(tmp_path) if key[0].startswith("duties.") and key[1]] == []
+
+
+def test_a_request_with_an_unknown_target_is_no_deployment(tmp_path):
+    write(tmp_path, {"sync": job(step('curl -X POST -H "Key: $API_TOKEN" https://shop.example/sync'))})
+    unknown = {control for (control, name), status in results(tmp_path).items() if name and status == "unknown"}
+    assert "duties.production_gated" in unknown
+    assert not [control for control in unknown if control.startswith(("digests.d", "migrations.b", "rollouts.w"))]

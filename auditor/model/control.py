@@ -122,8 +122,8 @@ class Metadata(Record, frozen=True, kw_only=True):
     looks_up: list[str] = []
     """Fact types and fields outside of the resource, such as the rules of a repository. `absent TYPE` as in `reads`."""
     in_pipeline: bool = False
-    """Whether the control looks up only jobs in the pipeline of the resource. An unread field of a job in another
-    pipeline then does not affect the result."""
+    """Whether each resource is a job or belongs to one, and the jobs in `looks_up` are in its pipeline. An unread field
+    of any other job then does not affect the result."""
     follows: list[str] | None = None
     """Fields with the ID, or the end of the ID, of facts that the control reads in clusters. Empty if it reads none
     there, null if it may read any."""

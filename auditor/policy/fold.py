@@ -1,5 +1,7 @@
 """Determine one status for each resource of a control, from the output of the policy and the gaps in the evidence.
 
+`auditor verify` evaluates stored runs with this module and their own policies, so a new rule needs a new key in METADATA.
+
 Each resource has exactly one status. If facts are replaced by gaps, no additional result is `pass`, `fail`, `waived` or
 `not_applicable`.
 """
@@ -9,7 +11,6 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable
 from functools import cached_property
-from typing import NamedTuple
 
 from msgspec import Struct
 
@@ -131,36 +132,25 @@ class EvidenceIndex:
         return self.containers.get(container, ORGANIZATION)
 
 
-class _Effect(NamedTuple):
-    """How a gap affects a resource."""
-
-    kind: str
-    """Fact type or field."""
-    prevents_pass: bool
-    """False if the control only searches for such facts (`absent`)."""
-
-
 class _AffectingGaps:
-    """The gaps that can affect a resource, by their number."""
+    """The gaps that can affect a resource, as number -> fact type or field."""
 
     def __init__(self) -> None:
-        self.by_subject: dict[str, dict[int, _Effect]] = defaultdict(dict)
-        self.by_parent: dict[str, dict[int, _Effect]] = defaultdict(dict)
-        """ID of a fact -> the gaps that affect the resources in it."""
-        self.by_container: dict[str, dict[int, _Effect]] = defaultdict(dict)
+        self.by_subject: dict[str, dict[int, str]] = defaultdict(dict)
+        self.by_pipeline: dict[str, dict[int, str]] = defaultdict(dict)
+        """With `in_pipeline`, the unread fields of other jobs."""
+        self.by_container: dict[str, dict[int, str]] = defaultdict(dict)
         """The key EVERYWHERE contains the gaps that affect all containers, and ALL_REPOSITORIES those that affect all
         repositories."""
 
-    def find_gaps(self, subject: str, container: str, container_type: str) -> list[tuple[int, _Effect]]:
+    def find_gaps(self, subject: str, container: str, container_type: str) -> dict[int, str]:
         """Return the gaps that can affect a resource in this container."""
-        places = [
-            self.by_container.get(EVERYWHERE),
-            self.by_container.get(ALL_REPOSITORIES) if container_type == "repository" else None,
-            self.by_container.get(container),
-            *(map(self.by_parent.get, prefixes(subject)) if self.by_parent else ()),
-            self.by_subject.get(subject),
-        ]
-        return [entry for gaps in places if gaps for entry in gaps.items()]
+        return {
+            **self.by_container.get(EVERYWHERE, {}),
+            **(self.by_container.get(ALL_REPOSITORIES, {}) if container_type == "repository" else {}),
+            **self.by_container.get(container, {}),
+            **self.by_subject.get(subject, {}),
+        }
 
 
 def fold(control: Control, output: ControlOutput, index: EvidenceIndex) -> list[SubjectResult]:
@@ -176,14 +166,14 @@ def fold(control: Control, output: ControlOutput, index: EvidenceIndex) -> list[
     failures: dict[str, list[Failure]] = defaultdict(list)
     for failure in output.failures:
         failures[failure.subject].append(failure)
-    affects_many = affecting.by_container or affecting.by_parent
+    affects_many = affecting.by_container or affecting.by_pipeline
     special = output.subjects if affects_many else {*failures, *affecting.by_subject, *output.uncertain_passes}
     for subject in output.subjects | failures.keys():
         if subject not in special and subject not in failures:
             results[subject] = SubjectResult(subject, index.container(subject), "pass")
             continue
         results[subject] = _subject_result(
-            subject, failures[subject], affecting, index, uncertain_pass=subject in output.uncertain_passes
+            control, subject, failures[subject], affecting, index, uncertain_pass=subject in output.uncertain_passes
         )
     for container, message in output.errors.items():
         result = results.get(container)
@@ -197,41 +187,38 @@ def fold(control: Control, output: ControlOutput, index: EvidenceIndex) -> list[
 def _affecting_gaps(control: Control, subjects: set[str], index: EvidenceIndex) -> _AffectingGaps:
     """Find the gaps that can affect each resource. `subjects` also contains the paths of gaps that can be resources."""
     affecting = _AffectingGaps()
-    parents: set[str] | None = None
+    reads, looks_up = ([name.removeprefix(ABSENT) for name in names] for names in (control.reads, control.looks_up))
+    subjects_and_parents: set[str] | None = None
+    by_job: dict[str, list[str]] = defaultdict(list)
+    for subject in subjects if control.in_pipeline and index.gaps else ():
+        for parent in prefixes(subject):
+            by_job[parent].append(subject)
     for kind, gaps in index.gaps.items():
-        read, looked_up = _find_effect(control.reads, kind), _find_effect(control.looks_up, kind)
-        if read is not None and parents is None:
-            parents = {parent for subject in subjects for parent in prefixes(subject)}
-        for number, path in gaps if read or looked_up else ():
-            places: list[tuple[dict[int, _Effect], _Effect]] = []
-            container = index.container(path)
-            everywhere = _affected_containers(control, container, index)
-            if read is not None:
-                if containing := [parent for parent in prefixes(path) if parent in subjects]:
-                    places += [(affecting.by_subject[subject], read) for subject in containing]
-                elif "." not in kind or (path == container and path in (parents or ())):
-                    places += [(affecting.by_container[name], read) for name in everywhere]
-                elif path in (parents or ()):  # a missing field of any other fact does not affect the resources
-                    places.append((affecting.by_parent[path], read))
-            if looked_up is not None:
-                if control.in_pipeline and kind.startswith("job.") and "#" in path:
-                    places.append((affecting.by_parent[_find_pipeline(path)], looked_up))
-                else:
-                    places += [(affecting.by_container[name], looked_up) for name in everywhere]
-            for effects, effect in places:
-                effects[number] = max(effect, effects.get(number, effect))
+        read, looked_up = contains_kind(reads, kind), contains_kind(looks_up, kind)
+        if not read and not looked_up:
+            continue
+        if subjects_and_parents is None:
+            subjects_and_parents = {parent for subject in subjects for parent in prefixes(subject)}
+        for number, path in gaps:
+            if control.in_pipeline and kind.startswith("job.") and "#" in path:
+                for subject in by_job.get(path, ()) if read else ():
+                    affecting.by_subject[subject][number] = kind
+                if looked_up:
+                    affecting.by_pipeline[_find_pipeline(path)][number] = kind
+                continue
+            containing = [parent for parent in prefixes(path) if parent in subjects] if read else []
+            for subject in containing:
+                affecting.by_subject[subject][number] = kind
+            # A missing field of another fact, which neither is a resource nor contains one, does not affect resources.
+            field_elsewhere = "." in kind and path not in subjects_and_parents
+            if looked_up or not (containing or field_elsewhere):
+                for container in _affected_containers(control, index.container(path), index):
+                    affecting.by_container[container][number] = kind
     return affecting
 
 
-def _find_effect(names: list[str], kind: str) -> _Effect | None:
-    """Return the effect of a gap, if `reads` or `looks_up` contains its type."""
-    if not contains_kind([name.removeprefix(ABSENT) for name in names], kind):
-        return None
-    return _Effect(kind, contains_kind([name for name in names if not name.startswith(ABSENT)], kind))
-
-
 def _find_pipeline(job: str) -> str:
-    """Return the ID of the pipeline that contains a job."""
+    """Return the ID of the pipeline that contains a job, or a resource in it."""
     repository, _, name = job.partition("#")
     return f"{repository}#{name.partition('/')[0]}"
 
@@ -249,6 +236,7 @@ def _affected_containers(control: Control, container: str, index: EvidenceIndex)
 
 
 def _subject_result(
+    control: Control,
     subject: str,
     failures: list[Failure],
     affecting: _AffectingGaps,
@@ -259,7 +247,8 @@ def _subject_result(
     """Return the result of a resource. `uncertain_pass`: it passes only because of a file that the product rejects."""
     container = index.container(subject)
     gaps = affecting.find_gaps(subject, container, index.container_type(container))
-    kinds = {effect.kind for _, effect in gaps}
+    of_other_jobs = affecting.by_pipeline.get(_find_pipeline(subject), {})
+    kinds = {*gaps.values(), *of_other_jobs.values()}
     certain: list[Failure] = []
     uncertain: list[Failure] = []
     for failure in failures:
@@ -268,11 +257,15 @@ def _subject_result(
         (uncertain if affected else certain).append(failure)
     if certain:
         return SubjectResult(subject, container, "fail", failures=tuple(certain))
-    decisive_gaps = {
-        number
-        for number, (kind, prevents_pass) in gaps
-        if prevents_pass or any(contains_kind(failure.absent, kind) for failure in uncertain)
-    }
+    deciding = [name for name in (*control.reads, *control.looks_up) if not name.startswith(ABSENT)] if gaps else []
+    decisive_gaps = {number for number, kind in gaps.items() if contains_kind(deciding, kind)}
+    decisive_gaps |= {number for number, kind in of_other_jobs.items() if contains_kind(control.looks_up, kind)}
+    if uncertain:
+        decisive_gaps |= {
+            number
+            for number, kind in (gaps | of_other_jobs).items()
+            if any(contains_kind(failure.absent, kind) for failure in uncertain)
+        }
     if uncertain or decisive_gaps:
         return SubjectResult(
             subject, container, "unknown", uncertain=tuple(uncertain), gaps=tuple(sorted(decisive_gaps))

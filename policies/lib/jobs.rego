@@ -15,6 +15,32 @@ production[id] := job if {
 	on_production(touch)
 }
 
+# What an action with an unknown target does -> the IDs of the jobs with such actions.  A control that applies
+# to it lists these jobs as resources, and `job.touches.namespace` in `reads`.
+undecided[effect] contains id if {
+	some id, job in input.job
+	job.touches != []
+	is_array(job.touches)
+	some touch in job.touches
+	touch.namespace == null
+	data.lib.scope.production_repository(id)
+	some effect in _effects(touch)
+}
+
+# The receiver of a commit or a dispatch can do anything.
+_effects(touch) := {"change", "deploy", "images", "migrate"} if {
+	is_commit(touch)
+} else := {"change", "deploy", "images", "migrate"} if {
+	touch.tool in {"repository_dispatch", "workflow_dispatch"}
+} else := set() if {
+	touch.verb == "observe"
+} else := {"change", "deploy", "images"} if {
+	touch.verb == "deploy"
+	data.lib.platforms.of(touch) != "source"
+} else := {"change", "deploy", "images"} if {
+	count(object.get(touch, "images", [])) > 0
+} else := {"change", touch.verb}
+
 # Jobs that deploy to production: id -> job.
 deploys_production[id] := job if {
 	some id, job in production

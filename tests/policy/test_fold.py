@@ -197,7 +197,7 @@ def test_a_field_of_what_is_no_subject_is_required_of_none():
 
 
 def test_a_field_affects_only_the_resources_in_its_fact():
-    asked = control(subjects=["job.digest"], reads=["job.chart"], looks_up=["absent job.chart"])
+    asked = control(subjects=["job.digest"], reads=["job.chart"], looks_up=["absent job.chart"], in_pipeline=True)
     got = rows(asked, {"o/a#p/j#KEY", "o/a#p/k#KEY"}, gaps=[Gap(kind="job.chart", path="o/a#p/j", reason="r")])
     assert {path: row.status for path, row in got.items()} == {"o/a#p/j#KEY": "unknown", "o/a#p/k#KEY": "pass"}
 

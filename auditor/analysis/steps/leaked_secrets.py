@@ -33,7 +33,7 @@ _IDENTIFIER = compile_lazily(
 # Names of resources, which commands take as arguments. Their keys are passed in files. A DSN of Sentry is public.
 _RESOURCE = compile_lazily(
     r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|CLUSTER|SERVICE_ACCOUNT|REPOSITORY|ARN|IP|PATH|DIR|SENTRY_DSN"
-    r"|(?:APPLICATION|DATABASE|DIST|DISTRIBUTION|INSTANCE|SERVER|SERVICE|WORKSPACE)_ID)$",
+    r"|(?<!SECRET_)(?<!SESSION_)(?<!HOOK_)(?<=_)ID)$",
     re.IGNORECASE,
 )
 _URL = compile_lazily(r"[a-zA-Z][a-zA-Z0-9+.-]*://")

@@ -27,7 +27,7 @@
 #   step: 3
 #   prerequisite: 2
 #   aspects: [design]
-#   subjects: [job.touches]
+#   subjects: [job.touches.verb]
 #   subjects_description: jobs that deploy images to staging or production
 #   reads: [job.touches]
 #   looks_up:
@@ -77,6 +77,8 @@ package controls.digests.deploy_by_digest
 import future.keywords.not
 
 subjects contains id if some id, _ in data.lib.jobs.deploys
+
+subjects contains id if some id in data.lib.jobs.undecided.images
 
 subjects contains deployment.job if some deployment in _unclear
 

@@ -19,9 +19,9 @@
 #   step: 3
 #   prerequisite: 2
 #   aspects: [design]
-#   subjects: [job.touches]
+#   subjects: [job.touches.verb]
 #   subjects_description: jobs that deploy to production
-#   reads: [job.after, job.digest_checks]
+#   reads: [job.after, job.digest_checks, job.touches.namespace]
 #   looks_up:
 #     - absent job.digest_checks
 #     - absent job.builds
@@ -79,6 +79,8 @@ package controls.digests.preflight_match
 import future.keywords.not
 
 subjects contains id if some id, _ in data.lib.jobs.deploys_images_to_production
+
+subjects contains id if some id in data.lib.jobs.undecided.images
 
 failures contains {"subject": id, "message": message, "at": job.at, "absent": _absent(id, job)} if {
 	some id, job in _by_release

@@ -24,9 +24,9 @@
 #     the person who started the run. Otherwise, one person can change production alone.
 #   severity: high
 #   aspects: [design]
-#   subjects: [job.touches]
+#   subjects: [job.touches.verb]
 #   subjects_description: production jobs that wait for an approval gate
-#   reads: [job.gates, absent job.approved]
+#   reads: [job.gates, absent job.approved, job.touches.namespace]
 #   looks_up:
 #     - pipeline.starts
 #     - gate.required
@@ -68,6 +68,11 @@ import future.keywords.not
 subjects contains id if {
 	some id, job in _jobs
 	job.gates != []
+}
+
+subjects contains id if {
+	some id in data.lib.jobs.undecided.change
+	input.job[id].gates != []
 }
 
 _jobs[id] := job if {

@@ -21,9 +21,9 @@
 #   severity: high
 #   step: 3
 #   aspects: [design]
-#   subjects: [job.touches]
+#   subjects: [job.touches.verb]
 #   subjects_description: production jobs that wait for an approval gate
-#   reads: [job.gates, gate.code_owners, absent job.approved]
+#   reads: [job.gates, gate.code_owners, absent job.approved, job.touches.namespace]
 #   looks_up: [gate.required, gate.groups, gate.approvers]
 #   per: repository
 #   frameworks:
@@ -61,6 +61,11 @@ import future.keywords.not
 subjects contains id if {
 	some id, job in data.lib.jobs.production
 	job.gates != []
+}
+
+subjects contains id if {
+	some id in data.lib.jobs.undecided.change
+	input.job[id].gates != []
 }
 
 failures contains {

@@ -22,10 +22,10 @@
 #     same person can approve all of them.
 #   severity: critical
 #   aspects: [design]
-#   subjects: [job.touches]
+#   subjects: [job.touches.verb]
 #   subjects_description: production jobs that wait for an approval gate
 #   looks_up: [gate.required, absent gate.author_excluded, absent pipeline.starts]
-#   reads: [job.gates, absent job.approved]
+#   reads: [job.gates, absent job.approved, job.touches.namespace]
 #   per: repository
 #   parameters:
 #     minimum:
@@ -71,6 +71,11 @@ import future.keywords.not
 subjects contains id if {
 	some id, job in data.lib.jobs.production
 	job.gates != []
+}
+
+subjects contains id if {
+	some id in data.lib.jobs.undecided.change
+	input.job[id].gates != []
 }
 
 failures contains {

@@ -23,7 +23,7 @@
 #   subjects: [job.touches]
 #   subjects_description: production jobs
 #   reads: [job.pipeline, absent job.gates, absent job.approved]
-#   looks_up: [pipeline.starts, job.pipeline, job.tag_creations, job.publishes]
+#   looks_up: [pipeline.starts, job.pipeline, job.tag_creations.what, job.publishes]
 #   in_pipeline: true
 #   per: repository
 #   frameworks:

@@ -20,9 +20,9 @@
 #     not checked.
 #   severity: high
 #   aspects: [design]
-#   subjects: [job.touches]
+#   subjects: [job.touches.verb]
 #   subjects_description: jobs that migrate a production database
-#   reads: [job.gates]
+#   reads: [job.gates, job.touches.namespace]
 #   looks_up: [job.touches, job.after, job.pipeline, pipeline.starts]
 #   in_pipeline: true
 #   per: repository
@@ -69,6 +69,8 @@ package controls.migrations.before_deploy
 import future.keywords.not
 
 subjects contains id if some id, _ in data.lib.migrations.production
+
+subjects contains id if some id in data.lib.jobs.undecided.migrate
 
 failures contains {"subject": id, "message": message, "at": job.at, "fix": fix} if {
 	some id, job in data.lib.migrations.production

@@ -18,8 +18,9 @@
 #     database or rewrite the migration history. Correct a mistake with a new migration.
 #   severity: high
 #   aspects: [design]
-#   subjects: [job.touches]
+#   subjects: [job.touches.verb]
 #   subjects_description: jobs that run a migration tool
+#   reads: [job.touches.namespace]
 #   per: repository
 #   prerequisite: 3
 #   frameworks:
@@ -56,6 +57,8 @@
 package controls.migrations.forward_only
 
 subjects contains id if some id, _ in data.lib.migrations.migrating
+
+subjects contains id if some id in data.lib.jobs.undecided.migrate
 
 failures contains {"subject": id, "message": message, "at": touch.at} if {
 	some id, job in data.lib.migrations.migrating

@@ -28,7 +28,7 @@
 #   aspects: [design]
 #   subjects: [pipeline.starts, job.pipeline, job.tag_creations, job.publishes]
 #   subjects_description: pipelines that create a tag or publish a release image
-#   reads: [job.pipeline, job.tag_creations, job.tag_creations.revision, job.publishes, job.after, job.run_checks]
+#   reads: [job.pipeline, job.tag_creations, job.publishes, job.after, job.run_checks]
 #   looks_up: [job.tag_creations, absent pipeline.starts, absent pipeline.name, absent job.builds]
 #   per: repository
 #   frameworks:

@@ -21,7 +21,7 @@
 #   reads:
 #     - job.pipeline
 #     - job.publishes
-#     - job.tag_creations
+#     - job.tag_creations.what
 #     - job.touches
 #     - absent job.gates
 #     - absent job.approved

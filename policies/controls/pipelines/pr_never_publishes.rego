@@ -39,7 +39,7 @@
 #     - job.publishes
 #     - job.builds
 #     - job.uploads
-#     - job.tag_creations
+#     - job.tag_creations.what
 #     - job.touches
 #     - job.secrets
 #     - job.environment

@@ -275,7 +275,7 @@ _add := {
 	"secrets": "Add a job that scans for secrets and fails if it finds one, for example with `gitleaks`.",
 	"vulnerabilities": "Add a job that runs `trivy fs --exit-code 1 .` or a similar scan.",
 	"tests": "Add a job that runs the tests, such as `go test ./...` or `npm test`.",
-	"build": "Add a job that runs your build, such as `npm run build` or `docker build .`, and publishes nothing.",
+	"build": "Add a job that builds without publishing, such as `npm run build` or `docker build .`.",
 }
 
 _always := "Run the job for every pull request. Its condition `if` must not depend on a label or text."

@@ -24,7 +24,7 @@
 #   step: 3
 #   prerequisite: 4
 #   aspects: [design]
-#   subjects: [job.touches]
+#   subjects: [job.touches.verb]
 #   subjects_description: jobs that deploy to production
 #   reads: [job.touches]
 #   looks_up: [job.touches, job.smokes.elsewhere, absent job.touches, absent job.smokes, absent job.after]
@@ -73,6 +73,8 @@ import future.keywords.not
 _absent := ["job.touches", "job.smokes", "job.after"]
 
 subjects contains deployment.job if some deployment in data.lib.rollouts.deployments
+
+subjects contains id if some id in data.lib.jobs.undecided.deploy
 
 failures contains {
 	"subject": deployment.job, "message": message, "at": at,

@@ -26,7 +26,7 @@
 #   step: 3
 #   prerequisite: 4
 #   aspects: [design]
-#   subjects: [job.touches]
+#   subjects: [job.touches.verb]
 #   subjects_description: jobs that deploy to production
 #   reads: [job.touches, job.releases.chart]
 #   looks_up:
@@ -71,6 +71,8 @@ import future.keywords.not
 _absent := ["job.touches", "job.after"]
 
 subjects contains deployment.job if some deployment in _deployments
+
+subjects contains id if some id in data.lib.jobs.undecided.deploy
 
 _deployments := data.lib.rollouts.deployments
 
