@@ -292,3 +292,32 @@ def test_a_script_dispatches_to_its_own_repository(tmp_path):
     write(tmp_path, {"go": job(step("actions/github-script@v8", "", **{"with": {"script": script}}))})
     (fact,) = auditing.collect(tmp_path).job.values()
     assert [dispatch.repository for dispatch in fact.dispatches] == [""]
+
+
+def test_a_variable_from_an_earlier_step_names_the_target(tmp_path):
+    choose = step("if [ -f a ]; then echo C=prod-eu >> $GITHUB_ENV; else echo C=dev-eu >> $GITHUB_ENV; fi", "")
+    deploy = {
+        "run": 'helm upgrade shop ./chart -n "$TARGET"',
+        "env": {"TARGET": "${{ env.C }}", "K": "${{ secrets.K }}"},
+    }
+    write(tmp_path, {"go": job(choose, deploy)})
+    assert statuses(tmp_path) == {"go": "named"}
+
+
+def test_an_input_selects_production_only_for_pushes(tmp_path):
+    inputs = {"with": {"production-deploy": "${{ github.event_name == 'push' }}"}}
+    deploy = step("nwtgck/actions-netlify@v3", "NETLIFY_AUTH_TOKEN", **inputs)
+    write(tmp_path, {"go": job(deploy)}, on={"push": {"branches": ["main"], "tags-ignore": ["**"]}, "pull_request": {}})
+    targets = {
+        name.partition("#")[2]: fact.touches[0].environment for name, fact in auditing.collect(tmp_path).job.items()
+    }
+    assert targets == {"main.yml (push)/go": "production", "main.yml (pull_request)/go": "preview"}
+
+
+@pytest.mark.parametrize(
+    ("test", "fails"), [("grep -Fx OK", True), ("jq -e .ok", True), ("grep -v OK", False), ("jq .", False)]
+)
+def test_a_smoke_test_checks_the_response(tmp_path, test, fails):
+    write(tmp_path, {"go": job(step("flyctl deploy"), step(f"curl -s https://shop.example/health | {test}", ""))})
+    (fact,) = auditing.collect(tmp_path).job.values()
+    assert [smoke.fails for smoke in fact.smokes] == [fails]

@@ -10,7 +10,8 @@ _undecided(fields) := {"scope": _scope, "gate": {}, "job": {"o/r#p/j": job}} if 
 }
 
 _undecided_effects(fields) := {effect | some effect, _ in found} if {
-	found := data.lib.jobs.undecided with input as _undecided(fields)
+	doc := _undecided(fields)
+	found := data.lib.jobs.undecided with input as doc
 }
 
 test_effects_with_an_unknown_target if {

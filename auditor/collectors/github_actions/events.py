@@ -116,9 +116,9 @@ def _list_pushes(event: Event) -> Iterator[Event]:
     """A filter for branches alone excludes tags, and the reverse. Without both, everything starts the workflow."""
     trigger = event.trigger
     by_branch, by_tag = trigger.branches or trigger.branches_ignore, trigger.tags or trigger.tags_ignore
-    if by_branch or not by_tag:
+    if (by_branch or not by_tag) and trigger.branches_ignore != ("**",):
         yield replace(event, refs=list_filter_values(trigger.branches, "refs/heads/"))
-    if by_tag or not by_branch:
+    if (by_tag or not by_branch) and trigger.tags_ignore != ("**",):
         yield replace(event, cause="tag", label="tag", refs=list_filter_values(trigger.tags, "refs/tags/"))
 
 

@@ -171,10 +171,15 @@ def _derives_image_tags(nodes: Mapping[str, JobNode]) -> bool:
     )
 
 
+def _is_combined_switch(name: str) -> bool:
+    """Return whether the name of an input consists of switches, such as `production-deploy`."""
+    return _SWITCHES.issuperset(name.lower().replace("_", "-").split("-"))
+
+
 def _switches(step: Step, lookup: Lookup) -> tuple[str, ...]:
     """Return the values of inputs such as `push`, if they are expressions."""
     return tuple(
         f"{name}={lookup.fill(text.text)}"
         for name, text in step.inputs.items()
-        if name.lower() in _SWITCHES and "${{" in text.text
+        if "${{" in text.text and (name.lower() in _SWITCHES or _is_combined_switch(name))
     )

@@ -22,6 +22,7 @@ _SHELL_VALUE = compile_lazily(r"\$(?!\{\{|\{?GITHUB_)|`")
 # Commands that may run only under a condition.
 _BRANCH = compile_lazily(r"\b(?:if|case)\s|&&|\|\|")
 _OUTPUT = compile_lazily(r"\$\{\{ (?:jobs|steps)\.")
+_VARIABLE = compile_lazily(r"\$\{\{\s*env\.(\w+)\s*\}\}")
 # A variable with a default value: `${NAME:-prod}`.
 _DEFAULT = compile_lazily(r"\$\{(\w+):?[-=]")
 
@@ -51,7 +52,9 @@ class StepValues(Struct):
                 known_values = len(values) == len(outer.value_of(text).options) and values
                 if len(values) > 1 and _OUTPUT.search(outer.fill(text.text)):  # they can depend on each other
                     known_values = False
-                variables[name] = tuple(known_values) if known_values else (outer.fill(text.text),)
+                copied = _VARIABLE.fullmatch(text.text.strip())
+                written = self.written.get(copied[1], ()) if copied is not None else ()
+                variables[name] = tuple(known_values) if known_values else written or (outer.fill(text.text),)
         self.context.variables = variables
 
     def allow_defaults(self, script: str, lookup: Lookup) -> None:

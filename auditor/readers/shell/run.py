@@ -193,7 +193,7 @@ def _is_failure_status(node: SimpleCommand, state: State, *, failed: bool) -> bo
 
 
 def _run_pipe(pipe: Pipe, context: Context, state: State) -> str:
-    printed = ""
+    printed, start = "", len(state.commands)
     for index, part in enumerate(pipe.parts):
         part_context = context
         if index < len(pipe.parts) - 1 and not state.pipefail:
@@ -210,7 +210,17 @@ def _run_pipe(pipe: Pipe, context: Context, state: State) -> str:
         with branches.separate_shell(state) if len(pipe.parts) > 1 else nullcontext():
             printed = _run_part(part, part_context, state, printed)
         state.ended = state.ended if len(pipe.parts) == 1 else ""
+    if len(pipe.parts) > 1 and not pipe.negated and len(state.commands) > start and _tests_input(state.commands[-1]):
+        for command in state.commands[start:-1]:
+            command.is_output_tested = True
     return printed
+
+
+def _tests_input(command: Command) -> bool:
+    """Return whether a command fails the script unless its input has an expected content."""
+    letters = "".join(word for word in command.words[1:] if word[:1] == "-" and word[1:2] != "-")
+    is_test = (command.name == "grep" and "v" not in letters) or (command.name == "jq" and "e" in letters)
+    return is_test and command.fails
 
 
 def _run_part(part: Part, context: Context, state: State, stdin: str) -> str:

@@ -59,6 +59,8 @@ class Command(Struct, eq=False):
     nested: bool = False
     """Whether the command runs in a command substitution."""
     locate: Callable[[int], At] | None = None
+    is_output_tested: bool = False
+    """Whether the script fails unless its output has an expected content, as in `curl URL | grep OK`."""
     is_expanded: bool = False
     """Whether the commands that it runs are also recorded, as for `make`."""
     started_count: int = 0

@@ -87,7 +87,7 @@ rows:
     after: [*sign]
     effects: {<<: *pushed, signs: *signed}
   # The next two actions name the image after the repository, which is `my-org` here.
-  - uses: nais/docker-build-push@v0  # Not recorded: the check `build`; without `salsa: false`, a signature and an SBOM.
+  - uses: nais/docker-build-push@v0  # Not recorded: the check `build`. Without `salsa: false`, signatures are unknown.
     with: {team: pay, salsa: false}
     effects:
       builds: [{image: pay/my-org, tags: ["{{date}}-{{sha}}"], pushes: true}]

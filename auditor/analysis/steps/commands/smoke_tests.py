@@ -7,7 +7,7 @@ from auditor.analysis.steps.commands import launchers
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.model.facts.actions import Smoke
-from auditor.readers.shell.state import Command
+from auditor.readers.shell.state import SOMETIMES, Command
 
 _REQUESTS = HTTP_CLIENTS | {"grpcurl", "grpc_health_probe", "httpie"}
 _WITH_ROLLBACK = frozenset({"argocd", "heroku", "kamal", "serverless", "sls", "vercel", "wrangler"})
@@ -26,6 +26,8 @@ def record_probe(command: Command, context: JobContext, tool: str, why: str = ""
         if probe
     ]
     why = why or command.weakness
+    if command.is_output_tested and tool in _REQUESTS:  # no response and an error response both fail the test
+        why = SOMETIMES if command.conditional else ""
     rollbacks = set(filter(is_rollback, command.on_failure))
     if "deploy" in follows:
         context.actions.rollback_commands |= rollbacks

@@ -132,6 +132,9 @@ def build_for_nais(step: ActionStep) -> None:
     image, tag = f"{step.value('team', 'nais')}/{repository}{suffix}", step.value("tag", "{{date}}-{{sha}}")
     pushes = step.may_be_enabled("push_image", default=True)
     record_build(step.context, image, [tag], step.at, pushes=pushes)
+    if pushes and step.may_be_enabled("salsa", default=True):
+        reason = f"`{step.name}` signs and attests the image with a key of its platform, which is not evaluated"
+        step.context.mark_unknown(("signs", "attests"), reason, step.at, "Check the image with the source `registry`.")
     _record_build_arguments(step)
     _add_digest_outputs(step, image, image_id=False)
     step.outputs["image"] = step.outputs["tag"] = Trace(kind="tag", text=f"{image}:{tag}")
