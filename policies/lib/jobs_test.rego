@@ -12,7 +12,7 @@ _undecided(fields) := {"scope": _scope, "gate": {}, "job": {"o/r#p/j": job}} if 
 _undecided_effects(fields) := {effect | some effect, _ in found} if {
 	doc := _undecided(fields)
 	found := data.lib.jobs.undecided with input as doc
-}
+} else := set()
 
 test_effects_with_an_unknown_target if {
 	everything := {"change", "deploy", "images", "migrate"}
