@@ -321,3 +321,15 @@ def test_a_smoke_test_checks_the_response(tmp_path, test, fails):
     write(tmp_path, {"go": job(step("flyctl deploy"), step(f"curl -s https://shop.example/health | {test}", ""))})
     (fact,) = auditing.collect(tmp_path).job.values()
     assert [smoke.fails for smoke in fact.smokes] == [fails]
+
+
+def test_the_job_that_builds_for_a_deployment_does_not_deploy(tmp_path):
+    image = job(step("docker build -t shop .", ""), step("someone/retag@v1", "AWS_SECRET_ACCESS_KEY"))
+    write(tmp_path, {"image": image, "deploy": job(step("flyctl deploy"))}, file="build-and-deploy")
+    assert statuses(tmp_path) == {"image": "no", "deploy": "assumed"}
+
+
+def test_an_unknown_action_logs_in_for_later_steps(tmp_path):
+    login = step("someone/zork@v1", "", **{"with": {"token": "${{ secrets.DIGITALOCEAN_TOKEN }}"}})
+    write(tmp_path, {"go": job(login, step("helm upgrade shop ./chart -n prod", ""))})
+    assert [fact.authentication for fact in auditing.collect(tmp_path).job.values()] == ["secret"]

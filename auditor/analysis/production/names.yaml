@@ -3,6 +3,7 @@
 # Words that name an environment other than production.
 other_environments:
   - acceptance
+  - candidate
   - ci
   - demo
   - dev

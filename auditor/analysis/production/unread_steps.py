@@ -106,7 +106,8 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     credentials = declared or context.login_credentials() or list(filter(is_for_infrastructure, secrets)) or secrets
     credentials = credentials or ([""] if context.identity_tokens else [])
     is_named = _is_named_deployment(effect, job)
-    is_other_work = names_other_work(effect.command) or (not is_named and any(map(names_other_work, clues.titles[:1])))
+    is_explained = any(map(names_other_work, clues.titles[:1])) or _builds_for_neighbor(job)
+    is_other_work = names_other_work(effect.command) or (is_explained and not is_named)
     is_in_deployment = _is_deployment_job(job)
     is_pages = _PAGES.search(effect.command) is not None
     if (is_pages and not credentials) or effect.command.startswith(BRANCH_PUSH):  # the workflow's token is enough
@@ -147,6 +148,12 @@ def _may_be_misnamed(secret: str, effect: UnknownCommand, job: JobSigns) -> bool
         return not is_harmless(secret)
     is_suggested = names_deployment(secret) or job.find_stage(effect.at) == "production"
     return is_suggested and names_deployment(effect.command) and not is_public_name(secret)
+
+
+def _builds_for_neighbor(job: JobSigns) -> bool:
+    """Return whether a job builds an image, and only another job of its pipeline is named like a deployment."""
+    is_building = bool(job.context.actions.builds) and not job.context.environment
+    return is_building and job.has_deploying_neighbor and not any(map(names_deployment, job.names))
 
 
 def _is_deployment_job(job: JobSigns) -> bool:

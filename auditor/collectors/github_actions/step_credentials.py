@@ -9,6 +9,7 @@ from typing import Literal
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.analysis.production.access import is_for_infrastructure
 from auditor.analysis.steps.context import Actions, Login
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.secrets import find_secrets
@@ -78,6 +79,9 @@ class StepCredentials(Struct):
             self._by_command.setdefault(effect.at, reach)
         if may_store and len(actions.logins) == before[2]:  # of a known login, only its key remains
             self._stored += [replace(secret, origin="earlier") for secret in own if _is_stored(secret, step)]
+        elif unknown and step.uses is not None:  # an unknown action can log in for later steps
+            keys = (secret for secret in own if secret.origin == "step" and is_for_infrastructure(secret.name))
+            self._stored += [replace(secret, origin="earlier") for secret in keys]
 
     def list_stored(self) -> set[str]:
         """Return the names of the secrets that the steps so far have kept for later ones."""
