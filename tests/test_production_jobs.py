@@ -116,6 +116,7 @@ SINGLE_JOBS = [
     ("apply", job(step("someone/tools-setup@v1", "PROD_KEY"), step("someone/terraform-plan@v1", "PROD_KEY")), "no"),
     ("services-staging", {"uses": "other/shared/.github/workflows/go.yml@v1", "secrets": "inherit"}, "no"),
     ("scan", {"uses": "other/shared/.github/workflows/go.yml@v1", "secrets": {"KEY": "${{ secrets.A }}"}}, "no"),
+    ("go", job(step("someone/zork@v1", ""), environment="production", permissions={"id-token": "write"}), "scope"),
     ("chat", job(step("someone/chat@v1", "BOT_PAT", **{"with": {"commands": "lock\ndeploy\n"}})), "no"),
     ("go", {"uses": "other/shared/.github/workflows/go.yml@v1", "secrets": {"KEY": "${{ secrets.A }}"}}, "unknown"),
     ("go", {"uses": "other/shared/.github/workflows/go.yml@v1", "secrets": {"GH_TOKEN": "${{ secrets.A }}"}}, "no"),

@@ -31,6 +31,7 @@ from auditor.readers.text.regex import compile_lazily
 
 _PAGES = compile_lazily(r"gh-deploy|gh-pages|github-pages")
 _REQUEST = compile_lazily(r"(?i)^curl$|webhook|http-?request")
+_ACTION = compile_lazily(r"[\w.-]+/[\w./-]+@\S+")
 _MAX_CREDENTIALS = 3
 _IDENTITY = "an OIDC token"
 
@@ -104,7 +105,8 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     secrets = [name for name in sorted(clues.credentials - job.git_credentials) if may_deploy_with(name)]
     declared = [name for name in secrets if name in context.production_secrets]
     credentials = declared or context.login_credentials() or list(filter(is_for_infrastructure, secrets)) or secrets
-    credentials = credentials or ([""] if context.identity_tokens else [])
+    may_log_in = job.has_identity and bool(context.environment) and _ACTION.fullmatch(effect.command) is not None
+    credentials = credentials or ([""] if context.identity_tokens or may_log_in else [])
     is_named = _is_named_deployment(effect, job)
     is_explained = any(map(names_other_work, clues.titles[:1])) or _builds_for_neighbor(job)
     is_other_work = names_other_work(effect.command) or (is_explained and not is_named)
