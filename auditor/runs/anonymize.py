@@ -48,12 +48,15 @@ NAME_FIELDS = frozenset(
         "deployment.authors",
         "deployment.other_reviews.by",
         "deployment.started_by",
+        "deploy_keys.keys.added_by",
+        "deploy_keys.keys.title",
         "environment.reviews.reviewers",
         "environment.reviews.machine_accounts",
         "gate.approvers",
         "gate.approving_authors.message",
         "image_attestation.identity",
         "image_signature.identity",
+        "ref_rules.rules.restrictions.exempt",
         "repository_access.administrators",
         "repository_access.deploy_keys.added_by",
         "repository_access.deploy_keys.title",
@@ -263,6 +266,9 @@ class _Anonymizer:
         """Replace the names and accounts in `people`, and remove the locations of its entries, which contain names."""
         people = {self.replace_actor(name): [*map(self._replace_account, own)] for name, own in scope.people.items()}
         places = {key: at for key, at in scope.places.items() if not key.startswith("people.")}
+        credentials = {name: self._replace_account(account) for name, account in (scope.credentials or {}).items()}
+        standard = [*map(self.replace_actor, scope.standard_authors or ())]
+        scope = replace(scope, credentials=credentials or msgspec.UNSET, standard_authors=standard or msgspec.UNSET)
         return replace(scope, people=people, places=places)
 
     def replace_names(self, text: str) -> str:
@@ -283,7 +289,7 @@ class _Anonymizer:
             return value
         if path in TEXT_FIELDS:
             return f"change: {OMITTED}" if _TITLE.match(value) else OMITTED
-        if path == "repository_access.deploy_keys.title":
+        if path in {"repository_access.deploy_keys.title", "deploy_keys.keys.title"}:
             return self.pseudonym(_DEPLOY_KEY + value)
         if path == "cluster_user.account":
             return self._replace_account(value)

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from msgspec import Struct
 
 from auditor.analysis.people.permissions import DirectAccess, Group, Job, Unread
+from auditor.model.facts.machines import BotUpdates
 from auditor.model.facts.services import Administrators
 from auditor.model.place import At
 
@@ -30,6 +31,9 @@ class ServicePaths(Struct):
     is_optional: bool = False
     """Whether the repository only publishes packages, outside of production environments. Its gaps then do not affect
     the exit code."""
+    updates: BotUpdates | None = None
+    update_gaps: Unread = ()
+    """Why it is unknown whether some of `updates` need a person."""
     _keys: set[object] = set()
 
     def list_groups(self) -> Iterator[Group]:

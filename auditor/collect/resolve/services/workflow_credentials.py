@@ -1,7 +1,7 @@
 """Determine which runs of GitHub Actions can get the credentials of a job.
 
 A workflow file on any branch can use the secrets of the repository. The secrets of an environment need a job in this
-environment. A cloud role needs a token that its trust policy accepts.
+environment; `stored_secrets` checks that they are stored there. A cloud role needs a token that its trust policy accepts.
 """
 
 from __future__ import annotations
@@ -17,7 +17,6 @@ from auditor.collect.resolve.services.repository import Repository
 from auditor.model.facts.actions import ProductionCredential
 
 TRUST_POLICIES = "cloud trust policies"
-ENVIRONMENT_SECRETS = "secrets that are stored outside of the environment of their job"
 _TRUST_HINT = "Add the Terraform files with the trust policy to `sources.terraform`."
 
 
@@ -43,7 +42,7 @@ class Credentials:
             return self._by_identity(item, repository, own_refs)
         if job.environment:  # a job with a stored key can also use a role
             by_role = self._roles.list_entrances(item, repository) if item.secret is None else []
-            return [Entrance(ANY_REF, job.environment), *by_role], ENVIRONMENT_SECRETS if job.secrets else ""
+            return [Entrance(ANY_REF, job.environment), *by_role], ""
         keys = {key.name for touch in item.changes for key in touch.access or () if key.kind == "key"}
         keys = keys or {touch.credential for touch in item.changes}
         secret = item.secret or next((secret for secret in job.secrets if secret.name in keys), None)
