@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.actions import JobImage
+from auditor.model.facts.inputs import Input
 from auditor.model.facts.pipelines import Job
 
 _FULL_VERSION = re.compile(r"v?[0-9]+\.[0-9]+\.[0-9]+(?:-[0-9A-Za-z.-]+)?")
@@ -23,8 +24,8 @@ def mark_immutable_releases(jobs: Mapping[str, Job], context: CollectContext) ->
     server = context.file_server
     if server is None:
         return
-    users = {identity: job for identity, job in jobs.items() if any(map(_release_of, job.images))}
-    counts = Counter(release for job in users.values() for release in map(_release_of, job.images) if release)
+    users = {identity: used for identity, job in jobs.items() if (used := list(_list_releases(identity, job)))}
+    counts = Counter(release for releases in users.values() for release in releases)
     context = replace(context, collector="github_actions")
     found = {
         release: [at]
@@ -32,15 +33,30 @@ def mark_immutable_releases(jobs: Mapping[str, Job], context: CollectContext) ->
         if (at := server.find_immutable_release(*release, context)) is not None
     }
     context.ledger.quote(at for (at,) in found.values())
-    locked = {image.reference.strip() for job in users.values() for image in job.images if _release_of(image) in found}
-    for identity, job in jobs.items() if found else ():  # the jobs of a called workflow have it only as an input
+    for identity, job in ((identity, jobs[identity]) for identity in users):
         images = [
             replace(image, immutable_release=found[release]) if (release := _release_of(image)) in found else image
             for image in job.images
         ]
-        inputs = [replace(each, origin="pinned") if each.name in locked else each for each in job.inputs or ()]
+        inputs = [
+            replace(each, origin="pinned") if _release_of_input(each, identity) in found else each
+            for each in job.inputs or ()
+        ]
         if images != job.images or inputs != (job.inputs or []):
             yield identity, replace(job, images=images, inputs=inputs or job.inputs)
+
+
+def _list_releases(identity: str, job: Job) -> Iterator[tuple[str, str]]:
+    releases = [*map(_release_of, job.images), *(_release_of_input(each, identity) for each in job.inputs or ())]
+    return filter(None, dict.fromkeys(releases))
+
+
+def _release_of_input(used: Input, job: str) -> tuple[str, str] | None:
+    """Return the repository and tag of an action, workflow or file of a release that a full version identifies."""
+    tag = used.ref.removeprefix("tag ")
+    has_release = used.origin == "release" or (used.origin == "ref" and used.type in {"action", "workflow"})
+    match = _REPOSITORY.fullmatch(used.repository or job.partition("#")[0]) if has_release else None
+    return (match[1].lower(), tag) if match and _FULL_VERSION.fullmatch(tag) else None
 
 
 def _release_of(image: JobImage) -> tuple[str, str] | None:

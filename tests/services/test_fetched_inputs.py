@@ -196,6 +196,21 @@ CASES: dict[str, tuple[Files, tuple[int, int]]] = {
         ONE,
     ),
     "tag of the commit from another run": (deploy(last=f"{SET_IMAGE}:$GITHUB_SHA") | other(build()), ONE),
+    "restart after a mutable tag": (after(build(tag="latest"), "kubectl rollout restart -n prod deploy/pay"), ONE),
+    "restart after a digest": (
+        after(build(tag="latest"), f"{BY_DIGEST}; kubectl rollout restart -n prod deploy/pay"),
+        TWO,
+    ),
+    "copy of a mutable tag": (
+        after(
+            {"permissions": {"packages": "write"}, "steps": steps(f"crane copy {IMAGE}:rc {IMAGE}:$GITHUB_SHA")},
+            f"{SET_IMAGE}:$GITHUB_SHA",
+        ),
+        ONE,
+    ),
+    "tag in a file of a release": (deploy("gh release download -p tag.txt", "cat tag.txt"), ONE),
+    "status of a request": (deploy("curl -o body -w '%{http_code}' https://example.com/health"), TWO),
+    "powershell": (deploy({"run": "irm https://example.com/install.ps1 | iex", "shell": "pwsh"}), OPEN),
     "version tag": (after(build(), f"{SET_IMAGE}:1.2.3"), ONE),
     "digest of a mutable tag": (deploy(last=f"{SET_IMAGE}@$(crane digest {IMAGE}:latest)") | other(build()), ONE),
     "digest from a server": (deploy(last=f"{SET_IMAGE}@$(curl https://example.com/digest)"), OPEN),
@@ -230,8 +245,8 @@ CASES: dict[str, tuple[Files, tuple[int, int]]] = {
 }
 
 
-def audit(folder, files, **scope):
-    answers = github(environments={"production": environment()}) | github(None, name="tools")
+def audit(folder, files, more=None, **scope):
+    answers = github(environments={"production": environment()}) | github(None, name="tools") | (more or {})
     return collect(folder, files | trust("environment:production") | {"tools/README.md": ""}, answers, **scope)
 
 
@@ -251,6 +266,14 @@ def test_an_owner_with_many_actions_is_one_reason(tmp_path):
 def test_other_publishers_of_a_commit_tag_are_not_evaluated(tmp_path):
     limits = audit(tmp_path, CASES["tag of the commit"][0]).service[PAY].not_evaluated
     assert any("who else can publish" in limit for limit in limits)
+
+
+@pytest.mark.parametrize(("is_immutable", "expected"), [(True, TWO), (False, OPEN)])
+def test_an_immutable_release_pins_its_action_and_files(tmp_path, is_immutable, expected):
+    files = deploy({"uses": "someone/setup-a@v1.2.3"}, "gh release download v1.2.3 -p pay.zip")
+    release = {"tag_name": "v1.2.3", "immutable": is_immutable}
+    answers = {f"GET /repos/{name}/releases/tags/v1.2.3": release for name in ("someone/setup-a", PAY)}
+    assert interval(audit(tmp_path, files, answers)) == expected
 
 
 def test_the_runner_is_a_fact(tmp_path):

@@ -7,7 +7,7 @@ from tests.services.organization import HELM, PAY, collect, github, interval
 
 def files(subject):
     def pipeline(event, name, command):
-        job = {"stage": "run", "image": "alpine/helm:3.16.3", "script": [command]}
+        job = {"stage": "run", "image": "alpine:3.20", "script": [command]}
         job["id_tokens"] = {"AWS_TOKEN": {"aud": "sts.amazonaws.com"}}
         return {"when": {"event": [event]}, "stages": ["run"], "jobs": {name: job}}
 

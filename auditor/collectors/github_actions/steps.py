@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.analysis.steps.digest_origin import output_origin
-from auditor.analysis.steps.inputs.downloads import finish_downloads
+from auditor.analysis.steps.inputs.downloads import finish_downloads, record_powershell_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
 from auditor.analysis.steps.scripts import read_outputs, run_script
 from auditor.collectors.github_actions import DeclaredAction, known_actions, other_actions, request_code
@@ -169,6 +169,7 @@ class StepReader(Struct, kw_only=True):
             actions.current["folder"] = lookup.fill(step.folder.text)
         errexit, pipefail = _SHELLS.get(shell, ("-e" in shell, "pipefail" in shell))
         if shell and shell.split()[0] not in {"bash", "sh"}:
+            record_powershell_downloads(script.text, script.at, self.context)
             first = next((line.strip() for line in script.text.splitlines() if line.strip()), "")
             self.context.add_unknown_command(first[:60], script.at, f"{shell[:40]} script")
             self._set_outputs(step, lookup, {}, has_unknown_outputs=True)

@@ -100,6 +100,8 @@ def kubectl(command: Command, context: JobContext) -> None:
         record_deployment(command, context, arguments, "observe", "kubectl", name=name, waits=waits, why=why)
         return
     effect, images, waits = "change", list[ImageSetting](), ""
+    if (verb, *operands[:1]) in {("rollout", "restart"), ("delete", "pod"), ("delete", "pods")}:
+        context.actions.fetched.restarts.append(command.at)
     if verb in {"run", "exec"}:
         smoke_tests.record_request_in_pod(command, context)
     if verb in {"apply", "create", "replace", "run", "set"}:

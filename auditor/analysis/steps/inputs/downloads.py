@@ -11,10 +11,11 @@ from msgspec.structs import replace
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.inputs.fetched import Download, RunArtifact
-from auditor.analysis.steps.inputs.sources import describe_address, describe_release, name_repository
+from auditor.analysis.steps.inputs.sources import ADDRESS, describe_address, describe_release, name_repository
 from auditor.analysis.steps.inputs.verifications import list_file_verifications
 from auditor.analysis.steps.path_patterns import split_path
 from auditor.model.facts.inputs import Input
+from auditor.model.place import At
 from auditor.readers.shell.state import Command, State
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
@@ -27,9 +28,13 @@ _INTERPRETER = compile_lazily(r"python[\d.]*|node|ruby|perl|php|pwsh")
 _DATA = compile_lazily(
     r"(?i)\.(?:asc|crt|csv|gpg|html?|json|key|list|log|md|pem|pub|sha\d+\w*|sig|txt|xml)$|sums?$|config$"
 )
+_PROOF = compile_lazily(r"(?i)\.(?:asc|pem|sha\d+\w*|sig)$|sums?(?:\.txt)?$")
 _LOCAL = compile_lazily(r"(?:\w+://)?(?:localhost|127\.0\.0\.1|0\.0\.0\.0)\b")
+_OF_REQUESTS = ("-d", "--data", "--json", "-F", "--form", "-X", "--request", "-w", "--write-out")
+"""Options of curl for requests whose response is usually only a status."""
 _BUCKETS = ("s3://", "gs://")
 _SEPARATOR = compile_lazily(r"""[\s=@<()'"*]+""")
+_POWERSHELL = compile_lazily(r"(?i)\b(?:iex|Invoke-Expression|OutFile|DownloadFile)\b")
 _SEARCH = compile_lazily(r"\$\(gh run list .*")
 _BRANCH = compile_lazily(r"""\s(?:--branch|-b|--commit|-c)[ =]['"]?(\$\{.*?\}\}?|[\w./-]+)""")
 
@@ -56,6 +61,12 @@ def finish_downloads(context: JobContext) -> None:
     context.actions.fetched.downloads = []
 
 
+def record_powershell_downloads(script: str, at: At, context: JobContext) -> None:
+    """Record the addresses on the lines of a PowerShell script that run or save a download."""
+    for line in filter(_POWERSHELL.search, script.splitlines()):
+        context.actions.inputs += [describe_address("script", address, at) for address in ADDRESS.findall(line)]
+
+
 def find_searched_runs(download: RunArtifact, run: str) -> RunArtifact:
     """Return a download with the branch or commit that `gh run list` searches for. `run`: the text of its ID."""
     branch = _BRANCH.search(run) if _SEARCH.fullmatch(run) else None
@@ -73,7 +84,7 @@ def _list_downloads(command: Command, context: JobContext) -> Iterator[Download]
             if words[1] == "run":
                 download = RunArtifact(name, command.at, arguments.verb or "*", repository)
                 context.actions.fetched.artifacts.append(find_searched_runs(download, arguments.verb))
-            elif not _DATA.search(name) or name.endswith(".json"):
+            elif not _PROOF.search(name):
                 release = describe_release("file", name, repository, arguments.verb, command.at)
                 yield Download(release, [arguments.last("-O", "--output") or name])
     elif command.name == "gh" and words[1:2] == ["api"]:
@@ -83,7 +94,7 @@ def _list_downloads(command: Command, context: JobContext) -> Iterator[Download]
         source, *targets = [word for word in words[words.index("cp") + 1 :] if not word.startswith("--")] or [""]
         if source.startswith(_BUCKETS) and targets and not targets[0].startswith(_BUCKETS):
             paths = [] if targets[0] == "-" else [source if targets[0].endswith(("/", ".")) else targets[0]]
-            yield _describe_download(source, paths, command)
+            yield replace(_describe_download(source, paths, command), is_data=True)
 
 
 def _list_requests(command: Command) -> Iterator[Download]:
@@ -94,7 +105,8 @@ def _list_requests(command: Command) -> Iterator[Download]:
     for address in [*arguments.positional, *arguments.all("--url")]:
         if ("." in address or "$" in address) and not _LOCAL.match(address):
             paths = [*outputs, *command.writes, *([address.partition("?")[0]] if keeps_name else [])]
-            yield _describe_download(address, paths, command)
+            download = _describe_download(address, paths, command)
+            yield replace(download, is_data=True) if is_curl and arguments.has(*_OF_REQUESTS) else download
 
 
 def _describe_download(address: str, paths: list[str], command: Command) -> Download:

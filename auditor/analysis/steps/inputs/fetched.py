@@ -53,5 +53,7 @@ class Fetched(Struct):
     """Location and text of a deployed image -> its earlier verification."""
     containers: list[tuple[str, At]] = []
     """The images of `docker run`."""
+    restarts: list[At] = []
+    """Commands that replace Pods, which then pull their image again."""
     chart_images: dict[At, list[Input]] = {}
     """Location of a release -> the images in its values files that the command does not replace."""

@@ -12,12 +12,12 @@ from auditor.analysis.production.declared import on_production
 from auditor.analysis.steps.context import Actions, JobContext, remove_marks
 from auditor.analysis.steps.inputs.sources import TYPED, describe_job_result, describe_registry
 from auditor.analysis.steps.inputs.verifications import find_verification
-from auditor.analysis.steps.origins import SOUND
+from auditor.analysis.steps.origins import EMPTY, SOUND
 from auditor.analysis.steps.path_patterns import matches
 from auditor.analysis.steps.registry_lookups import reads_registry, requested_image
 from auditor.analysis.steps.tags import tag_kind
 from auditor.model.configuration import Scope
-from auditor.model.facts.actions import ImageSetting, Publish, Trace
+from auditor.model.facts.actions import ImageSetting, Publish, Touch, Trace
 from auditor.model.facts.inputs import Input, InputType
 from auditor.model.place import At
 from auditor.readers.text.images import split
@@ -64,8 +64,11 @@ def list_image_inputs(run: Run, required: Iterable[Actions], scope: Scope) -> It
             yield from _trace_reference("action", text, run, at)
         elif text.strip():
             yield describe_registry("action", text, at)
-    touches = [touch for touch in actions.touches if touch.verb == "deploy" or touch.commits]
-    for touch in [touch for touch in touches if on_production(touch, scope)] or touches:
+    touches = [touch for touch in actions.touches if touch.verb in {"deploy", "change"} or touch.commits]
+    touches = [touch for touch in touches if on_production(touch, scope)] or touches
+    if not any(fetched.chart_images.get(touch.at) or any(map(_is_shown, touch.images)) for touch in touches):
+        yield from _list_pulled_tags(touches, run)
+    for touch in touches:
         yield from fetched.chart_images.get(touch.at, ())
         images = [image for image in touch.images if not image.why]
         with_digest = {image.key.rpartition(".")[0] for image in images if image.form == "digest"}
@@ -79,6 +82,11 @@ def list_image_inputs(run: Run, required: Iterable[Actions], scope: Scope) -> It
                 yield from _trace_setting(image, run)
 
 
+def _is_shown(image: ImageSetting) -> bool:
+    """Return whether a setting has a value. Files that were not read belong to the commit or to another input."""
+    return image.trace.kind not in EMPTY and (image.trace.kind != "unknown" or "${{" in image.trace.text)
+
+
 def _trace_setting(image: ImageSetting, run: Run, depth: int = 0) -> Iterator[Input]:
     trace, at = image.trace, image.at
     if trace.kind in {*SOUND, "artifact"}:
@@ -86,10 +94,10 @@ def _trace_setting(image: ImageSetting, run: Run, depth: int = 0) -> Iterator[In
         yield from (describe_job_result(name, at, "image") for name in jobs if name not in {"", run.job})
     elif trace.kind == "literal":
         yield Input(type="image", name=trace.text, origin="pinned", at=at)
-    elif trace.kind not in {"none", "unresolved"} and (trace.kind != "unknown" or "${{" in trace.text):
+    elif _is_shown(image):
         text = run.expand(trace.text)
-        if image.form == "tag":
-            yield from _trace_tag("image", "", text, run, at, depth)
+        if image.form == "tag":  # Kamal builds the image itself if it gets no tag
+            yield from _trace_tag("image", "", text, run, at, depth) if text or image.key != "--version" else ()
         elif image.form == "digest" and "@" not in text:
             yield from _trace_digest("image", text, trace.kind, run, at, depth)
         else:
@@ -143,14 +151,33 @@ def _trace_tag(kind: InputType, name: str, tag: str, run: Run, at: At, depth: in
     for job, publish in builders:
         if job != run.job:
             yield describe_job_result(job, at, "image")
-        if publish is not None and publish.by == "promotion" and not publish.joined and depth < MAX_DEPTH:
+        if publish is not None and depth < MAX_DEPTH and _is_copy(publish, run.contexts[job]):
             source = Trace(kind=publish.source.kind, job=publish.source.job, text=run.expand(publish.source.text, job))
             yield from _trace_setting(ImageSetting(key="", form="reference", trace=source, at=at), run, MAX_DEPTH)
 
 
+def _is_copy(publish: Publish, context: JobContext) -> bool:
+    """Return whether a job publishes an image from a registry, and not one from an artifact."""
+    is_remote = "/" in publish.source.text and not context.actions.fetched.artifacts
+    return publish.by == "promotion" and is_remote and not publish.joined
+
+
+def _list_pulled_tags(touches: list[Touch], run: Run) -> Iterator[Input]:
+    """Yield the mutable tags that a run publishes, if a job that shows no image restarts or deploys containers."""
+    fetched = run.contexts[run.job].actions.fetched
+    jobs = [context.actions for context in run.contexts.values()]
+    publishes = [publish for actions in jobs for publish in actions.publishes]
+    moving = [publish for publish in publishes if publish.tag_kind == "moving"]
+    has_digest = any(build.digest_output or build.digest_artifact for actions in jobs for build in actions.builds)
+    for touch in touches:
+        runs_containers = touch.platform == "containers" or (touch.verb == "deploy" and not touch.platform)
+        if touch.at in fetched.restarts or (runs_containers and moving == publishes and not has_digest):
+            yield from (describe_registry("image", f"{item.image}:{item.tag}", touch.at) for item in moving)
+
+
 def _is_unique(tag: str, context: JobContext) -> bool:
     """Return whether a tag contains the commit, or another value that the run computes and that is no version."""
-    if "$" not in tag or _VARIABLE.search(tag):
+    if ("$" not in tag and "{{" not in tag) or _VARIABLE.search(tag):
         return False
     return tag_kind(tag, context) in {"commit", "other"} or ".outputs." in tag
 

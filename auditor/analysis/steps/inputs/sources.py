@@ -12,6 +12,7 @@ from auditor.readers.text.images import split
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
+ADDRESS = compile_lazily(r"""https?://[^\s'"()|]+""")
 COMMIT = compile_lazily(r"[0-9a-f]{40}")
 RUN_COMMIT = compile_lazily(r"\$\{\{ ?github\.sha ?\}\}|\$\{?(?:GITHUB_SHA|CI_COMMIT_SHA)\}?")
 TYPED = compile_lazily(r"\b(?:(inputs)|client_payload)\.")
@@ -57,7 +58,8 @@ def describe_registry(kind: InputType, reference: str, at: At) -> Input:
 
 def describe_address(kind: InputType, address: str, at: At) -> Input:
     """Return a URL or Git address as an input. Its name contains neither a login nor a query other than the ref."""
-    text = _LOGIN.sub("", remove_marks(address))
+    inner = ADDRESS.search(address) if address.startswith("$(") else None  # this server returns the address
+    text = _LOGIN.sub("", " ".join(remove_marks(inner[0] if inner else address).split()))
     path, query = text[: len(mask_references(text).partition("?")[0])], _REF_IN_QUERY.search(text)
     name, ref = (f"{path}?ref={query[1]}", query[1]) if query else (path, "")
     match = _ON_GITHUB.fullmatch(_OWN_REPOSITORY.sub(_SELF, path))

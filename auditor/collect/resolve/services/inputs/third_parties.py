@@ -51,7 +51,7 @@ def list_owners(use: Use, name: str) -> Iterator[Write]:
     text = f"Pin `{name_of(use)}` to {pin}"
     if use.input.type == "manifests" and use.input.origin != "ref" and not use.input.name.startswith("oci://"):
         text = f"Copy `{name_of(use)}` into the repository"  # its tool accepts no digest
-    reason = f"The third party `{owner}` can change production at any time, because its code is not pinned."
+    reason = f"`{owner}` can change production at any time, because production depends on its mutable code."
     hint = f"{text}, or add {json.dumps(owner)} to `scope.trusted_owners` in auditor.yaml."
     action = f"`{owner}` changes `{name_of(use)}`"
     write = by_any_writer(use, use.repository, action, use.fix(f"{text}."), doubt(reason, hint, use.input.at))
