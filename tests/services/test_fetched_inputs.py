@@ -240,6 +240,7 @@ CASES: dict[str, tuple[Files, tuple[int, int]]] = {
     "cache with a writer that only reads": (deploy(CACHE) | other({"steps": [WEAK], "cache-mode": "read"}), TWO),
     "cache turned off": (deploy(CACHE, **{"cache-mode": "none"}) | other({"steps": [WEAK]}), TWO),
     "cache with a third party": (deploy(CACHE) | other({"steps": [{"uses": "someone/lint@v1"}]}), TWO),
+    "cache beside a third party in the build": (after(build({"uses": "someone/lint@v1"}), BY_DIGEST, CACHE), OPEN),
     "layers in a registry": (after(build(**{"cache-from": f"type=registry,ref={IMAGE}:cache"})), ONE),
     "layers in the cache of GitHub": (after(build(**{"cache-from": "type=gha"})), TWO),
 }

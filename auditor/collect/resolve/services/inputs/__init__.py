@@ -35,12 +35,18 @@ def _follow_job(use: Use) -> Iterator[Write]:
 
 def _follow_cache(use: Use) -> Iterator[Write]:
     """Yield the members who can run code in a job that writes the caches of the default branch. Every run can restore
-    them, and no reviewer sees them."""
+    them, and no reviewer sees them, unless the job that writes them has the same approval gates."""
+    key = f"cache {use.repository.name} {use.input.name if use.job and use.job.product == 'gocdnext' else ''}"
+    if key in use.followed:
+        return
+    use.followed.add(key)
+    inner = replace(use, followed=set(use.followed))  # third parties still count if one of these jobs is an input
     for identity, job in use.repository.audit.select("job", f"{use.repository.name}#"):
-        if job.writes_cache and identity not in use.followed and _shares_cache(use, job):
-            for write in list_writes(other for other in _list_code(use, identity, job) if other.input.type != "cache"):
+        if job.writes_cache and job != use.job and identity not in inner.followed and _shares_cache(use, job):
+            has_same_gates = use.job is not None and bool(job.gates) and job.gates == use.job.gates
+            for write in list_writes(each for each in _list_code(inner, identity, job) if each.input.type != "cache"):
                 if write.actor != "third_party":
-                    yield replace(write, is_visible=False, through=use)
+                    yield replace(write, is_visible=write.is_visible and has_same_gates, through=use)
 
 
 def _shares_cache(use: Use, job: pipelines.Job) -> bool:
