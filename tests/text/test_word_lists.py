@@ -20,7 +20,8 @@ for module in PACKAGE.rglob("*.py"):
 
 def test_each_data_file_belongs_to_a_module():
     """A file without a module would be read by nobody, and a module without its file cannot be imported."""
-    files = {path for folder in ("analysis", "collectors", "readers") for path in PACKAGE.glob(f"{folder}/**/*.yaml")}
+    folders = ("analysis", "collect", "collectors", "readers")
+    files = {path for folder in folders for path in PACKAGE.glob(f"{folder}/**/*.yaml")}
     tables = {
         PACKAGE / "collectors/github_actions" / name for name in ("known_actions/inputs.yaml", "parsing/schema.yaml")
     }

@@ -22,8 +22,8 @@ from auditor.readers.text.word_lists import WordLists
 
 MAX_DOWNLOADS = 50
 _LISTS = WordLists(__file__, "downloads.yaml")
-_CURL, _WGET, _GH = (_LISTS.words(f"{name}_options") for name in ("curl", "wget", "gh"))
-_READERS, _NEUTRAL, _APPLIERS = map(_LISTS.words, ("readers", "neutral", "appliers"))
+_CURL, _WGET, _GH = _LISTS.words("curl_options"), _LISTS.words("wget_options"), _LISTS.words("gh_options")
+_READERS, _NEUTRAL, _APPLIERS = _LISTS.words("readers"), _LISTS.words("neutral"), _LISTS.words("appliers")
 _INTERPRETER = compile_lazily(r"python[\d.]*|node|ruby|perl|php|pwsh")
 _DATA = compile_lazily(
     r"(?i)\.(?:asc|crt|csv|gpg|html?|json|key|list|log|md|pem|pub|sha\d+\w*|sig|txt|xml)$|sums?$|config$"

@@ -39,7 +39,7 @@ def list_publishers(use: Use) -> Iterator[Write]:
         text = f"Use `{name_of(use)}` by the digest that a reviewed run built."
     else:
         text = f"Accept only a digest for `{name_of(use)}`, and first run `gh attestation verify` with `--source-ref`."
-    is_tag = use.input.type == "image" and use.input.origin == "registry" and use.job is not None
+    is_tag = use.input.type == "image" and not use.input.fixed and use.job is not None
     fix = use.fix(text, "digests.deploy_by_digest" if is_tag else "")
     action = f"publish{{es}} `{name_of(use)}` from a new branch"
     if use.input.origin != "registry":
