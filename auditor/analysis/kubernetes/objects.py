@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from msgspec import Struct, field
@@ -156,6 +157,10 @@ class Manifests(Struct):
     """Workloads outside of the production namespaces whose images are unknown, each with the reason."""
     production_files: set[str] = set()
     """Files that a kustomization with the name of a production environment uses, whatever their own names are."""
+    applied: dict[At, list[Path]] = {}
+    """Location of an object of Argo CD or Flux -> folders that it applies."""
+    delivered: dict[Path, set[str]] = {}
+    """Folder that Argo CD or Flux applies to production -> the files that it uses."""
     live: At | None = None
     """Location of the list of webhooks if the objects come from a running cluster, None if they come from manifests."""
     running_images: dict[str, dict[str, dict[str, set[str]]]] = {}

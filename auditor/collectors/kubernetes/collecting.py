@@ -16,7 +16,6 @@ from auditor.collectors.kubernetes.admission.namespaces import is_production_ass
 from auditor.collectors.kubernetes.admission.requests import DEPLOYMENT
 from auditor.collectors.kubernetes.admission.signers import signers
 from auditor.collectors.kubernetes.cluster_scope import covers_whole_cluster, in_repository_of, manages_cluster
-from auditor.collectors.kubernetes.deployed_branches import deployed_branch_facts
 from auditor.collectors.kubernetes.gaps import cluster_gaps
 from auditor.collectors.kubernetes.installed_engines import Engines
 from auditor.collectors.kubernetes.kyverno.kinds import GROUPS as KYVERNO_GROUPS
@@ -35,6 +34,8 @@ from auditor.model.configuration import Production
 from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap
 from auditor.readers.text.flow_style import flow_style
+
+_GITOPS = ("argoproj.io", ".toolkit.fluxcd.io")
 
 
 def collect(config: Config, context: CollectContext) -> Iterator[Yielded | Assumed]:
@@ -85,7 +86,10 @@ def policy_facts(
         yield from ownership.gaps(facts)
         if without_charts is not None:
             yield from fetched_facts(config.cluster, without_charts, ownership.without_derived(facts), context)
-            yield from deployed_branch_facts(config.cluster, manifests, facts, context)
+            if any(obj.group.endswith(_GITOPS) for obj in (*manifests.objects, *manifests.other_environments)):
+                from auditor.collectors.kubernetes.gitops.branches import deployed_branch_facts
+
+                yield from deployed_branch_facts(config.cluster, manifests, facts, ownership, context)
         yield from signers(context)
         if admission:
             cluster = ProductionPolicies(config.cluster, context, manifests, engines, identities)

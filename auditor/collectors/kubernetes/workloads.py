@@ -206,7 +206,6 @@ def _containers(spec: Node | None, obj: Object, owner: str, images: Sequence[str
 
 
 def _container(name: str, role: str, image: str, at: At, owner: str, images: Sequence[str]) -> WorkloadContainer:
-    name_only = split(image)[0]
     tag, digest = tag_and_digest(image)
     return WorkloadContainer(
         name=name,
@@ -215,6 +214,11 @@ def _container(name: str, role: str, image: str, at: At, owner: str, images: Seq
         tag=tag,
         digest=None if not digest and (mask_references(image) != image or "{{" in image) else digest,
         at=at,
-        own=bool(is_first_party(name_only, owner))
-        or any(matches(pattern, reference) for pattern in images for reference in (image, name_only)),
+        own=is_own_image(image, owner, images),
     )
+
+
+def is_own_image(image: str, owner: str, patterns: Sequence[str]) -> bool:
+    """Return whether an image is first-party, according to the owner of the repository or to patterns."""
+    name = split(image)[0]
+    return bool(is_first_party(name, owner)) or any(matches(item, text) for item in patterns for text in (image, name))

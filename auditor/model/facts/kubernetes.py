@@ -143,8 +143,20 @@ class Fetched(Fact, frozen=True, kw_only=True):
     some versions are set by a variable."""
 
 
+class DeployedInput(Input, frozen=True, kw_only=True, omit_defaults=True):
+    """An input of a deployed branch."""
+
+    affects: list[str] = []
+    """First-party images, without tags, of the workloads that it can change, and IDs of the repositories that have the
+    name of its application. Empty if none is known."""
+    through: Literal["", "commit", "unknown"] = ""
+    """How a change arrives. `commit`: a controller pushes it to the deployed branch; `unknown`: the input contains the
+    object that deploys the branch, but nothing was found that applies it. Empty if it is deployed directly."""
+
+
 class DeployedBranch(Fact, frozen=True, kw_only=True):
-    """A branch of a Git repository, or a range of its tags, that Argo CD or Flux deploys to production.
+    """A branch of a Git repository, or a range of its tags, that Argo CD or Flux deploys to production. This includes
+    the branches that contain their objects.
 
     ID: `CLUSTER/deployed/REPOSITORY@REF`. `REF` is `HEAD` for the default branch.
     """
@@ -161,7 +173,7 @@ class DeployedBranch(Fact, frozen=True, kw_only=True):
     """Production namespaces that it is deployed to, as far as they are known."""
     automatic: bool
     """Whether a change is deployed without a manual sync."""
-    inputs: list[Input] | UnsetType = UNSET
+    inputs: list[DeployedInput] | UnsetType = UNSET
     """Everything else that determines what is deployed, such as remote bases and mutable tags. Missing if there is
     nothing."""
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 
 from msgspec.structs import replace
@@ -19,11 +19,12 @@ from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.collect.resolve.services.triggers import MANUALLY, ON_PUSH
 from auditor.model.facts import pipelines
-from auditor.model.facts.kubernetes import DeployedBranch
+from auditor.model.facts.kubernetes import DeployedBranch, DeployedInput
 from auditor.model.record import container_of
 from auditor.readers.text.images import split
 
 _KEY = "GitOps"
+PUBLISHERS = "who can publish the images that are deployed"
 
 
 class GitOps:
@@ -46,7 +47,8 @@ class GitOps:
         found = [job for fact in self.deployed.get(own.name, ()) for job in self._deploy(paths, fact, own)]
         for fact in self.deployed.get(own.name, ()):
             paths.namespaces.update(fact.namespaces or [SOME_NAMESPACE])
-        found += self._list_image_deployments(paths, jobs, own)
+        images = sorted({publish.image for job in jobs.values() for publish in job.publishes or ()})
+        found += self._list_image_deployments(paths, images, own)
         for item in selected:
             for touch, commit in [(change, commit) for change in item.changes for commit in change.commits]:
                 name = self._audit.repositories.find(commit.repository, item.identity)
@@ -55,39 +57,84 @@ class GitOps:
                 if not any(job.source.name == branch.name and not job.unread for job in found):
                     job = Job(name=f"{name} (GitOps)", source=branch, trigger=ON_PUSH, unread=item.unread, at=touch.at)
                     found += target.with_owners(job)
+                    for fact in self.deployed.get(name, ()):  # the workloads of the service are not known
+                        self._add_inputs(paths, self._select_inputs(fact, [own.name, ""]), target, [job])
         for job in found:
             paths.add(job, _KEY)
 
     def _deploy(
-        self, paths: ServicePaths, fact: DeployedBranch, repository: Repository, unread: Unread = ()
+        self,
+        paths: ServicePaths,
+        fact: DeployedBranch,
+        repository: Repository,
+        names: Sequence[str] = (),
+        unread: Unread = (),
     ) -> list[Job]:
-        """Return the paths through a deployed branch, and add those through its inputs."""
+        """Return the paths through a deployed branch, and add those through its inputs. `names`: only through those that
+        affect these images or repositories."""
         runs = [replace(job, unread=(*job.unread, *unread)) for job in _list_deployments(fact, repository)]
-        add_input_paths(
-            paths, list_uses(fact.inputs or (), None, repository, self._handovers, paths.not_evaluated), runs
-        )
+        self._add_inputs(paths, self._select_inputs(fact, names) if names else fact.inputs or (), repository, runs)
         return runs
 
-    def _list_image_deployments(
-        self, paths: ServicePaths, jobs: Mapping[str, pipelines.Job], own: Repository
-    ) -> Iterator[Job]:
-        """Yield the branches of other repositories whose production workloads run an image of these jobs, or may."""
-        images = {publish.image for job in jobs.values() for publish in job.publishes or ()}
+    def _select_inputs(self, fact: DeployedBranch, names: Sequence[str]) -> list[DeployedInput]:
+        by_branch = (self._inputs.get(name, {}).get(fact.repository, {}) for name in names)
+        return [item for inputs in by_branch for item in inputs.get(fact.ref, ())]
+
+    def _add_inputs(
+        self, paths: ServicePaths, inputs: Iterable[DeployedInput], repository: Repository, runs: list[Job]
+    ) -> None:
+        for item in inputs:
+            if item.origin == "pinned":
+                paths.not_evaluated.update([PUBLISHERS] if item.type == "image" and "@" not in item.name else [])
+                continue
+            unread = self._doubt(item)
+            possible = [
+                replace(run, unread=(*run.unread, *unread))
+                for run in runs
+                if item.through != "commit" or not run.source.pull_request or run.source.bypasses
+            ]
+            uses = list_uses([item], None, repository, self._handovers, paths.not_evaluated)
+            add_input_paths(paths, uses, possible)
+
+    def _doubt(self, item: DeployedInput) -> Unread:
+        """Return why a change of an input may not reach production."""
+        if item.through == "unknown":
+            reason = f"It is unknown how the objects of Argo CD or Flux in {item.repository} reach the cluster."
+            return doubt(reason, "Require reviews in this repository, or add the object that deploys it.", item.at)
+        if item.type == "image" and item.origin == "registry" and self._audit.facts["attestor"]:
+            reason = f"It is unknown whether admission policies reject `{item.source}` if a new branch builds it."
+            return doubt(reason, "Reference the image by digest.", item.at)
+        return ()
+
+    def _list_image_deployments(self, paths: ServicePaths, images: list[str], own: Repository) -> Iterator[Job]:
+        """Yield the branches of other repositories whose production workloads run one of these images, or may."""
         if not images or not (self.deployed or self.unread):
             return
         known = {name for image in images for name in self._repositories_by_image.get(image, ())}
         for name in sorted({*known, *self._unread_workloads} - {own.name}):
             unread = () if name in known else self._unread_workloads[name]
             for fact in self.deployed.get(name, ()):
-                yield from self._deploy(paths, fact, self._handovers.other(name, fact.at), unread)
+                yield from self._deploy(paths, fact, self._handovers.other(name, fact.at), [*images, own.name], unread)
             if name in known and name in self.unread:
                 branch = self._handovers.other(name, own.at).branches.default
                 yield Job(name=f"{name} (GitOps)", source=branch, trigger=ON_PUSH, unread=self.unread[name], at=own.at)
 
     @cached_property
+    def _inputs(self) -> dict[str, dict[str, dict[str, list[DeployedInput]]]]:
+        """Return affected image or repository, or "" -> repository and ref of a deployed branch -> its inputs."""
+        found: dict[str, dict[str, dict[str, list[DeployedInput]]]] = {}
+        for fact in (fact for facts in self.deployed.values() for fact in facts):
+            for item in fact.inputs or ():
+                for name in item.affects or [""]:
+                    found.setdefault(name, {}).setdefault(fact.repository, {}).setdefault(fact.ref, []).append(item)
+        return found
+
+    @cached_property
     def _repositories_by_image(self) -> dict[str, set[str]]:
-        by_image: dict[str, set[str]] = {}
         audit = self._audit
+        by_image = {
+            image: {audit.repositories.find(name, "") for name in found} for image, found in self._inputs.items()
+        }
         for workload in audit.facts["workload"].values():
             if matches_any(audit.scope.production.namespaces, workload.namespace):
                 name = container_of(audit.repositories.file_of(workload.at), audit.names)

@@ -10,7 +10,7 @@ from auditor.analysis.people.permissions import Gate, Job, Unread
 from auditor.collect.resolve.services import ci_server, clusters
 from auditor.collect.resolve.services.accounts import Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
-from auditor.collect.resolve.services.gitops import GitOps
+from auditor.collect.resolve.services.gitops import PUBLISHERS, GitOps
 from auditor.collect.resolve.services.gocdnext import add_gocdnext_job
 from auditor.collect.resolve.services.gocdnext_tokens import select_token_holders
 from auditor.collect.resolve.services.handovers import Handovers
@@ -27,7 +27,6 @@ from auditor.model.facts import pipelines
 from auditor.model.facts.services import UNREAD_FILES, Administrators
 
 _UNREAD_PIPELINES = ("pipeline", "job", "repository.other_pipelines")
-_IMAGES = "who can publish the images that are deployed"
 _UNHELD = "who can use the machine accounts and Apps that no person lists in `scope.people`"
 _GatedJob = tuple[SelectedJob, tuple[Gate, ...]]
 """A job, and the gates in another repository that follow it."""
@@ -93,7 +92,7 @@ class PathFinder:
         for item, later in selected:
             paths.namespaces.update(clusters.list_namespaces(item.changes, self._audit.scope))
             if any(image.trace.kind in {"tag", "input"} for touch in item.changes for image in touch.images):
-                paths.not_evaluated.add(_IMAGES)
+                paths.not_evaluated.add(PUBLISHERS)
             if server is not None and item.job.product == "gocdnext":
                 runs = add_gocdnext_job(paths, item, repository, server, later)
             else:

@@ -60,6 +60,8 @@ class Way(Struct, frozen=True):
     """Why Argo CD or Flux does not apply the current version of the objects."""
     unapplied: bool = False
     """Whether nothing seems to apply `root`, although Argo CD or Flux apply other folders to production."""
+    delivered: Path | None = None
+    """Folder from which Argo CD or Flux applies it."""
 
 
 def parse_file(path: Path, context: CollectContext, manifests: Manifests) -> tuple[Document, list[Node]] | None:

@@ -72,6 +72,7 @@ class AppliedFolders:
         folders = {path.parent.absolute() for path in (*build.done, *build.pending)} if delivering else set[Path]()
         for delivery in deliveries(delivering, build.context, sorted(folders)):
             self._of.setdefault(delivery.folder, []).append(delivery)
+            build.found.applied.setdefault(delivery.by.at(), []).append(delivery.folder)
         self._unapplied = UnappliedFolders(self._of, self._commented, build.context)
         for folder in self._of:
             path = kustomization_of(self._root / folder)
@@ -225,8 +226,11 @@ class AppliedFolders:
                 if not c.unrelated and not (c.lists_missing_path and is_left_out)
             ]
 
-    def record_production_file(self, document: Document, ways: Iterable[Way]) -> None:
-        """Record a file if a folder with the name of a production environment uses it."""
+    def record_production_file(self, document: Document, ways: list[Way]) -> None:
+        """Record the deployed folders that use a file, and whether one has the name of a production environment."""
+        for way in ways:
+            if way.delivered is not None and not way.other_environment:
+                self._build.found.delivered.setdefault(way.delivered, set()).add(document.uri)
         if any(not way.other_environment and names_production(way.root.name) for way in ways):
             self._build.found.production_files.add(document.uri)
 
@@ -249,7 +253,8 @@ class AppliedFolders:
         for delivery in applicable:
             is_other = self._is_other_environment(delivery, way)
             clusters = self._clusters_of(delivery) or self._cluster_in_path(way.root)
-            yield Way(self._with_edits(way, delivery), way.root, is_other, clusters, self._suspension_of(delivery))
+            steps, suspension = self._with_edits(way, delivery), self._suspension_of(delivery)
+            yield Way(steps, way.root, is_other, clusters, suspension, delivered=delivery.folder)
         if not applicable:
             unread_changes = [
                 step for step, folders in self._lost if any(map(way.root.absolute().is_relative_to, folders))

@@ -95,7 +95,7 @@ def _flux(obj: Object, objects: Iterable[Object], context: CollectContext) -> It
         ),
         "",
     )
-    folder = _folder(text_of(spec, "path"), _repository_root(url, obj, context))
+    folder = find_folder(text_of(spec, "path"), repository_root(url, obj, context))
     if folder is not None:
         fields = {to: value for key, to in _FLUX_FIELDS.items() if (value := spec.get(key)) is not None}
         names = (obj.name, text_of(spec, "targetNamespace"))
@@ -104,7 +104,7 @@ def _flux(obj: Object, objects: Iterable[Object], context: CollectContext) -> It
 
 def _argo(obj: Object, context: CollectContext, folders: list[str]) -> Iterator[Delivery]:
     for application, spec, source in deployed_sources(obj):
-        path, home = source.text_at("path"), _repository_root(source.text_at("repoURL"), obj, context)
+        path, home = source.text_at("path"), repository_root(source.text_at("repoURL"), obj, context)
         if not path or home is None:
             continue
         for folder, filled in _matching_folders(path, home, obj, folders):
@@ -186,7 +186,7 @@ def _mapping(at: Node, fields: Mapping[str, Node]) -> Node:
     return Node(at.line, at.column, at.pointer, "map", entries=dict(fields), source=at.source)
 
 
-def _repository_root(url: str, obj: Object, context: CollectContext) -> Path | None:
+def repository_root(url: str, obj: Object, context: CollectContext) -> Path | None:
     """Return the root of the repository with an address, None if it is not known. A fork has the same name as the
     original repository."""
     repository = context.place_of(context.root / obj.document.uri)
@@ -196,7 +196,8 @@ def _repository_root(url: str, obj: Object, context: CollectContext) -> Path | N
     return next((other.root for other in context.places if other.remote.lower() == remote), None)
 
 
-def _folder(path: str, home: Path | None) -> Path | None:
+def find_folder(path: str, home: Path | None) -> Path | None:
+    """Return a folder of the repository at `home`, None if it does not exist."""
     if home is None:
         return None
     try:
@@ -218,13 +219,13 @@ def _matching_folders(
         (target, partial(fill, parameters=parameters))
         for parameters in (generate_parameters(obj, home.absolute()) if obj.kind == "ApplicationSet" else ())
         if "{{" not in (generated_path := fill(path, parameters))
-        and (target := _folder(generated_path, home)) is not None
+        and (target := find_folder(generated_path, home)) is not None
     ]
     if generated_folders:
         yield from generated_folders
         return
     if "{{" not in path:
-        target = _folder(path, home)
+        target = find_folder(path, home)
         if target is not None:
             yield target, lambda written: written
         return

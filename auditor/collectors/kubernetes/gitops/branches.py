@@ -1,0 +1,145 @@
+"""Find the branches that Argo CD and Flux deploy to production, each with its inputs.
+
+An application has the branches of its sources, and those that contain its object: in an app of apps, the branches of all
+applications above it. Each of these branches gets all inputs of the application.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import cache, partial
+
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from auditor.analysis.kubernetes.objects import Manifests, Object
+from auditor.analysis.kubernetes.values import is_open
+from auditor.analysis.production.declared import is_other_environment, matches_any
+from auditor.collectors.kubernetes.gitops.applications import Application, Applications
+from auditor.collectors.kubernetes.gitops.contents import Contents
+from auditor.collectors.kubernetes.gitops.images import Images
+from auditor.collectors.kubernetes.gitops.origins import Origin, Origins
+from auditor.collectors.kubernetes.manifests.delivered_folders import deploys_previews
+from auditor.collectors.kubernetes.ownership import Ownership
+from auditor.collectors.kubernetes.workloads import is_own_image
+from auditor.evidence.context import CollectContext
+from auditor.model.facts.kubernetes import DeployedBranch, DeployedInput, Workload
+
+
+def deployed_branch_facts(
+    cluster: str, manifests: Manifests, workloads: Sequence[Workload], ownership: Ownership, context: CollectContext
+) -> Iterator[tuple[str, DeployedBranch]]:
+    """Yield one fact for each deployed branch."""
+    production = context.scope.production.namespaces
+    in_use = sorted({workload.namespace for workload in workloads if matches_any(production, workload.namespace)})
+    owner = ownership.owner or context.scope.organization
+    origins = Origins(context, cache(partial(is_own_image, owner=owner, patterns=ownership.patterns)))
+    reader = Applications(manifests, origins)
+    images = Images(manifests, reader, origins)
+    contents = Contents(manifests, origins, images)
+    applications = [found for obj in manifests.objects for found in reader.read(obj)]
+    previews = (found for obj in filter(deploys_previews, manifests.other_environments) for found in reader.read(obj))
+    applications += [found for found in previews if matches_any(production, found.namespace)]
+    applications = [found for found in applications if not _is_other(found, cluster, context)]
+    branches = _Branches(cluster, applications, contents, origins)
+    for found in applications:
+        namespaces = {name for uri in contents.list_files(found) for name in images.namespaces.get(uri, ())}
+        if not found.namespace or is_open(found.namespace):
+            namespaces.update(in_use)
+        elif matches_any(production, found.namespace):
+            namespaces.add(found.namespace)
+        if namespaces or _is_other(found, cluster, context) is False:
+            branches.add(found, namespaces)
+    for found in applications:
+        if found.tool == "Argo CD" and found.namespace == (found.by.namespace or "argocd"):
+            branches.add_root(found)
+    yield from branches.list_facts()
+
+
+def _is_other(application: Application, cluster: str, context: CollectContext) -> bool | None:
+    return is_other_environment([application.namespace, *application.names], context.scope, cluster)
+
+
+class _Branches:
+    """The deployed branches of a cluster, while they are collected."""
+
+    def __init__(self, cluster: str, applications: list[Application], contents: Contents, origins: Origins) -> None:
+        self._cluster, self._contents, self._origins = cluster, contents, origins
+        self._facts: dict[str, DeployedBranch] = {}
+        self._inputs: dict[str, dict[object, tuple[DeployedInput, set[str]]]] = {}
+        self._of_repository: dict[str, list[DeployedInput]] = {}
+        """Repository -> the inputs of its objects that deploy only other repositories."""
+        self._by_file: dict[str, list[Application]] = {}
+        """File, or folder of a chart -> the applications that deploy it."""
+        for found in applications:
+            charts = [origins.context.uri(chart.folder) for chart in found.charts if chart.folder is not None]
+            for uri in (*contents.list_files(found), *(f"{folder}/templates" for folder in charts)):
+                self._by_file.setdefault(uri, []).append(found)
+
+    def add(self, application: Application, namespaces: set[str]) -> None:
+        """Add the branches and inputs of an application that deploys to production."""
+        inputs, affects = self._contents.list_inputs(application)
+        parents = self._list_parents(application)
+        deployed = [(found, origin) for found in (application, *parents) for origin in found.sources if origin.branch]
+        inputs += [
+            replace(item.input, affects=affects) for found in parents for item in (*found.sources, *found.others)
+        ]
+        own = self._origins.git("", "", application.by.at())
+        if not any(origin.input.repository == own.input.repository for _, origin in deployed):
+            if any(origin.input.repository in self._origins.context.by_name for _, origin in deployed):
+                self._of_repository.setdefault(own.input.repository, []).extend(inputs)
+                inputs += [] if parents else [replace(own.input, affects=affects, through="unknown")]
+            else:  # only a change of this file deploys something else
+                deployed.append((application, own))
+        for found, origin in deployed:
+            self._add_inputs(self._add_branch(found, origin, namespaces), inputs)
+
+    def add_root(self, application: Application) -> None:
+        """Add the sources of an Application that creates objects in the namespace of Argo CD, and so can deploy anything."""
+        repository = self._origins.repository_of(application.by.at())
+        inputs = [origin.input for origin in application.sources if origin.is_own and origin.input.repository]
+        self._of_repository.setdefault(repository, []).extend(inputs)
+
+    def list_facts(self) -> Iterator[tuple[str, DeployedBranch]]:
+        for identity, fact in self._facts.items():
+            self._add_inputs(identity, self._of_repository.get(fact.repository, []))
+            inputs = [replace(item, affects=sorted(affects)) for item, affects in self._inputs[identity].values()]
+            yield identity, replace(fact, inputs=inputs or UNSET)
+
+    def _list_parents(self, application: Application) -> list[Application]:
+        """Return the applications that deploy the objects of an application, directly or through others."""
+        found = {application: None}
+        pending: list[Object] = [application.by, *application.definitions]
+        while pending:
+            uri = pending.pop().document.uri
+            chart = f"{uri.partition('/templates/')[0]}/templates"
+            for parent in (*self._by_file.get(uri, ()), *self._by_file.get(chart, ())):
+                if parent not in found:
+                    found[parent] = None
+                    pending += [parent.by, *parent.definitions]
+        return list(found)[1:]
+
+    def _add_branch(self, application: Application, origin: Origin, namespaces: set[str]) -> str:
+        repository, ref, obj = origin.input.repository, origin.input.ref, application.by
+        identity = f"{self._cluster}/deployed/{repository}@{ref.partition(' ')[2] or 'HEAD'}"
+        fact = self._facts.get(identity)
+        namespaces = namespaces.union(fact.namespaces if fact is not None else ())
+        if fact is None or (application.automatic and not fact.automatic):
+            tool, automatic = application.tool, application.automatic
+            fact = DeployedBranch(
+                at=obj.at(),
+                repository=repository,
+                ref=ref,
+                tool=tool,
+                name=obj.name,
+                namespaces=[],
+                automatic=automatic,
+            )
+        self._facts[identity] = replace(fact, namespaces=sorted(namespaces))
+        return identity
+
+    def _add_inputs(self, identity: str, inputs: list[DeployedInput]) -> None:
+        fact, known = self._facts[identity], self._inputs.setdefault(identity, {})
+        for item in inputs:
+            if (item.origin, item.repository, item.ref) != ("ref", fact.repository, fact.ref):
+                known.setdefault((item.name, item.origin, item.through), (item, set()))[1].update(item.affects)

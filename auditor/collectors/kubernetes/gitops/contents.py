@@ -1,0 +1,128 @@
+"""Find the inputs that the files of an application add: remote bases, charts and their dependencies, and images."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path, PurePosixPath
+
+from msgspec.structs import replace
+
+from auditor.analysis.kubernetes.installation import CHART
+from auditor.analysis.kubernetes.objects import Manifests
+from auditor.analysis.kubernetes.releases import deployed_sources
+from auditor.analysis.kubernetes.values import is_open, items
+from auditor.analysis.production.declared import matches_any
+from auditor.collectors.kubernetes.gitops.applications import Application, Chart
+from auditor.collectors.kubernetes.gitops.images import Images
+from auditor.collectors.kubernetes.gitops.origins import Origin, Origins
+from auditor.collectors.kubernetes.manifests.chart_values import Layers
+from auditor.collectors.kubernetes.manifests.delivered_folders import repository_root
+from auditor.collectors.kubernetes.manifests.listed_files import exists
+from auditor.model.facts.kubernetes import DeployedInput
+from auditor.readers.text.document import Document
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.node_builder import build_node, merge_values
+from auditor.readers.text.yaml import Node, TextError
+
+_LISTS = ("resources", "bases", "components", "transformers", "generators", "patchesStrategicMerge")
+
+
+class Contents:
+    """The inputs of the applications of a cluster."""
+
+    def __init__(self, manifests: Manifests, origins: Origins, images: Images) -> None:
+        self._manifests, self._origins, self._images = manifests, origins, images
+        self._context, self._layers = origins.context, Layers(manifests, origins.context)
+        self._kustomizations = {document.uri: (document, node) for document, node in manifests.kustomizations}
+        self._repositories = {name.rpartition("/")[2].lower(): name for name in self._context.by_name}
+        self._by_folder: dict[PurePosixPath, set[str]] = {}
+        for uri, found in images.by_file.items():
+            for folder in PurePosixPath(uri).parents if found else ():
+                self._by_folder.setdefault(folder, set()).update(name for item in found for name in item.affects)
+
+    def list_files(self, application: Application) -> list[str]:
+        """Return the files that an application deploys to production."""
+        return sorted({uri for folder in application.folders for uri in self._manifests.delivered.get(folder, ())})
+
+    def list_inputs(self, application: Application) -> tuple[list[DeployedInput], list[str]]:
+        """Return the inputs of an application, and what the application affects."""
+        files, obj, namespace = self.list_files(application), application.by, application.namespace
+        images = [item for uri in files for item in self._images.by_file.get(uri, ())]
+        images += self._images.select([(image, obj.at(node)) for image, node in application.images])
+        origins = [*application.sources, *application.others]
+        for chart in application.charts:
+            metadata = self._read(chart.folder / CHART) if chart.folder is not None else None
+            images += self._read_images(application, chart, metadata)
+            origins += self._list_dependencies(application, chart.folder, metadata) if chart.folder else ()
+        images += list(self._images.list_updated(application, images))
+        affects = {name for item in images for name in item.affects}
+        affects.update(filter(None, [self._repositories.get(application.names[0].lower())]))
+        inputs = [*images, *self._select(origins, namespace, affects)]
+        for uri in filter(self._kustomizations.__contains__, files):
+            document, node = self._kustomizations[uri]
+            remote, own = list(self._list_remote(document, node)), node.text_at("namespace")
+            near = self._by_folder.get(PurePosixPath(uri).parent) or (affects if namespace else set())
+            inputs += self._select(remote, own if application.tool == "Argo CD" and own else namespace or own, near)
+        return inputs, sorted(affects)
+
+    def _select(self, origins: list[Origin], namespace: str, affects: set[str]) -> Iterator[DeployedInput]:
+        """Yield the inputs that can change production. Software of a third party at an exact version is a dependency,
+        like its images, unless it runs first-party images."""
+        production = self._context.scope.production.namespaces
+        may_be_production = not namespace or is_open(namespace) or matches_any(production, namespace)
+        names = sorted(affects) if origins else []
+        for origin in origins:
+            if affects or origin.is_own or (may_be_production and not origin.is_exact):
+                yield replace(origin.input, affects=names)
+
+    def _list_remote(self, document: Document, node: Node) -> Iterator[Origin]:
+        patches = filter(None, (patch.get("path") for patch in items(node, "patches")))
+        for entry in (*(entry for key in _LISTS for entry in node.children(key)), *patches):
+            if "\n" not in entry.text and ("://" in entry.text or entry.text.startswith(("git@", "github.com/"))):
+                yield self._origins.remote(entry.text, document.at(entry))
+        for chart in items(node, "helmCharts"):
+            if "://" in (address := f"{chart.text_at('repo').rstrip('/')}/{chart.text_at('name')}"):
+                yield self._origins.artifact(address, chart.text_at("version"), document.at(chart))
+
+    def _read_images(self, application: Application, chart: Chart, metadata: Node | None) -> list[DeployedInput]:
+        """Return the images in the values of a chart, as far as they can be read."""
+        obj, is_whole = application.by, True
+        values = self._read(chart.folder / "values.yaml") if chart.folder and metadata else None
+        for how, node in chart.layers:
+            if how == "inside" and node.text.startswith("$"):
+                layer = self._read_referenced(application, node.text)
+            else:
+                merged = self._layers.merge_values([(how, node)], obj, chart.folder)
+                layer = merged.node if merged.whole else None
+            values, is_whole = merge_values(values, layer), is_whole and layer is not None
+        version = metadata.text_at("appVersion") if metadata is not None else ""
+        return self._images.in_values(values or build_node({}, obj.node), obj, version, is_whole=is_whole)
+
+    def _read_referenced(self, application: Application, file: str) -> Node | None:
+        """Return the content of `$NAME/PATH`, a file in another source of an Application."""
+        name, _, path = file[1:].partition("/")
+        urls = (
+            item.text_at("repoURL") for _, _, item in deployed_sources(application.by) if item.text_at("ref") == name
+        )
+        root = repository_root(next(urls, ""), application.by, self._context)
+        return self._read(root / path) if root is not None else None
+
+    def _list_dependencies(self, application: Application, folder: Path, metadata: Node | None) -> Iterator[Origin]:
+        """Yield the charts that a chart downloads. Its lock file fixes their versions, but not their content."""
+        for item in items(metadata, "dependencies"):
+            name, address, version = (item.text_at(key) for key in ("name", "repository", "version"))
+            lock = items(self._read(folder / "Chart.lock"), "dependencies")
+            version = next((entry.text_at("version") for entry in lock if entry.text_at("name") == name), version)
+            is_copied = any(exists(folder / "charts" / file) for file in (name, f"{name}-{version}.tgz"))
+            if address and not address.startswith("file:") and not is_copied:
+                origin = self._origins.artifact(f"{address.rstrip('/')}/{name}", version, application.by.at(item))
+                values = self._read(folder / "values.yaml")
+                values = values.get(item.text_at("alias") or name) if values is not None else None
+                runs_own = values is not None and self._images.in_values(values, application.by, "", is_whole=True)
+                yield from [origin] if origin.is_own or runs_own or not origin.is_exact else []
+
+    def _read(self, path: Path) -> Node | None:
+        try:
+            return self._layers.file(path) if exists(path) else None
+        except (Unreadable, TextError):
+            return None
