@@ -45,6 +45,7 @@ def record_touch(
     unread: bool = False,
     platform: Platform | UnsetType = UNSET,
     without_rollouts: bool = False,
+    folder: str = "",
 ) -> None:
     """Record a change of an outside system, once for each credential that the command may use.
 
@@ -68,6 +69,7 @@ def record_touch(
             waits=waits,  # type: ignore[arg-type]
             without_rollouts=without_rollouts or UNSET,
             platform=platform,
+            folder=remove_marks(folder) or UNSET,
             fails=not why,
             why=why,
             unread=unread or UNSET,

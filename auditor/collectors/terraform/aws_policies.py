@@ -120,7 +120,7 @@ def _read_own_statements(document: Resource, body: Body, values: Values) -> Stat
         conditions = _read_conditions(block, values)
         if isinstance(conditions, Unknown):
             return conditions
-        keys = {"Sid": "sid", "Action": "actions", "NotAction": "not_actions"}
+        keys = {"Sid": "sid", "Action": "actions", "NotAction": "not_actions", "Resource": "resources"}
         statement = {key: value for key, name in keys.items() if (value := values.attribute(block, name)) is not None}
         statements.append(
             {

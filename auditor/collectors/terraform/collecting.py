@@ -17,6 +17,7 @@ from auditor.collectors.terraform.grants import find_environment, find_identity
 from auditor.collectors.terraform.inputs import Inputs
 from auditor.collectors.terraform.instances import ModuleCall, list_module_calls
 from auditor.collectors.terraform.modules import Folder
+from auditor.collectors.terraform.permissions import Permissions
 from auditor.collectors.terraform.published_modules import add_resources, is_supported
 from auditor.collectors.terraform.roles import find_role
 from auditor.collectors.terraform.trust import Trust
@@ -118,12 +119,16 @@ def _list_entries(calls: list[ModuleCall], config: Config, incomplete: str, cont
         for call in calls
     ]
     for call, root, trusts in zip(calls, roots, trusts_by_call, strict=True):
+        if not trusts:
+            continue
+        permissions, folder = Permissions(call.folder), f"{context.place_of(call.root).name}/{root}".removesuffix("/.")
         for trust in trusts:
             trust.serves, trust.acts_as = (
                 find_environment(trust.resource, call.folder, call.name, root),
                 find_identity(trust.resource, call.folder),
             )
             trust.role = find_role(trust, call.folder)
+            trust.installation = permissions.describe(trust, folder, call.variable_files)
     shared = [
         [entry for trust in trusts if (entry := _build_entry(trust, "", "", config, incomplete, context)) is not None]
         for trusts in trusts_by_call
@@ -195,6 +200,7 @@ def _build_entry(
         if "$" in trust.acts_as
         else trust.acts_as,
         roles=[trust.role] if trust.role is not None and is_github else [],
+        installations=[trust.installation] if trust.installation is not None and is_github else [],
         accepts=list_accepted(alternatives, trust.cloud),
     )
     file = context.fact_id(trust.resource.path)

@@ -48,7 +48,9 @@ class Entry:
 
     def without_roles(self) -> Entry:
         """Return the entry without the fields that only connect it with jobs or name its input."""
-        return replace(self, fact=msgspec.structs.replace(self.fact, roles=[], accepts=[]), variable_files="")
+        return replace(
+            self, fact=msgspec.structs.replace(self.fact, roles=[], installations=[], accepts=[]), variable_files=""
+        )
 
 
 def merge_roles(entries: list[Entry]) -> Entry:
@@ -57,9 +59,9 @@ def merge_roles(entries: list[Entry]) -> Entry:
     roles = list(dict.fromkeys(role for trust in trusts for role in trust.roles))
     common = [item for item in trusts[0].accepts if all(item in trust.accepts for trust in trusts)]
     others = {repr(item): [*item, NOT_UNDERSTOOD] for trust in trusts for item in trust.accepts if item not in common}
-    return replace(
-        entries[0], fact=msgspec.structs.replace(trusts[0], roles=roles, accepts=[*common, *others.values()])
-    )
+    installations = list(dict.fromkeys(item for trust in trusts for item in trust.installations))
+    fact = msgspec.structs.replace(trusts[0], roles=roles, installations=installations)
+    return replace(entries[0], fact=msgspec.structs.replace(fact, accepts=[*common, *others.values()]))
 
 
 def name_instances(instances: list[Entry], plain: list[Entry]) -> Iterator[tuple[str, Entry]]:

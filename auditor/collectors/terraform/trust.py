@@ -8,7 +8,7 @@ from typing import Literal
 from auditor.collectors.terraform.formulas import TRUE, Formula
 from auditor.collectors.terraform.modules import Resource
 from auditor.collectors.terraform.values import Unknown
-from auditor.model.facts.federation import CloudRole
+from auditor.model.facts.federation import CloudRole, RoleInstallation
 from auditor.model.place import At
 
 
@@ -38,6 +38,7 @@ class Trust:
     """The workload identity provider of a role binding in Google Cloud."""
     role: CloudRole | None = None
     """The name by which login steps select the identity."""
+    installation: RoleInstallation | None = None
 
     @property
     def place(self) -> At:

@@ -224,6 +224,9 @@ class Touch(Record, frozen=True, kw_only=True):
     """Why the action changes production, although the scope lists neither its target nor its credential. `declared`:
     `scope.production.jobs` lists the job; `named`: a name in or around the command indicates production; `assumed`: the
     events and credentials of the job do. Missing in all other cases."""
+    folder: str | UnsetType = UNSET
+    """Folder that Terraform applies, relative to the repository. It ends with `*` if the folders below it are included.
+    Missing for other actions."""
     unread: bool | UnsetType = UNSET
     """`true` for a change by a command that is not understood. It may set images and wait, although `images` and
     `waits` are empty. Missing for known commands."""

@@ -52,6 +52,22 @@ class CloudRole(Record, frozen=True, kw_only=True):
     """AWS account, Google Cloud project or Azure client ID. Empty if the files do not contain it."""
 
 
+class RoleInstallation(Record, frozen=True, kw_only=True):
+    """Where Terraform creates a cloud identity, and what the identity administers there."""
+
+    folder: str
+    """`REPOSITORY/PATH` of the folder in which Terraform runs."""
+    variant: str = ""
+    """Variable files and alias of the provider, which can select another account in the same folder."""
+    account: str = ""
+    """AWS account or Google Cloud project. Empty if the files do not contain it."""
+    administers: str = ""
+    """Policy, role or action with which the identity administers the account, such as `AdministratorAccess`. Empty if
+    none was found."""
+    limited: bool = False
+    """Whether a condition, a denial or a permissions boundary may restrict this permission."""
+
+
 class CloudLogin(Record, frozen=True, kw_only=True):
     """A step that exchanges the OIDC token of its job for cloud credentials."""
 
@@ -126,6 +142,8 @@ class FederationTrust(Fact, frozen=True, kw_only=True):
     protected branch. `null` if this cannot be determined for a branch."""
     roles: list[CloudRole] = []
     """For GitHub Actions: the identity, or one for each call of its module."""
+    installations: list[RoleInstallation] = []
+    """For GitHub Actions: where the identity is created, once for each call of its module."""
     accepts: list[list[ClaimPatterns]] = []
     """For GitHub Actions: a token is accepted if it meets all conditions in one of these lists."""
     variable_files: str = ""

@@ -12,6 +12,7 @@ from auditor.analysis.steps.commands import platforms, servers
 from auditor.analysis.steps.commands.nested import SSH_OPTIONS, nested_commands
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch, referenced_images
+from auditor.analysis.steps.digest_origin import locate_file
 from auditor.analysis.steps.workspace import join_path
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import Command
@@ -100,6 +101,8 @@ def terraform(command: Command, context: JobContext) -> None:
     verb = verb or _record_variable_command(command, words, context)
     images = terraform_variables.find_images(command, context)
     deploys = bool(images) and verb == "change"
+    folder = locate_file(arguments.last("-chdir") or ".", context) or "."
+    folder = f"{folder.removesuffix('.')}*" if command.name == "terragrunt" else folder
     if verb:
         record_touch(
             context,
@@ -108,6 +111,7 @@ def terraform(command: Command, context: JobContext) -> None:
             "terraform" if command.name in {"tofu", "terragrunt"} else command.name,
             credentials=context.login_credentials() or context.secrets_like(_CLOUD),
             images=images,
+            folder=folder if verb == "change" and words[:1] == ["apply"] else "",
             waits=terraform_variables.find_waiting(command, context) if deploys else "",
             why=command.why if deploys and not command.fails else "",
         )

@@ -33,25 +33,34 @@ class CloudRoles:
 
     def list_entrances(self, item: SelectedJob, repository: Repository) -> list[Entrance]:
         """Return the runs that can use the roles with which a job is connected."""
-        roles = self._by_job.get(item.identity, [])
+        roles = self.by_job.get(item.identity, [])
         return [
             entrance if len(roles) == 1 or is_named else _as_possible(entrance, item, role)
             for role, is_named in roles
-            for entrance in self._check_role(role, item, repository, is_named=is_named)
+            for entrance in self.check_role(role, item, repository, is_named=is_named)
+        ]
+
+    def list_all_entrances(self, item: SelectedJob, repository: Repository) -> list[Entrance]:
+        """Return the runs that can use the roles of a job, whatever it uses them for."""
+        roles = self._all_by_job.get(item.identity, {})
+        return [
+            run
+            for role, is_named in roles.items()
+            for run in self.check_role(role, item, repository, is_named=is_named)
         ]
 
     def list_possible_entrances(self, item: SelectedJob, repository: Repository) -> Iterator[Entrance]:
         """Yield the runs that can use the roles that a job without a connected role may use."""
-        for role in self._roles:
+        for role in self.roles:
             names = {compare_names(role, login, production=True) for login in item.job.cloud_logins}
             if True in names and _find_token(role, item, repository, is_named=True) is None:
                 reason = f"Job `{item.name}` names {role.label}, but no condition was found that accepts the job."
                 yield Entrance(ANY_REF, unread=doubt(reason, EXACT_HINT, role.first.at))
             elif None in names:
-                entrances = self._check_role(role, item, repository, is_named=False)
+                entrances = self.check_role(role, item, repository, is_named=False)
                 yield from (_as_possible(entrance, item, role) for entrance in entrances)
 
-    def _check_role(
+    def check_role(
         self, role: Role, item: SelectedJob, repository: Repository, *, is_named: bool
     ) -> Iterator[Entrance]:
         """Yield the runs whose tokens a role accepts."""
@@ -67,7 +76,7 @@ class CloudRoles:
             yield Entrance(ANY_REF, unread=() if accepts_anyone else unread, fix=fix)
         if accepts_anyone:
             return
-        for (environment, ref), is_certain in _list_accepted_runs(role, token).items():
+        for (environment, ref), is_certain in list_accepted_runs(role, token).items():
             yield Entrance(ref, environment, () if is_certain else unread, fix=None if environment else fix)
             if is_certain and (environment, ref) == ("", ANY_REF):
                 return
@@ -94,17 +103,25 @@ class CloudRoles:
         )
 
     @cached_property
-    def _roles(self) -> list[Role]:
+    def roles(self) -> list[Role]:
         return group_roles(self._audit.facts["federation_trust"])
 
     @cached_property
-    def _by_job(self) -> dict[str, list[tuple[Role, bool]]]:
+    def by_job(self) -> dict[str, list[tuple[Role, bool]]]:
         """Return job -> the roles that it may use for production, and whether it names each of them."""
         by_job: dict[str, list[tuple[Role, bool]]] = {}
-        for role in self._roles:
+        for role in self.roles:
             users = [user for trust in role.trusts.values() for user in trust.used_by if user.production]
             for job, is_named in {user.job: user.named for user in users}.items():
                 by_job.setdefault(job, []).append((role, is_named))
+        return by_job
+
+    @cached_property
+    def _all_by_job(self) -> dict[str, dict[Role, bool]]:
+        by_job: dict[str, dict[Role, bool]] = {}
+        for role in self.roles:
+            for user in (user for trust in role.trusts.values() for user in trust.used_by):
+                by_job.setdefault(user.job, {})[role] = user.named
         return by_job
 
     @cached_property
@@ -130,7 +147,7 @@ def _find_token(role: Role, item: SelectedJob, repository: Repository, *, is_nam
     return next((token for of_login in tokens for token, _ in of_login), None)
 
 
-def _list_accepted_runs(role: Role, own: Token) -> dict[tuple[str, str], bool]:
+def list_accepted_runs(role: Role, own: Token) -> dict[tuple[str, str], bool]:
     """Return (environment, ref) of the runs that a role may accept -> whether this is certain."""
     written = replace(own, job_workflow=OTHER_WORKFLOW) if "@" in own.job_workflow else own  # not a called job
     named = [example(name) for name in role.tokens.named_values("environment")]

@@ -19,6 +19,7 @@ from auditor.collect.resolve.services.inputs.writes import list_uses
 from auditor.collect.resolve.services.production_jobs import SelectedJob, rate_as_deployment, select_jobs
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
+from auditor.collect.resolve.services.role_access import RoleAccess
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.collect.resolve.services.triggers import ON_PUSH
 from auditor.collect.resolve.services.workflow_credentials import Credentials
@@ -42,6 +43,7 @@ class PathFinder:
         self._handovers = Handovers(audit, self.accounts)
         self._clusters = clusters.Clusters(audit, self.accounts)
         self._gitops = GitOps(audit, self._handovers)
+        self._roles = RoleAccess(audit, self._handovers)
 
     def find(self, name: str) -> ServicePaths:
         """Return the paths of a repository. It is a service if they have a location."""
@@ -61,6 +63,8 @@ class PathFinder:
         self._add_jobs(
             paths, [*((item, self._handovers.find_review(item)) for item in selected), *dispatches], repository
         )
+        for item, owner in self._roles.select_jobs(paths, selected, jobs, repository):
+            self._add_jobs(paths, [(item, ())], owner)
         self._gitops.add_paths(paths, selected, jobs, repository)
         if unread := (*unread, *self._gitops.unread.get("", ())):
             source = repository.branches.resolve(ANY_REF)[0]

@@ -11,6 +11,7 @@ from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.collect.resolve.services.audit import Audit, doubt
+from auditor.collect.resolve.services.entrances import Entrance
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ProductionCredential, Secret, Touch
 from auditor.model.facts.federation import FederationTrust
@@ -36,10 +37,16 @@ class SelectedJob(Struct, frozen=True):
     """Why it is unknown whether the job can change production."""
     trust: FederationTrust | None = None
     """The trust policy that accepts the OIDC token of a job that does not change production itself."""
+    permission: str = ""
+    """What a job receives that can change the production role or its account."""
+    entrances: list[Entrance] = []
+    """The runs that get this permission, if a trust policy determines them."""
 
     @property
     def credential(self) -> str:
         """Return what a job receives that does not change production itself."""
+        if self.permission:
+            return self.permission
         if self.trust is not None:
             return f"an OIDC token for `{self.trust.resource}`"
         if self.role is not None:

@@ -30,6 +30,8 @@ class Credentials:
     def find(self, item: SelectedJob, repository: Repository, own_refs: list[str]) -> tuple[list[Entrance], str]:
         """Return the runs that get the credentials of a job, and what was not evaluated for them. `own_refs`: the
         references that start the job."""
+        if item.entrances:
+            return item.entrances, ""
         job = item.job
         own = [Entrance(ref) for ref in own_refs]
         if item.role is not None:

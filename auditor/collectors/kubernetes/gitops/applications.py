@@ -15,7 +15,7 @@ from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.releases import Layer, deployed_sources, releases
 from auditor.analysis.kubernetes.values import is_open, items
-from auditor.collectors.kubernetes.gitops.origins import ANY_TAG, Origin, Origins, parse_revision, unknown, with_input
+from auditor.collectors.kubernetes.gitops.origins import ANY_TAG, Origin, Origins, parse_revision, unknown
 from auditor.collectors.kubernetes.manifests.delivered_folders import FLUX, find_folder, repository_root
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
@@ -227,7 +227,8 @@ class Applications:
         signer = _SIGNER.fullmatch(subjects[0]) if len(subjects) == 1 else None
         if signer is None:
             return unknown(origin.input.name, "Its signature is not limited to one branch.", origin.input.at)
-        return with_input(origin, origin="ref", source="", repository=signer[1], ref=parse_revision(signer[2]))
+        signed = replace(origin.input, origin="ref", source="", repository=signer[1], ref=parse_revision(signer[2]))
+        return replace(origin, input=signed)
 
 
 # upstream: fluxcd/source-controller api/v1/gitrepository_types.go, since 1.0

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from msgspec import Struct
-from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.values import is_open
 from auditor.evidence.context import CollectContext
@@ -133,8 +132,3 @@ class Origins:
     def _is_own_repository(self, name: str, at: At) -> bool:
         owners = {self.context.scope.organization.lower(), self.repository_of(at).partition("/")[0].lower()}
         return name.partition("/")[0].lower() in owners or name in self.context.by_name
-
-
-def with_input(origin: Origin, **fields: object) -> Origin:
-    """Return an origin with other fields in its input."""
-    return replace(origin, input=replace(origin.input, **fields))

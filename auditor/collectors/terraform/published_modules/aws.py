@@ -135,7 +135,9 @@ def _custom_statement(permission: dict[str, Any]) -> dict[str, Any]:
 
 
 def _role(arguments: Arguments, statements: list[Any], located_at: str) -> Resource:
-    policy = {"assume_role_policy": {"Statement": statements}}
+    named = arguments.get("policies")
+    policies = list(named.values()) if isinstance(named, dict) else arguments.list("role_policy_arns")
+    policy = {"assume_role_policy": {"Statement": statements}, "managed_policy_arns": policies}
     return arguments.resource("aws_iam_role", "this", policy | _name(arguments), located_at)
 
 
