@@ -61,7 +61,7 @@ CASES = {
         ONE,
     ),
     "another folder applied with this key": (
-        workflow([{"run": "terraform -chdir=dns apply"} | WITH_KEY], name="iam.yml"),
+        workflow([{"run": "terraform -chdir=staging apply"} | WITH_KEY], name="iam.yml"),
         TWO,
     ),
     "trust policy applied from the protected branch": (

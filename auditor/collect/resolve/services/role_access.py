@@ -47,7 +47,7 @@ class RoleAccess:
     ) -> Iterator[tuple[SelectedJob, Repository]]:
         """Yield further jobs that can use or change a production role. Add the paths through roles that no job uses."""
         users = [item for item in selected if item.changes and item.job.cloud_logins]
-        seen, roles = {item.identity for item in selected}, set[Role]()
+        seen, roles = {item.identity for item in selected if item.changes or not item.unread}, set[Role]()
         changing = {item.identity for item in selected if item.changes}
         for user in users:
             roles.update(role for role, _ in self._roles.by_job.get(user.identity, ()))
