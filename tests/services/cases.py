@@ -94,7 +94,7 @@ DEPLOYMENT = """\
     apiVersion: apps/v1
     kind: Deployment
     metadata: {name: pay, namespace: prod}
-    spec: {template: {spec: {containers: [{name: pay, image: "ghcr.io/my-org/pay:v1"}]}}}
+    spec: {template: {spec: {containers: [{name: pay, image: "ghcr.io/my-org/pay:3d3c42e"}]}}}
     """
 FLUX = {
     "pay/manifests/app/pay.yaml": DEPLOYMENT,

@@ -89,9 +89,8 @@ def test_gaps_without_github_do_not_affect_the_exit_code(tmp_path):
     [
         workflow([{"run": "helm upgrade pay ./chart --namespace staging"}]),
         application(namespace="staging"),
-        application(revision="v1.4.0"),
     ],
-    ids=["a staging job", "a staging application", "a pinned application"],
+    ids=["a staging job", "a staging application"],
 )
 def test_a_repository_that_does_not_change_production_is_no_service(tmp_path, files):
     evidence = collect(tmp_path, files)

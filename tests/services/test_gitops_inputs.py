@@ -63,6 +63,11 @@ def chart(version, url="https://charts.example.com", name="service", **helm):
     return {"repoURL": url, "chart": name, "targetRevision": version, "helm": helm}
 
 
+def inflated(**keys):
+    entry = {"repo": "https://charts.example.com", "name": "any", "version": "1.2.3"} | keys
+    return file("pay/kustomization", {"resources": ["deployment.yaml"], "helmCharts": [entry]})
+
+
 def local_chart(values, *dependencies, **helm):
     metadata = {"name": "pay", "appVersion": "1.4.0", "dependencies": dependencies}
     source = OWN | {"path": "manifests/chart", "helm": helm}
@@ -137,6 +142,9 @@ CASES = {
     "own chart": (application(chart("1.2.3", "ghcr.io/my-org/charts")), OPEN),
     "artifact by digest": (application({"repoURL": OCI, "targetRevision": DIGEST, "path": "."}), TWO),
     "database at an exact version": (application(chart("1.2.3", name="redis"), name="cache"), TWO),
+    "database beside the workloads": (application(OWN, chart("1.2.3", name="redis")), TWO),
+    "database in a kustomization": (inflated(), TWO),
+    "own image in a chart of a kustomization": (inflated(valuesInline={"image": PINNED}), OPEN),
     "database at any version": (application(chart("1.*", name="redis"), name="cache"), OPEN),
     "platform chart": (application(chart("1.*", name="cert-manager"), name="tls", namespace="cert-manager"), TWO),
     "staging from an open repository": (application(OWN | {"repoURL": OPEN_URL}, name="a", namespace="staging"), TWO),

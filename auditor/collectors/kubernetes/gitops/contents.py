@@ -8,8 +8,8 @@ from pathlib import Path, PurePosixPath
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.installation import CHART
-from auditor.analysis.kubernetes.objects import Manifests
-from auditor.analysis.kubernetes.releases import deployed_sources
+from auditor.analysis.kubernetes.objects import Manifests, Object
+from auditor.analysis.kubernetes.releases import deployed_sources, releases
 from auditor.analysis.kubernetes.values import is_open, items
 from auditor.analysis.production.declared import matches_any
 from auditor.collectors.kubernetes.gitops.applications import Application, Chart
@@ -17,10 +17,12 @@ from auditor.collectors.kubernetes.gitops.images import Images
 from auditor.collectors.kubernetes.gitops.origins import Origin, Origins
 from auditor.collectors.kubernetes.manifests.chart_values import Layers
 from auditor.collectors.kubernetes.manifests.delivered_folders import repository_root
+from auditor.collectors.kubernetes.manifests.generated_objects import INFLATED
 from auditor.collectors.kubernetes.manifests.listed_files import exists
 from auditor.model.facts.kubernetes import DeployedInput
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.images import split
 from auditor.readers.text.node_builder import build_node, merge_values
 from auditor.readers.text.yaml import Node, TextError
 
@@ -49,20 +51,29 @@ class Contents:
         files, obj, namespace = self.list_files(application), application.by, application.namespace
         images = [item for uri in files for item in self._images.by_file.get(uri, ())]
         images += self._images.select([(image, obj.at(node)) for image, node in application.images])
-        origins = [*application.sources, *application.others]
+        origins, in_values = [*application.sources, *application.others], list[DeployedInput]()
         for chart in application.charts:
             metadata = self._read(chart.folder / CHART) if chart.folder is not None else None
-            images += self._read_images(application, chart, metadata)
+            in_values += self._read_images(application, chart, metadata)
             origins += self._list_dependencies(application, chart.folder, metadata) if chart.folder else ()
+        if images and not in_values and not application.images:  # its charts are dependencies of its workloads
+            origins = [origin for origin in origins if not _is_dependency(origin)]
+        remote = {
+            uri: list(self._list_remote(*self._kustomizations[uri])) for uri in files if uri in self._kustomizations
+        }
+        for uri in remote:
+            for origin, found in self._list_charts(*self._kustomizations[uri]):
+                remote[uri] += [origin] if origin is not None and (found or not _is_dependency(origin)) else []
+                images += found
+        images += in_values
         images += list(self._images.list_updated(application, images))
         affects = {name for item in images for name in item.affects}
         affects.update(filter(None, [self._repositories.get(application.names[0].lower())]))
         inputs = [*images, *self._select(origins, namespace, affects)]
-        for uri in filter(self._kustomizations.__contains__, files):
-            document, node = self._kustomizations[uri]
-            remote, own = list(self._list_remote(document, node)), node.text_at("namespace")
+        for uri, used in remote.items():
+            own = self._kustomizations[uri][1].text_at("namespace")
             near = self._by_folder.get(PurePosixPath(uri).parent) or (affects if namespace else set())
-            inputs += self._select(remote, own if application.tool == "Argo CD" and own else namespace or own, near)
+            inputs += self._select(used, own if application.tool == "Argo CD" and own else namespace or own, near)
         return inputs, sorted(affects)
 
     def _select(self, origins: list[Origin], namespace: str, affects: set[str]) -> Iterator[DeployedInput]:
@@ -80,9 +91,17 @@ class Contents:
         for entry in (*(entry for key in _LISTS for entry in node.children(key)), *patches):
             if "\n" not in entry.text and ("://" in entry.text or entry.text.startswith(("git@", "github.com/"))):
                 yield self._origins.remote(entry.text, document.at(entry))
+
+    def _list_charts(self, document: Document, node: Node) -> Iterator[tuple[Origin | None, list[DeployedInput]]]:
+        """Yield each chart of a kustomization, None if it is local, with the images in its values."""
         for chart in items(node, "helmCharts"):
-            if "://" in (address := f"{chart.text_at('repo').rstrip('/')}/{chart.text_at('name')}"):
-                yield self._origins.artifact(address, chart.text_at("version"), document.at(chart))
+            obj = Object("", "", INFLATED, "", chart.text_at("name"), chart, document)
+            values = self._layers.merge_values(next(releases(obj, [])).layers, obj)
+            address = f"{chart.text_at('repo').rstrip('/')}/{obj.name}"
+            origin = self._origins.artifact(address, chart.text_at("version"), obj.at()) if "://" in address else None
+            found = self._images.in_values(values.node, obj, "", is_whole=values.whole)
+            replaced = {split(item.name)[0]: item for item in self._images.by_file.get(document.uri, ())}
+            yield origin, [replaced.get(split(item.name)[0], item) for item in found]
 
     def _read_images(self, application: Application, chart: Chart, metadata: Node | None) -> list[DeployedInput]:
         """Return the images in the values of a chart, as far as they can be read."""
@@ -126,3 +145,8 @@ class Contents:
             return self._layers.file(path) if exists(path) else None
         except (Unreadable, TextError):
             return None
+
+
+def _is_dependency(origin: Origin) -> bool:
+    """Return whether an input is a chart of a third party at an exact version."""
+    return origin.input.origin == "registry" and origin.is_exact and not origin.is_own
