@@ -66,6 +66,7 @@ def scope_settings(scope: dict[str, Any], path: str = "") -> Iterator[tuple[str,
 def scope_changes(audits: Audits) -> Iterator[RuleChange]:
     """Yield a change for each setting of `scope`, for each replaced key of a signer, and for each source."""
     before, after = _lists(audits.old.scope), _lists(audits.new.scope)
+    defaults = _lists(Scope(organization=""))
     before = {name: [] for name in after} | before  # optional settings are missing if they are not set
     for name, new in (after | {name: [] for name in before if name not in after}).items():
         added, removed = compare_lists(before[name], new)
@@ -74,6 +75,8 @@ def scope_changes(audits: Audits) -> Iterator[RuleChange]:
         if name == "builder_rules" and before["builders"] != after["builders"] and not removed:
             continue
         setting = ["scope", *("builders" if name == "builder_rules" else name).split(".")]
+        if before[name] == defaults.get(name) and all(_is_assumed(side, setting) for side in (audits.old, audits.new)):
+            continue  # the files now show the names, and no rule changed
         setting = ["changes", "standard"] if name == "standard_authors" else setting
         names = ([_entry_name(entry) for entry in entries] for entries in (added, removed))
         text = describe_entries(".".join(setting), *names)
@@ -84,6 +87,10 @@ def scope_changes(audits: Audits) -> Iterator[RuleChange]:
         yield RuleChange(cause, evaluates=readers, collects=True, finds_files=name in _FINDS_FILES)
     yield from _replaced_keys(audits)
     yield from _source_changes(audits)
+
+
+def _is_assumed(report: Report, setting: list[str]) -> bool:
+    return any(assumption.what == ".".join(setting) for assumption in report.assumed)
 
 
 def _lists(scope: Scope) -> dict[str, list[Any]]:

@@ -7,6 +7,7 @@ environment; `stored_secrets` checks that they are stored there. A cloud role ne
 from __future__ import annotations
 
 from auditor.analysis.people.permissions import Fix, Unread
+from auditor.collect.resolve.services import packages
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.cloud_roles import CloudRoles
 from auditor.collect.resolve.services.entrances import Entrance
@@ -29,12 +30,16 @@ class Credentials:
     def find(self, item: SelectedJob, repository: Repository, own_refs: list[str]) -> tuple[list[Entrance], str]:
         """Return the runs that get the credentials of a job, and what was not evaluated for them. `own_refs`: the
         references that start the job."""
+        if item.entrances:
+            return item.entrances, ""
         job = item.job
         own = [Entrance(ref) for ref in own_refs]
         if item.role is not None:
             return self._by_shared_role(item, item.role, repository, own_refs), ""
         if job.unknown_environment:
             return [*own, Entrance(ANY_REF, unread=self._audit.gaps_around(item.identity, "job.gates"))], ""
+        if item.publishes:
+            return packages.list_entrances(item, own_refs)
         if item.secret is None and (job.authentication == "identity" or (job.touches is None and job.cloud_logins)):
             return self._by_identity(item, repository, own_refs)
         if job.environment:  # a job with a stored key can also use a role
