@@ -7,6 +7,7 @@ from functools import partial
 
 from msgspec.structs import replace
 
+from auditor.analysis.production.access import is_harmless
 from auditor.analysis.production.declared import on_production
 from auditor.collect.plan import Plan
 from auditor.collect.resolve.hosting import ENVIRONMENTS
@@ -64,25 +65,28 @@ def list_wanted(jobs: Mapping[str, Job], scope: Scope, gathered: EvidenceBuilder
 
 def _select(jobs: list[Job], scope: Scope, name_environments: partial[tuple[str, ...]]) -> WantedSettings:
     """Return the settings on which the jobs of one repository depend."""
-    with_secrets = [job for job in jobs if job.secrets or job.all_secrets]
-    types = {use.type for job in jobs for use in job.accounts or ()}
-    declared = {name.upper(): account for name, account in (scope.credentials or {}).items()}
-    accounts = [declared.get(secret.name.upper(), "") for job in jobs for secret in job.secrets]
-    with_keys = [
-        job
-        for job in with_secrets
-        if any(use.secret for use in job.accounts or ()) or any(each.name.upper() in declared for each in job.secrets)
-    ]
     deploying = [job for job in jobs if _may_change_production(job, scope)]
-    holders = [*with_keys, *(job for job in with_secrets if deploying or job.merges or job.tag_creations)]
-    inputs = [(job, each) for job in jobs for each in job.inputs or () if deploying or job.publishes]
+    holders = [job for job in jobs if any(use.secret for use in job.accounts or ()) or (deploying and _has_key(job))]
+    uses = [use for job in jobs for use in job.accounts or ()]
+    declared = {name.upper(): account for name, account in (scope.credentials or {}).items()}
+    holders += [job for job in jobs if any(secret.name.upper() in declared for secret in job.secrets)]
+    accounts = [declared.get(secret.name.upper(), "") for job in jobs for secret in job.secrets]
+    inputs = [(job, each) for job in jobs for each in job.inputs or () if deploying or job.publishes or job in holders]
     return WantedSettings(
-        secrets=name_environments(holders) or (("",) if with_keys else ()),
+        secrets=name_environments(holders) or (("",) if any(use.secret for use in uses) else ()),
         variables=name_environments(job for job, each in inputs if each.origin == "variable"),
-        apps=not types.isdisjoint(("app key", "hosted app")) or any(name.endswith("[bot]") for name in accounts),
-        deploy_keys="deploy key" in types,
+        apps=any(use.type in {"app key", "hosted app"} for use in uses)
+        or any(name.endswith("[bot]") for name in accounts),
+        deploy_keys=any(use.type == "deploy key" and not use.repository for use in uses),
         runners=any(each.origin == "runner" for _, each in inputs),
     )
+
+
+def _has_key(job: Job) -> bool:
+    """Return whether a job gets a secret that may give access to production."""
+    touches = job.touches or ()
+    is_used = any(touch.credential or any(each.kind != "role" for each in touch.access or ()) for touch in touches)
+    return is_used or bool(job.all_secrets) or not all(is_harmless(secret.name) for secret in job.secrets)
 
 
 def _may_change_production(job: Job, scope: Scope) -> bool:

@@ -113,6 +113,8 @@ def world() -> World:
     }
     pay, shop = _repository(made, "pay", PAY), _repository(made, "shop", SHOP)
     pay.tags["v1.0.0"], shop.tags["v1.0.0"] = (_first(one) for one in (pay, shop))
+    history.people(made, "shop-robot")
+    shop.collaborators["shop-robot"] = "write"
     shop.protections[0].enforce_admins = False
     shop.rulesets[0].bypass_actors = [{"actor_id": 5, "actor_type": "RepositoryRole", "bypass_mode": "always"}]
     shop.environments[0].self_review, shop.environments[0].refs = True, ["main"]

@@ -73,7 +73,7 @@ def _describe(path: Path, other_jobs: int, least: int, solution: Solution, prove
         least=least,
         most=size_of(solution) if proven else 0,
         steps=list_steps(path, solution),
-        closed_by=list(dict.fromkeys(filter(None, [*(m.fix.control for m in machines), *_list_controls(path, plan)]))),
+        closed_by=list(dict.fromkeys(filter(None, _list_controls(path, plan)))),
         at=target.at if isinstance(target, Job) else target.group.at,
     )
 

@@ -11,7 +11,6 @@ from functools import cache, cached_property
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.controls import SCOPED
 from auditor.analysis.people.permissions import Fix, Group, Job, Machine, Right, Unread
 from auditor.collect.resolve.dispatches import receives
 from auditor.collect.resolve.services.accounts import GITHUB, Accounts
@@ -128,7 +127,7 @@ class Machines:
             rights=rights,
             action=holding.action.replace("{}", name),
             unread=(*unread, *holding.unread),
-            fix=Fix(control=SCOPED if holding.limit is None else "", text=holding.fix, at=holding.at),
+            fix=Fix(control="", text=holding.fix, at=holding.at),
             at=holding.at,
         )
 
