@@ -115,6 +115,7 @@ def world() -> World:
     pay.tags["v1.0.0"], shop.tags["v1.0.0"] = (_first(one) for one in (pay, shop))
     history.people(made, "shop-robot")
     shop.collaborators["shop-robot"] = "write"
+    shop.stored["secrets", "repository"] = {"ROBOT_TOKEN": ""}
     shop.protections[0].enforce_admins = False
     shop.rulesets[0].bypass_actors = [{"actor_id": 5, "actor_type": "RepositoryRole", "bypass_mode": "always"}]
     shop.environments[0].self_review, shop.environments[0].refs = True, ["main"]

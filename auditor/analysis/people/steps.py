@@ -202,8 +202,8 @@ class _Steps:
         name = self.name(actor.person)
         text = name if actor.person in self.letters else f"`{name}`"
         system, _, login = actor.account.partition(":")
-        if login.startswith("?") and any(machine.account == actor.account for machine in self.machines):
-            return f"{text} with this account"
+        if system != "key" and any(machine.account == actor.account for machine in self.machines):
+            return f"{text} with this account" if login.startswith("?") else f"{text} with the account `{login}`"
         first = self.accounts.setdefault((actor.person, system), login)
         if login.startswith("?") or (login == first and login.partition("@")[0] == name.lower().partition("@")[0]):
             return text
