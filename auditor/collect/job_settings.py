@@ -58,6 +58,8 @@ def list_wanted(jobs: Mapping[str, Job], scope: Scope, gathered: EvidenceBuilder
     for repository, identities in by_repository.items():
         own = [job for identity in identities if repository and (job := jobs[identity]).product == _GITHUB]
         settings = _select(own, scope, partial(_name_environments, repository, names))
+        if getattr(gathered.facts["repository"].get(repository), "renovate_merges", None):
+            settings = replace(settings, apps=True)  # an App can approve its updates
         if settings != WantedSettings():
             wanted[repository] = settings
     return wanted

@@ -25,6 +25,12 @@ CHECKOUT = "actions/checkout@v5"
 TOKEN, APP_TOKEN = "${{ secrets.KEY }}", "${{ steps.app.outputs.token }}"
 HEAD = {"uses": CHECKOUT, "with": {"ref": "${{ github.head_ref }}"}}
 LABEL = {"uses": "actions/labeler@v6", "with": {"repo-token": APP_TOKEN}}
+SSH_AGENT = {"uses": "webfactory/ssh-agent@v0.9.1", "with": {"ssh-private-key": TOKEN}}
+CALL = {
+    "uses": "my-org/shared/.github/workflows/labels.yml@v1",
+    "with": {"app-id": "7002"},
+    "secrets": {"private-key": TOKEN},
+}
 AGENT = {"uses": "anthropics/claude-code-action@v1"}
 BY_DEPENDABOT = {"if": "github.event.pull_request.user.login == 'dependabot[bot]'"}
 APPROVE, AUTO_MERGE = {"run": "gh pr review --approve 1"}, {"run": "gh pr merge --auto --squash 1"}
@@ -144,7 +150,7 @@ CASES = {
         TWO, bot({"uses": CHECKOUT, "with": {"repository": "my-org/lib", "ssh-key": TOKEN}}), settings()
     ),
     "a key for a server": (
-        TWO, bot({"uses": "webfactory/ssh-agent@v0.9.1", "with": {"ssh-private-key": TOKEN}}, *push()), settings()
+        TWO, bot(SSH_AGENT, *push()), settings()
     ),
     "a formatter": (ONE, bot(HEAD, {"run": "git commit -am format && git push"}, on="pull_request"), settings()),
     "a formatter for all branches": (ONE, bot({"uses": "EndBug/add-and-commit@v9"}, on="push"), settings()),
@@ -152,6 +158,24 @@ CASES = {
     "a formatter and two approvals": (TWO, bot(HEAD, {"run": "git push"}, on="pull_request"), settings(STRICTER)),
     "a push of previews": (TWO, bot(HEAD, {"run": "git push origin HEAD:previews"}, on="pull_request"), settings()),
     "a push of tags": (TWO, bot({"run": "git tag v1 && git push --tags"}, on="push"), settings()),
+    "a push that a condition limits to main": (
+        TWO, bot({"run": "git push", "if": "github.ref == 'refs/heads/main'"}, on=["push", "pull_request"]), settings()
+    ),
+    "a script that reads": (
+        TWO,
+        bot({"uses": "actions/github-script@v7", "with": {"script": "github.request('GET /repos/a/b/contents/c')", "github-token": TOKEN}}),
+        settings(),
+    ),
+    "a deploy key in an agent": (
+        ONE,
+        bot(SSH_AGENT, {"uses": CHECKOUT}, {"run": "git push git@github.com:my-org/pay.git HEAD:main"}),
+        settings(REVIEWED | {"bypass": "keys"}, keys=[{"title": "ci", "added_by": "sync[bot]"}]),
+    ),
+    "the key of an App for a workflow that was not read": (
+        ONE,
+        {"pay/.github/workflows/labels.yml": {"on": ON_MAIN, "jobs": {"labels": CALL}}},
+        settings(),
+    ),
     "a push from main": (TWO, bot(*push()), settings()),
     "a coding agent": (
         ONE, bot(AGENT, on="issue_comment", permissions={"id-token": "write"}), settings(apps={"claude": WRITES})
@@ -196,6 +220,7 @@ def test_a_path_names_the_secret_and_the_account(tmp_path):
 APPROVING = REVIEWED | {"workflows_approve": True}
 UPDATES = bot(APPROVE, AUTO_MERGE, on="pull_request", **BY_DEPENDABOT)
 WITH_TOKEN = bot(APPROVE, AUTO_MERGE, on="pull_request_target", env={"GH_TOKEN": TOKEN}, **BY_DEPENDABOT)
+AUTOMERGE = {"pay/renovate.json": {"packageRules": [{"matchUpdateTypes": ["patch"], "automerge": True}]}}
 UPDATE_CASES = {
     "approved and merged": ([True], UPDATES, settings(APPROVING)),
     "by an action": ([True], bot({"uses": "fastify/github-action-merge-dependabot@v3"}, on="pull_request"), settings(APPROVING)),
@@ -214,6 +239,10 @@ UPDATE_CASES = {
     "Renovate is approved": (
         [None], bot(APPROVE, on="pull_request", **{"if": "github.actor == 'renovate[bot]'"}), settings(APPROVING)
     ),
+    "Renovate merges without approvals": ([True], AUTOMERGE, settings(None)),
+    "Renovate waits for a person": ([], AUTOMERGE, settings()),
+    "an App approves for Renovate": ([True], AUTOMERGE, settings(apps={"renovate-approve": WRITES})),
+    "Renovate does not merge": (None, {"pay/renovate.json": {"extends": [":automergeDisabled"]}}, settings(None)),
     "all but Dependabot": (
         None, bot(APPROVE, AUTO_MERGE, on="pull_request", **{"if": "github.actor != 'dependabot[bot]'"}), settings(APPROVING)
     ),

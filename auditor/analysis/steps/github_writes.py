@@ -22,7 +22,7 @@ _CHANGES = compile_lazily(
 _GITHUB = compile_lazily(r"(?i)github|\bghe\b|x-access-token")
 _REPOSITORY = compile_lazily(r"\brepos/([\w.-]+/[\w.-]+)/")
 _REQUESTS: dict[AccountAction, str] = {
-    "approve": r"(?s)(?:/reviews|createReview|addPullRequestReview).*\bAPPROVE\b|\bAPPROVE\b.*/reviews",
+    "approve": r"(?s)(?:/reviews|createReview|addPullRequestReview).*\bAPPROVE\b|\bAPPROVE\b.*/reviews|/pending_deployments",
     "auto-merge": r"enablePullRequestAutoMerge",
     "merge": r"/pulls/.*/merge\b|pulls\.merge\(|\bmergePullRequest\b",
     "open": r"/pulls(?:$|[ '\"])|pulls\.create\(|\bcreatePullRequest\b",

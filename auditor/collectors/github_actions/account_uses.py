@@ -29,6 +29,7 @@ _VARIABLE = compile_lazily(r"\$\{?(\w+)|\benv\.(\w+)")
 _GIT_LOGIN = compile_lazily(r"@github\.com[/:]|x-access-token|extraheader|git.*(?:credential|remote|insteadOf)|\.netrc")
 _SSH_LOGIN = compile_lazily(r"ssh-add|\.ssh/(?!known_hosts)")
 _API_LOGIN = compile_lazily(r"(?i)authorization:|\b(?:GH|GITHUB)_TOKEN=|gh auth login|curl.* (?:-u|--user) ")
+_READ = compile_lazily(r"\bGET /\S*")
 _HOSTED_APPS = {
     "anomalyco/opencode/github": "opencode-agent",
     "anthropics/claude-code-action": "claude",
@@ -58,7 +59,7 @@ class AccountUses(Struct):
     _git: dict[str, list[AccountUse]] = {}
     """Repository -> the credentials that Git has stored for it. `*` stands for all repositories, `ssh` for SSH keys."""
     _api: list[AccountUse] = []
-    """The credentials that `gh auth login` has stored."""
+    """The credentials that `gh auth login` or `GITHUB_ENV` has stored."""
 
     def add(self, step: Step, lookup: Lookup, context: JobContext) -> None:
         """Record an evaluated step. This empties `Actions.github_writes`."""
@@ -77,7 +78,7 @@ class AccountUses(Struct):
             app = AccountUse(type="hosted app", app=_HOSTED_APPS[name], action="push to pull request", at=step.at)
             self._record([app])
         for write in writes:
-            is_request = write.action == "push" and pushes_to_request(write, lookup, context)
+            is_request = write.action == "push" and pushes_to_request(write, step, lookup, context)
             action = "push to pull request" if is_request else write.action
             bots = list_bots(step, lookup, is_update=name in _UPDATING)
             bots = bots if action in {"approve", "merge", "auto-merge"} else []
@@ -85,6 +86,11 @@ class AccountUses(Struct):
             self._record(
                 replace(key, action=action, repository=write.repository, bots=bots, at=write.at) for key in keys
             )
+
+    def add_call(self, lookup: Lookup, context: JobContext) -> None:
+        """Record the key of an App that a job passes to a workflow that was not read."""
+        job = lookup.node.job
+        self.add(Step(at=job.at, uses=job.uses, inputs={**job.inputs, **job.secrets}), lookup, context)
 
     def _find_credentials(
         self, write: GithubWrite, own: list[AccountUse], has_input: bool, lookup: Lookup, context: JobContext
@@ -123,9 +129,10 @@ class AccountUses(Struct):
         """Record a step that creates a token with the key of an App."""
         ids = [key for key in inputs if _APP_ID.fullmatch(key)]
         keys = [text for key, text in inputs.items() if _APP_KEY.fullmatch(key)]
+        named = [key for key in inputs if key in ids or _APP_KEY.fullmatch(key)]
         if "/access_tokens" in script or "gh token generate" in script:
             keys = re.findall(r"\$\{\{[^{}]*(?:KEY|PEM)[^{}]*\}\}|\$\{?\w*(?:KEY|PEM)\w*", script, re.IGNORECASE)
-        elif not (keys and (re.search("token|github-app", name) or any("app" in key for key in ids))):
+        elif not (keys and (re.search("token|github-app", name) or any("app" in key for key in named))):
             return
         app = lookup.fill(inputs[ids[0]]).strip() if ids else ""
         owner = lookup.fill(inputs.get("owner", "")) or context.identity.partition("/")[0]
@@ -156,7 +163,10 @@ class AccountUses(Struct):
         self._git.setdefault("ssh", []).extend(self._find(ssh, lookup, at, "deploy key"))
         logins = ["$GH_TOKEN $GITHUB_TOKEN"] if "gh auth setup-git" in script else []
         self._git.setdefault("*", []).extend(self._find([*logins, *filter(_GIT_LOGIN.search, lines)], lookup, at))
-        self._api += self._find((line for line in lines if "gh auth login" in line), lookup, at)
+        if any("git@github.com" in line and re.search("push|remote|clone", line) for line in lines):
+            self._git["*"] += self._git["ssh"]
+        kept = (line for line in lines if "gh auth login" in line or ("GITHUB_ENV" in line and _API_LOGIN.search(line)))
+        self._api += self._find(kept, lookup, at)
 
 
 def _list_action_writes(
@@ -164,7 +174,9 @@ def _list_action_writes(
 ) -> Iterator[GithubWrite]:
     """Yield the changes that a known action makes."""
     if name == "actions/github-script":
-        yield from (GithubWrite(each, "api", "", "", step.at) for each in list_requests(inputs.get("script", "")))
+        yield from (
+            GithubWrite(each, "api", "", "", step.at) for each in list_requests(_READ.sub("", inputs.get("script", "")))
+        )
     if name not in _KNOWN:
         return
     named = lookup.fill(inputs.get("repository", ""))

@@ -187,6 +187,7 @@ def _analyze(
     )
     signs = describe_job(legs.combine_inputs(), pipeline, context)
     if node.problem:
+        reader.accounts.add_call(lookup, context)
         record_unread_call(lookup, signs, repository.declared_actions, scope)
     variants, own_clusters = list[Variant](), list[bool]()
     effects: list[LegEffects] = []

@@ -2,8 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
+from msgspec.structs import replace
+
 from auditor.analysis.steps.context import GithubWrite, JobContext
 from auditor.analysis.steps.github_writes import AGENT
+from auditor.collectors.github_actions.conditions import is_possible
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.lookup import Lookup
@@ -16,6 +21,7 @@ from auditor.readers.github_expressions import (
     known,
     parse_condition,
 )
+from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
 _BOTS = {"dependabot[bot]": "dependabot", "renovate[bot]": "renovate"}
@@ -23,11 +29,11 @@ _BOTS = {"dependabot[bot]": "dependabot", "renovate[bot]": "renovate"}
 _HEAD = compile_lazily(r"(?i)head_?ref|head\.(?:ref|sha)|head_branch|refs/pull/")
 
 
-def pushes_to_request(write: GithubWrite, lookup: Lookup, context: JobContext) -> bool:
+def pushes_to_request(write: GithubWrite, step: Step, lookup: Lookup, context: JobContext) -> bool:
     """Return whether a person with write access can cause a push to the branch of an open pull request."""
     if write.repository:
         return False
-    events = [event for event in lookup.run.events if not event.merged]
+    events = [event for event in lookup.run.events if not event.merged and _can_run(step, event, lookup)]
     if write.branch == AGENT:
         return any(event.cause not in {"push", "tag", "schedule"} or _is_any_branch(event) for event in events)
     for_request = [event for event in events if event.cause in {"pull_request", "comment"} or event.follows_request]
@@ -36,6 +42,24 @@ def pushes_to_request(write: GithubWrite, lookup: Lookup, context: JobContext) -
     if "$" in write.branch:  # a step looks up the branch of the pull request
         return "outputs." in write.branch and any(event.cause == "comment" for event in events)
     return not write.branch and write.by != "api" and any(e.runs_request_code or _is_any_branch(e) for e in events)
+
+
+def _can_run(step: Step, event: Event, lookup: Lookup) -> bool:
+    """Return whether a step can run for an event. A push is that of a branch with a pull request."""
+    event = replace(event, refs=known("refs/heads/a-change")) if _is_any_branch(event) else event
+    lookup = replace(lookup, run=replace(lookup.run, events=(event,)))
+    return all(is_possible(condition, inner, ANY_STATUS) for condition, inner in _list_conditions(step, lookup))
+
+
+def _list_conditions(step: Step, lookup: Lookup) -> Iterator[tuple[Text, Lookup]]:
+    """Yield the conditions of a step, its job and the calling jobs, each with its contexts."""
+    if step.condition is not None:
+        yield step.condition, lookup
+    node: JobNode | None = lookup.node
+    while node is not None:
+        if node.job.condition is not None:
+            yield node.job.condition, Lookup(run=lookup.run, node=node)
+        node = node.caller
 
 
 def _is_any_branch(event: Event) -> bool:
@@ -47,18 +71,14 @@ def _is_any_branch(event: Event) -> bool:
 def list_bots(step: Step, lookup: Lookup, *, is_update: bool) -> list[str]:
     """Return the update bots that the conditions of a step or job name and accept. `is_update`: whether the action of the
     step is made for Dependabot."""
-    conditions = [step.condition.text] if step.condition is not None else []
-    node: JobNode | None = lookup.node
-    while node is not None:
-        conditions += [node.job.condition.text] if node.job.condition is not None else []
-        node = node.caller
-    texts = [*conditions, *(other.uses.text for other in lookup.node.job.steps if other.uses is not None)]
+    conditions = [(condition.text, inner) for condition, inner in _list_conditions(step, lookup)]
+    texts = [*(text for text, _ in conditions), *(other.uses.text for other in lookup.node.job.steps if other.uses)]
     texts += [step.run.text] if step.run is not None else []
     named = " ".join([*texts, "dependabot" if is_update else ""]).lower()
-    return [bot for bot, word in _BOTS.items() if word in named and all(_accepts(c, bot, lookup) for c in conditions)]
+    return [bot for bot, word in _BOTS.items() if word in named and all(_accepts(*each, bot) for each in conditions)]
 
 
-def _accepts(condition: str, bot: str, lookup: Lookup) -> bool:
+def _accepts(condition: str, lookup: Lookup, bot: str) -> bool:
     """Return whether a condition can be true for a pull request of a bot."""
 
     def read_context(path: tuple[str, ...]) -> Values:

@@ -24,6 +24,7 @@ from auditor.collectors.repository.dividing import divide
 from auditor.collectors.repository.locations import PATHS
 from auditor.collectors.repository.owners import RepositoryOwners, read_owners
 from auditor.collectors.repository.patterns import PatternError
+from auditor.collectors.repository.renovate import find_automerge
 from auditor.collectors.repository.risk_paths import Hit, find_hits
 from auditor.discovery import unsupported_ci
 from auditor.evidence.collected import Search, gaps_of_searches
@@ -104,7 +105,7 @@ def _collect_part(part: Part, context: CollectContext) -> Iterator[tuple[str, Fa
     tree = _list_files(repository, part.nested)
     owned = read_owners(repository, context)
     if not part.only_rule_files:
-        yield from _repository_facts(repository, context)
+        yield from _repository_facts(repository, tree.files, context)
         yield from _code_owners_facts(tree, owned)
         yield from _risk_path_facts(tree, owned, context)
         yield from _migration_facts(tree, part.entries, context)
@@ -211,7 +212,9 @@ def _decode_name(path: str) -> str:
     return path if path.isascii() else os.fsencode(path).decode("utf-8", "replace")
 
 
-def _repository_facts(repository: RepositoryRoot, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:
+def _repository_facts(
+    repository: RepositoryRoot, files: list[str], context: CollectContext
+) -> Iterator[tuple[str, Fact] | Gap]:
     remote: str | None = repository.remote
     branch: str | None = repository.default_branch
     if repository.git_trouble:
@@ -221,7 +224,9 @@ def _repository_facts(repository: RepositoryRoot, context: CollectContext) -> It
                 hint = repository.git_hint or _HINT_READABLE
                 yield Gap(kind=kind, path=repository.name, reason=sentence(repository.git_trouble), hint=hint)
     others = list(_unsupported_pipeline_gaps(repository, context))
-    yield from others
+    unread = list[Gap]()
+    automerge = find_automerge(repository, context, files, unread)
+    yield from (*others, *unread)
     yield (
         repository.name,
         Repository(
@@ -232,6 +237,7 @@ def _repository_facts(repository: RepositoryRoot, context: CollectContext) -> It
             named=repository.named,
             has_pipelines=any((repository.root / folder).is_dir() for folder in pipeline_folders()),
             other_pipelines=None if others else [],
+            renovate_merges=automerge,
         ),
     )
 

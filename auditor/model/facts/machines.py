@@ -46,7 +46,7 @@ class BotUpdate(Record, frozen=True, kw_only=True):
 
 
 class BotUpdates(Fact, frozen=True, kw_only=True):
-    """A service in which a workflow or an App approves or merges the pull requests of Dependabot or Renovate.
+    """A service in which a workflow or Renovate approves or merges the pull requests of Dependabot or Renovate.
 
     ID: `REPOSITORY`.
     """

@@ -2,6 +2,8 @@
 
 from typing import Literal
 
+from msgspec import UNSET, UnsetType
+
 from auditor.model.place import At
 from auditor.model.record import Fact, Record, Remark
 
@@ -24,6 +26,8 @@ class Repository(Fact, frozen=True, kw_only=True):
     """Whether the repository contains a `.gocdnext` folder or another configured pipeline path."""
     other_pipelines: list[str] | None = []
     """Empty if there are no pipelines of other CI systems. `null` if there are, because they are not read."""
+    renovate_merges: At | UnsetType | None = UNSET
+    """Location at which the configuration of Renovate turns on `automerge`. Missing if it does not."""
 
 
 class Ownership(Record, frozen=True, kw_only=True):

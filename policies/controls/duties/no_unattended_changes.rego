@@ -1,12 +1,13 @@
 # METADATA
 # title: Bot updates need a person before they reach production
 # description: |
-#   - The control evaluates the pull requests of Dependabot and Renovate that a workflow approves or merges.
+#   - The control evaluates the pull requests of Dependabot and Renovate that a workflow approves or merges,
+#     and `automerge` in the configuration of Renovate.
 #   - It fails if no person must approve them, and the merge starts a deployment without an approval gate.
 #   - An approval with `GITHUB_TOKEN` counts only if GitHub Actions can approve pull requests.
 #   - Authors in `changes.standard` pass. The result still lists their updates.
-#   - The configuration of Renovate is not read. If Renovate can bypass the review, or a workflow approves
-#     its pull requests without merging them, the result is unknown.
+#   - Shared presets of Renovate are not read. If Renovate can bypass the review, or a workflow approves
+#     its pull requests, the result is unknown unless its file turns on `automerge`.
 # related_resources:
 #   - ref: https://docs.github.com/code-security/dependabot/working-with-dependabot
 #     description: Working with Dependabot
@@ -20,7 +21,7 @@
 #   aspects: [design]
 #   sources: [job, deployed_branch]
 #   subjects: [bot_updates]
-#   subjects_description: services in which workflows approve or merge bot updates
+#   subjects_description: services in which programs approve or merge bot updates
 #   reads: [bot_updates.unattended, absent bot_updates.unattended.proven]
 #   follows: []
 #   per: repository

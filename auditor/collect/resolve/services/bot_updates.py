@@ -5,27 +5,36 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 
+from msgspec import UNSET
+
 from auditor.analysis.people.permissions import Branch, Job, Unread
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.key_holders import name_job
 from auditor.collect.resolve.services.machine_accounts import identify, list_grants
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.collect.resolve.services.settings import Apps
 from auditor.model.facts import pipelines
 from auditor.model.facts.machines import AccountUse, BotUpdate, BotUpdates
+from auditor.model.place import At
 
 RENOVATE = "renovate[bot]"
+_APPROVER = "renovate-approve"
+"""The Apps whose names start with this approve the pull requests that Renovate merges."""
 _SKIPS = frozenset({"pull request", "approvals"})
 _Uses = list[tuple[pipelines.Job, AccountUse]]
 
 
 def find_bot_updates(paths: ServicePaths, jobs: Mapping[str, pipelines.Job], own: Repository) -> None:
-    """Set `paths.updates` if a job approves or merges bot updates, or if Renovate can bypass the review."""
+    """Set `paths.updates` if a job approves or merges bot updates, or if Renovate can merge them."""
     uses = [(job, use) for job in jobs.values() for use in job.accounts or () if use.bots and not use.repository]
     branch = own.branches.default
     bots = {bot for _, use in uses for bot in use.bots} | (
         {RENOVATE} if _bypasses(f"github:{RENOVATE}", branch) else set()
     )
+    fact = own.audit.facts["repository"].get(own.name)
+    automerge = fact.renovate_merges if fact is not None else UNSET
+    bots |= set() if automerge is UNSET else {RENOVATE}
     if not bots or paths.at is None:
         return
     regular = [job for job in paths.jobs if not (job.input or job.needs_edit or job.credential or job.starters)]
@@ -34,7 +43,7 @@ def find_bot_updates(paths: ServicePaths, jobs: Mapping[str, pipelines.Job], own
     updates = []
     for bot in sorted(bots):
         steps = [(job, use) for job, use in uses if bot in use.bots]
-        found = [each for job in deployments for each in _list_updates(bot, steps, job, own)]
+        found = [each for job in deployments for each in _list_updates(bot, steps, automerge or None, job, own)]
         for update, unread in sorted(found, key=lambda each: len(each[1]))[:1]:
             updates.append(update)
             paths.update_gaps += unread
@@ -45,16 +54,23 @@ def _bypasses(account: str, branch: Branch) -> bool:
     return any(account in each.group.accounts and not _SKIPS.isdisjoint(each.requirements) for each in branch.bypasses)
 
 
-def _list_updates(bot: str, steps: _Uses, deployment: Job, own: Repository) -> Iterator[tuple[BotUpdate, Unread]]:
-    """Yield the ways in which the pull request of a bot is merged for one deployment, with why each is unknown."""
+def _list_updates(
+    bot: str, steps: _Uses, automerge: At | None, deployment: Job, own: Repository
+) -> Iterator[tuple[BotUpdate, Unread]]:
+    """Yield the ways in which the pull request of a bot is merged for one deployment, with why each is unknown.
+    `automerge`: where the configuration of Renovate turns it on."""
     branch = own.branches.default
     merges = [(job, use) for job, use in steps if use.action != "approve"]
     unread = (*branch.unread, *deployment.unread, *(gap for gate in deployment.gates for gap in gate.unread))
     if merges:
         merger, at = f"job `{name_job(merges[0][0])}`", merges[0][1].at
+    elif bot == RENOVATE and automerge is not None:
+        merger, at = "Renovate", automerge
     elif bot == RENOVATE:
         merger, at = "Renovate", steps[0][1].at if steps else branch.at
-        reason = "It is unknown whether Renovate merges its updates, because its configuration is not read."
+        reason = (
+            "It is unknown whether Renovate merges its updates, because its presets or configuration were not read."
+        )
         unread += doubt(reason, "Require the approval of a person for its pull requests.", at)
     else:
         return
@@ -84,6 +100,9 @@ def _list_reviews(bot: str, steps: _Uses, deployment: Job, own: Repository) -> I
             )
     approving = [(job, use) for job, use in steps if use.action == "approve"]
     approvals = dict(each for _, use in approving for each in _list_accounts(use, "approve", own))
+    apps = own.settings.list_apps() if bot == RENOVATE else Apps()
+    approvals |= {f"github:{app.slug}[bot]": app.unread for app in apps.installed if app.slug.startswith(_APPROVER)}
+    approvals |= {f"github:{_APPROVER}[bot]": apps.unread} if apps.unread else {}
     if len(approvals) < branch.approvals:
         return
     unread = (
@@ -97,10 +116,10 @@ def _list_reviews(bot: str, steps: _Uses, deployment: Job, own: Repository) -> I
         reason = f"It is unknown whether a code owner must review the files that `{bot}` changes."
         unread += doubt(reason, "Give all files a code owner in CODEOWNERS.", lacking[0].at)
     if branch.approvals:
-        name = f"job `{name_job(approving[0][0])}`"
+        name = f"job `{name_job(approving[0][0])}`" if approving else f"the App `{_APPROVER}`"
         yield (
             f"are approved by {name}",
-            f"Remove the approval from {name}, so that a person approves the updates.",
+            f"Do not let {name} approve the updates.",
             unread,
         )
     else:

@@ -137,7 +137,7 @@ def _list_app_grants(identity: Identity, repository: Repository, limits: set[str
     if identity.name:  # a bypass list contains only Apps that can push
         yield Grant(login, name, frozenset({"account"}))
     if identity.writes and apps.unread:
-        rights = _ALL - {"any account"} | {"account"} if identity.name else _ALL
+        rights = frozenset[Right]({"push", "approve", "merge", "start", "account"}) if identity.name else _ALL
         yield Grant(login, name, rights, apps.unread)
     else:
         limits.add(APPS_NOT_RECORDED)

@@ -114,7 +114,7 @@ class Machines:
                 for holding in holdings:
                     rights = grant.rights if holding.limit is None else grant.rights & holding.limit
                     unread = tuple(_locate(gap, holding.at) for gap in grant.unread)
-                    if holding.limit == {"push"} and identity.type in {"user", "token", "deploy key"}:
+                    if holding.limit == frozenset({"push"}) and identity.type in {"user", "token", "deploy key"}:
                         rights, unread = holding.limit, ()  # the step shows that its account can push
                     if rights:
                         machines.append(self._build(grant.account, grant.name, rights, holding, unread))
