@@ -83,7 +83,7 @@ def test_names_are_removed():
         login
         for body in BODIES.iterdir()
         for login in re.findall(r'"login": ?"([^"]+)"', body.read_text())
-        if login != "my-org"
+        if login not in {"my-org", *demo().scope.machine_accounts}
     }
     result = anonymize(demo())
     assert len(logins) > 3

@@ -10,7 +10,7 @@ from auditor.analysis.people import count_people, search
 from auditor.analysis.people.counter import UNFINISHED
 from auditor.analysis.people.permissions import People, Permissions
 from auditor.model.place import At
-from tests.people.building import STRICT, any_branch, branch, bypass, direct, gate, group, job, service
+from tests.people.building import STRICT, any_branch, branch, bypass, direct, gate, group, job, machine, service
 
 
 def create_organization(services):
@@ -20,7 +20,7 @@ def create_organization(services):
     holders = {f"{system}:{n}": frozenset([n]) for n in names[:1800] for system in ("github", "gocdnext", "cluster")}
     holders |= {f"github:{name}-admin": frozenset([name]) for name in names[:40]}
     holders |= {f"github:bot{number}": frozenset(random.sample(names[:1800], 3)) for number in range(20)}
-    people = People(holders)
+    people = People(holders | {"github:app": frozenset()})
     everybody, maintainers = group(names), group(names, "gocdnext")
     for number in range(services):
 
@@ -48,6 +48,9 @@ def create_organization(services):
         ]
         if number % 5 == 0:
             jobs.append(job(any_branch(main.writers), name="preview/deploy", protected=main))
+        if number % 4 == 1:
+            key = machine("github:app", main.writers, "push", "approve", "merge", "account")
+            jobs = [replace(each, machines=(key,)) for each in jobs]
         access = (direct("cluster", team("cluster", 10)),) if number % 4 == 0 else ()
         yield Permissions(people=people, jobs=tuple(jobs), direct=access)
 
