@@ -254,6 +254,7 @@ CASES = {
         (2, 2),
         workflow(PULL_REQUEST) | {"gitops/CODEOWNERS": "/prod/ @sam", "gitops/prod/values.yaml": DEPLOYMENT},
         github() | github(REVIEWED | {"code_owners": True}, SRE, name="gitops"),
+        {"machine_accounts": ["robot"], "credentials": {"GITOPS_TOKEN": "robot"}},
     ),
     "a pull request into an unread repository": Case((1, 0), workflow(PULL_REQUEST), github()),
     "a dispatch to a job without reviewers": Case((1, 1), workflow(DISPATCH) | RECEIVER, github() | github(environments={"production": environment()}, name="gitops")),

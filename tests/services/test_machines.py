@@ -2,6 +2,7 @@
 
 import pytest
 
+
 from tests import auditing
 from tests.services.organization import (
     FORBIDDEN,
@@ -265,3 +266,8 @@ def test_standard_changes_pass_and_are_still_shown(tmp_path):
     assert result.about.startswith(
         "Standard changes: Pull requests of `dependabot[bot]` are approved by job `bot.yml/bot`"
     )
+
+
+def test_a_declared_credential_needs_one_account(tmp_path):
+    with pytest.raises(UsageError, match=r"scope\.credentials: `KEY: a robot`"):
+        collect(tmp_path, DEPLOY, settings(), credentials={"KEY": "a robot"})
