@@ -2,7 +2,7 @@
 
 import pytest
 
-
+from auditor.errors import ConfigurationError
 from tests import auditing
 from tests.services.organization import (
     FORBIDDEN,
@@ -269,5 +269,5 @@ def test_standard_changes_pass_and_are_still_shown(tmp_path):
 
 
 def test_a_declared_credential_needs_one_account(tmp_path):
-    with pytest.raises(UsageError, match=r"scope\.credentials: `KEY: a robot`"):
+    with pytest.raises(ConfigurationError, match=r"scope\.credentials: `KEY: a robot`"):
         collect(tmp_path, DEPLOY, settings(), credentials={"KEY": "a robot"})
