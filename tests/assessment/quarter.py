@@ -30,7 +30,7 @@ CHANGES = 40
 AUDIT_PERIOD = timedelta(days=28)
 """Time before each run for which changes are evaluated."""
 UNREAD = "my-org/pay@main/900000000000"
-WAIVED = "my-org/shop@main/e283dde003f1"
+WAIVED = "my-org/shop@main/60908a6aef0a"
 WAIVER = WaiverSpec(
     control="duties.bypasses_explained",
     subject=WAIVED,

@@ -81,6 +81,10 @@ MAIL = """
 def demo() -> World:
     """Return the demo organization with all its repositories."""
     made = world()
+    shop = made.repositories["my-org/shop"]
+    history.people(made, "shop-robot")
+    shop.collaborators["shop-robot"] = "write"
+    shop.stored["secrets", "repository"] = {"ROBOT_TOKEN": ""}
     made.apps["github-actions"] = App("github-actions", ACTIONS, "my-org", {"checks": "write", "metadata": "read"})
     mail = _repository(made, "mail", MAIL, checks=("test", "test"), app="github-actions")
     mail.environments = [Environment("production", 72, ["sre-team"], refs=["main"], administrators_bypass=False)]
@@ -113,9 +117,6 @@ def world() -> World:
     }
     pay, shop = _repository(made, "pay", PAY), _repository(made, "shop", SHOP)
     pay.tags["v1.0.0"], shop.tags["v1.0.0"] = (_first(one) for one in (pay, shop))
-    history.people(made, "shop-robot")
-    shop.collaborators["shop-robot"] = "write"
-    shop.stored["secrets", "repository"] = {"ROBOT_TOKEN": ""}
     shop.protections[0].enforce_admins = False
     shop.rulesets[0].bypass_actors = [{"actor_id": 5, "actor_type": "RepositoryRole", "bypass_mode": "always"}]
     shop.environments[0].self_review, shop.environments[0].refs = True, ["main"]
@@ -154,7 +155,7 @@ def _repository(
     files = {
         path.relative_to(folder).as_posix(): path.read_bytes()
         for path in sorted(folder.rglob("*"))
-        if path.is_file() and path.name != "releases.yaml"
+        if path.is_file() and path.name not in {"releases.yaml", "translations.yml"}  # `world` has only gocdnext
     }
     later = {path for line in changes.strip().splitlines() for path in line.split("|")[1].split()} | (
         {"Makefile"} if name == "shop" else set()
