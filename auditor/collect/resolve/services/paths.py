@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Gate, Job, Unread
-from auditor.collect.resolve.services import ci_server, clusters
+from auditor.collect.resolve.services import ci_server, clusters, packages
 from auditor.collect.resolve.services.accounts import Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.bot_updates import find_bot_updates
@@ -22,6 +22,7 @@ from auditor.collect.resolve.services.machines import Machines
 from auditor.collect.resolve.services.production_jobs import SelectedJob, rate_as_deployment, select_jobs
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
+from auditor.collect.resolve.services.role_access import RoleAccess
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.collect.resolve.services.stored_secrets import add_shared_secrets
 from auditor.collect.resolve.services.triggers import ON_PUSH
@@ -47,6 +48,7 @@ class PathFinder:
         self._clusters = clusters.Clusters(audit, self.accounts)
         self._gitops = GitOps(audit, self._handovers)
         self._machines = Machines(audit, self.accounts, self._handovers)
+        self._roles = RoleAccess(audit, self._handovers)
 
     def find(self, name: str) -> ServicePaths:
         """Return the paths of a repository. It is a service if they have a location."""
@@ -57,6 +59,10 @@ class PathFinder:
         unread = (*audit.gaps(name, *_UNREAD_PIPELINES), *self._gitops.unread.get(name, ()))
         senders = {identity: job for identity, job in jobs.items() if job.dispatches}
         locations = [*(item.job.at for item in selected if item.changes), *(fact.at for fact in deployed)]
+        published = list(packages.select_publishers(jobs, audit, may_deploy=bool(selected or deployed or senders)))
+        paths.is_optional = bool(published) and not any(packages.is_declared(it.job, audit.scope) for it in published)
+        selected += published
+        locations += [item.job.at for item in published]
         if not locations and not senders:
             paths.unread = self._explain_possible(name, selected, unread)
             return paths
@@ -66,6 +72,8 @@ class PathFinder:
         self._add_jobs(
             paths, [*((item, self._handovers.find_review(item)) for item in selected), *dispatches], repository
         )
+        for item, owner in self._roles.select_jobs(paths, selected, jobs, repository):
+            self._add_jobs(paths, [(item, ())], owner)
         self._gitops.add_paths(paths, selected, jobs, repository)
         if unread := (*unread, *self._gitops.unread.get("", ())):
             source = repository.branches.resolve(ANY_REF)[0]

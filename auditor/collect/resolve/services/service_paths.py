@@ -28,6 +28,9 @@ class ServicePaths(Struct):
     administrators: list[Administrators] = []
     unread: Unread = ()
     """Why there may be jobs that change production."""
+    is_optional: bool = False
+    """Whether the repository only publishes packages, outside of production environments. Its gaps then do not affect
+    the exit code."""
     updates: BotUpdates | None = None
     update_gaps: Unread = ()
     """Why it is unknown whether some of `updates` need a person."""
