@@ -51,7 +51,7 @@ def gate(approvers, required=1, name="approve", **options):
 
 
 def machine(account, holders, *rights):
-    fix = Fix(control="credentials.scoped", text=f"Protect the key of {account} from {holders.name}.", at=AT)
+    fix = Fix(control="", text=f"Protect the key of {account} from {holders.name}.", at=AT)
     return Machine(account=account, holders=holders, rights=frozenset(rights), action="has its key", fix=fix, at=AT)
 
 

@@ -26,6 +26,7 @@ from auditor.analysis.people.permissions import People, Permissions, Unread
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.paths import PathFinder
 from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.collect.resolve.services.workflows import FOLDER
 from auditor.model.facts.machines import BotUpdates
 from auditor.model.facts.services import ProductionPath, Service
 from auditor.model.gap import Gap
@@ -78,6 +79,10 @@ def _count_services(audit: Audit, workers: Workers) -> Iterator[_Item]:
 def _count_service(audit: Audit, people: People, paths: ServicePaths) -> Iterator[_Item]:
     unhosted = audit.explain_unhosted(paths.repository)
     lacks_github = any(gap.unconfigured for gap in unhosted)
+    # A workflow that was not read can approve, merge or deploy bot updates.
+    gaps = audit.gaps(paths.repository, "pipeline", "job") if paths.at or paths.unread else ()
+    workflows = tuple(gap for gap in gaps if FOLDER in audit.repositories.uri(gap.source))
+    yield from _copy_gaps(workflows, "bot_updates", paths.repository, lacks_github=lacks_github)
     if paths.at is None:
         yield from _copy_gaps(paths.unread, "service", paths.repository, lacks_github=lacks_github)
         return

@@ -11,7 +11,6 @@ from functools import cache, cached_property
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.controls import SCOPED
 from auditor.analysis.people.permissions import Fix, Group, Job, Machine, Right, Unread
 from auditor.collect.resolve.dispatches import receives
 from auditor.collect.resolve.services.accounts import GITHUB, Accounts
@@ -115,7 +114,7 @@ class Machines:
                 for holding in holdings:
                     rights = grant.rights if holding.limit is None else grant.rights & holding.limit
                     unread = tuple(_locate(gap, holding.at) for gap in grant.unread)
-                    if holding.limit == {"push"} and identity.type in {"user", "token", "deploy key"}:
+                    if holding.limit == frozenset({"push"}) and identity.type in {"user", "token", "deploy key"}:
                         rights, unread = holding.limit, ()  # the step shows that its account can push
                     if rights:
                         machines.append(self._build(grant.account, grant.name, rights, holding, unread))
@@ -128,7 +127,7 @@ class Machines:
             rights=rights,
             action=holding.action.replace("{}", name),
             unread=(*unread, *holding.unread),
-            fix=Fix(control=SCOPED if holding.limit is None else "", text=holding.fix, at=holding.at),
+            fix=Fix(control="", text=holding.fix, at=holding.at),
             at=holding.at,
         )
 
