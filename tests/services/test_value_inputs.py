@@ -31,6 +31,7 @@ CHECKOUT = "actions/checkout@v5"
 HEAD = {"uses": CHECKOUT, "with": {"ref": "${{ github.event.workflow_run.head_sha }}"}}
 FILES = {
     "pay/run.sh": '#!/bin/sh\nstart() { eval "$1"; }\nstart "$1"\n',
+    "pay/VERSION": "v1.2.0\n",
     "pay/quote.sh": '#!/bin/sh\necho "$1"\n',
     "pay/.gitmodules": '[submodule "chart"]\n\turl = ../charts.git\n\tbranch = next\n',
     "pay/say/action.yml": {
@@ -72,6 +73,13 @@ SCRIPTS = {
     """bash -c 'echo "$1" "$X"' _ "$X" """: set(),
     'echo "$X" | base64 -d | sh': STARTER,
     'ssh host deploy "$X"': STARTER,
+    'sshpass -p a ssh -p 22 "deploy@$X" true; echo "$X" | ssh host "cat > note"': set(),
+    'docker exec -u app pay "$X"': STARTER,
+    f'retry() {{ "$@"; }}; retry {HELM} $X': STARTER,
+    f'read -ra ARGS <<< "$X"; {HELM} "${{ARGS[@]}}"': STARTER,
+    'stop() { echo "$1"; exit 1; }; [[ $X =~ ^[0-9]+$ ]] || stop no; eval "$X"': set(),
+    'run() { while [ $# -gt 0 ]; do A=$1; shift; done; eval "$A"; }; run a "$X"': STARTER,
+    'git checkout "$(cat VERSION)"': {"code ref v1.2.0"},
     "ssh host <<END\necho $X\nEND": STARTER,
     "ssh host <<'END'\necho $X\nEND": set(),
     'kubectl exec deploy/pay -- sh -c "$X"': STARTER,
@@ -156,6 +164,8 @@ STEPS = {
     "choice": ([check_out(ref="${{ inputs.branch }}")], {"code ref main", "code ref develop"}),
     "variable": ([check_out(ref="${{ vars.REF }}")], {"code variable vars.REF"}),
     "repository": ([check_out(repository=TEXT, ref="main")], CHOSEN),
+    "commit of a ref": ([check_out(ref=TEXT), {"id": "one", "run": 'echo "::set-output name=a::$(git rev-parse HEAD)"'}, check_out(ref="${{ steps.one.outputs.a }}")], CHOSEN),
+    "field": ([{"run": "echo ${{ fromJSON(inputs.text).id }}"}], STARTER),
     "replaced": ([check_out(ref="develop"), check_out()], set()),
 }  # fmt: skip
 
@@ -183,6 +193,8 @@ JOBS = {
         | {"pay/.github/workflows/a.yml": {"on": MANUAL, "jobs": {"a": {"uses": "./.github/workflows/called.yml", "with": {"a": TEXT}}}}},
         STARTER,
     ),
+    "branch as an option": (workflow([{"run": f"{HELM} $GITHUB_HEAD_REF"}], "pull_request_target"), set()),
+    "any base": (workflow([check_out(ref="${{ github.event.pull_request.base.sha }}"), *WITH_SECRET], "pull_request_target"), {"code ref *"}),
     "gocdnext title": (pipeline(event="pull_request", **{"with": {"command": "upgrade ${CI_PULL_REQUEST_TITLE}"}}), {"text event CI_PULL_REQUEST_TITLE"}),
     "gocdnext clone": (pipeline(uses=None, image="alpine", script=["git checkout develop", HELM], **{"with": None}), {"code ref develop"}),
     "gocdnext own": (pipeline(uses=None, image="alpine", script=["git checkout $CI_COMMIT_SHA", HELM], **{"with": None}), set()),

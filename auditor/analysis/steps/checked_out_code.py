@@ -52,6 +52,8 @@ class CheckedOutCode(Struct):
     """Folder or name of a remote -> its repository."""
     _refs: dict[str, tuple[Traced, Traced] | None] = {}
     """Local name, such as FETCH_HEAD -> its repository and ref. None for a branch that the job has created."""
+    _heads: dict[str, Traced] = {}
+    """Folder -> its ref."""
     _committed: set[str] = set()
 
     def list_inputs(self) -> Iterator[Input]:
@@ -66,7 +68,7 @@ class CheckedOutCode(Struct):
         self._code = [
             code for code in self._code if code.folder != folder or code.is_available or not is_certain
         ]  # fmt: skip
-        self._repositories[folder] = repository
+        self._repositories[folder], self._heads[folder] = repository, ref
         self._code.append(_Code(folder, list(self._describe(repository, ref, at))))
 
     def note_command(self, folder: str | None, paths: Iterable[str] = ()) -> None:
@@ -78,6 +80,11 @@ class CheckedOutCode(Struct):
     def note_commit(self, folder: str) -> None:
         """Record that the job commits the files of a folder."""
         self._committed.add(self.find_root(folder))
+
+    def find_head(self, folder: str) -> Traced:
+        """Return the commit in a folder."""
+        head = self._heads.get(self.find_root(folder), EMPTY)
+        return own_ref() if head == EMPTY else head.limit("word")
 
     def find_root(self, path: str) -> str:
         """Return the folder of the innermost checkout that contains a path."""
@@ -110,15 +117,19 @@ class CheckedOutCode(Struct):
             self._fetch(operands, root)
             if verb == "pull" and operands[1:]:
                 self._switch(root, plain("FETCH_HEAD"), at, is_certain=False)
-        elif verb in {"checkout", "switch", "reset", "rebase", "worktree"}:
-            if verb == "worktree":
-                operands = operands[2:] if arguments.verb == "add" else []
+        elif verb == "worktree" and arguments.verb == "add" and operands[2:]:
+            tree = self.resolve_path(folder, operands[1].text)
+            self._repositories[tree] = self._repositories.get(root, EMPTY)
+            self._refs |= {
+                key.replace(root, tree, 1): ref for key, ref in self._refs.items() if key.startswith(f"{root} ")
+            }
+            self._switch(tree, operands[2], at, is_certain=is_certain)
+        elif verb in {"checkout", "switch", "reset", "rebase"}:
             has_paths |= len(operands) > 1
-            if operands and (has_paths or not _FILE.search(operands[0].text)):
-                is_merged = has_paths or verb == "worktree"
-                if verb != "reset" or arguments.has("--hard", "--merge", "--keep"):
-                    is_whole = is_certain and not is_merged and verb != "rebase"
-                    self._switch(root, operands[0], at, is_certain=is_whole, is_merged=is_merged)
+            changes_files = verb != "reset" or arguments.has("--hard", "--merge", "--keep")
+            if operands and changes_files and not self._is_path(operands[0].text, folder):
+                is_whole = is_certain and not has_paths and verb != "rebase"
+                self._switch(root, operands[0], at, is_certain=is_whole, is_merged=has_paths)
             self._refs |= {f"{root} {name}": None for name in arguments.all(*_CREATING)}
         elif verb in {"merge", "cherry-pick", "restore"}:
             for ref in operands if verb != "restore" else [option] if named else []:
@@ -131,6 +142,12 @@ class CheckedOutCode(Struct):
             self.note_commit(folder)
         elif verb == "push":
             self.note_command(None if arguments.verb in {"", "origin"} or root in self._committed else folder)
+
+    def _is_path(self, name: str, folder: str) -> bool:
+        path = None if "$" in name else self.context.find_own_path(self.resolve_path(folder, name))
+        return bool(_FILE.search(name)) or (
+            path is not None and "/" in name and self.context.workspace.list_folders(path) is not None
+        )
 
     def _fetch(self, operands: Sequence[Traced], root: str) -> None:
         remote = operands[0] if operands else plain("origin")
@@ -155,6 +172,7 @@ class CheckedOutCode(Struct):
             return
         if is_certain:
             self._code = [code for code in self._code if code.folder != root or code.is_available]
+        self._heads |= {} if is_merged else {root: found[1] if is_certain else either([self.find_head(root), found[1]])}
         self._code.append(_Code(root, list(self._describe(*found, at)), is_merged))
 
     def _list_submodules(self, root: str, at: At) -> Iterator[Input]:
@@ -194,8 +212,9 @@ def _describe_ref(repository: str, address: str, written: str, at: At) -> Input 
     ref = _ANCESTOR.sub("", _PREFIX.sub("", written))
     if own := _OWN.fullmatch(ref.removeprefix("refs/heads/").removeprefix("refs/").removeprefix("tags/")):
         ref = (own[1] or "*") if repository else ""
-    if not repository and not ref:
+    if not repository and (not ref or (OWN in ref and "pull/" in ref)):
         return None
+    ref = _OWN.sub(lambda match: match[1] or "*", ref)
     ref = "" if ref == "HEAD" else ref
     name = "@".join(filter(None, (repository, ref))).replace("${}", "*") or "HEAD"
 

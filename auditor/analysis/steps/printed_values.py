@@ -15,7 +15,6 @@ from auditor.analysis.steps.traced_values import (
     derive,
     either,
     join,
-    own_ref,
 )
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
@@ -32,10 +31,9 @@ _SAFE_SET = compile_lazily(rf"\[?{_SAFE_CLASS}\]?")
 _REMOVED = compile_lazily(rf"\[[!^]{_SAFE_CLASS}\](?:/[\w.-]*)?")
 _GROUP = compile_lazily(r"\([^()]*\)")
 _FORMAT = compile_lazily(r"(%[-\d.]*[a-z])")
-_FREE_FIELD = compile_lazily(r"(?i)\b(?:body|comments|commits|message|reviews)\b")
-_LINE_FIELD = compile_lazily(
-    r"(?i)\b(?:title|headRefName|headBranch|head[._](?:ref|branch)|files|filename|labels|name)\b"
-)
+_FREE_FIELD = compile_lazily(r"(?i)\b(?:body|comments(?!\W*\.)|commits(?!\W*\.)|message\w*|reviews(?!\W*\.))\b")
+_LINE_FIELD = compile_lazily(r"(?i)\b(?:title|files|filename|labels|name)\b")
+_BRANCH_FIELD = compile_lazily(r"(?i)\bhead[._]?(?:ref|refName|branch)\b")
 _SELECTED = compile_lazily(r"select\((?:[^()]|\([^()]*\))*\)")
 _OF_REQUESTS = compile_lazily(r"^gh (?:pr|issue) (?:view|list|diff)|^(?:gh api|curl) .*/(?:pulls|issues)\b")
 _OF_RELEASES = compile_lazily(r"^gh release (?:view|list)|^(?:gh api|curl) .*/releases\b")
@@ -60,11 +58,17 @@ def removes_special_characters(argument: str) -> bool:
 def find_form(fields: str) -> Form:
     """Return the form of the fields of a pull request, issue or release that a text names."""
     fields = _SELECTED.sub("", fields)
-    return "lines" if _FREE_FIELD.search(fields) else "line" if _LINE_FIELD.search(fields) else "word"
+    forms: dict[Form, bool] = {
+        "lines": bool(_FREE_FIELD.search(fields)),
+        "line": bool(_LINE_FIELD.search(fields)),
+        "name": bool(_BRANCH_FIELD.search(fields)),
+    }
+    return next((form for form, is_named in forms.items() if is_named), "word")
 
 
-def trace_output(name: str, arguments: Sequence[Traced], stdin: Traced, look_up: LookUp) -> Traced:
-    """Return the output of a program. That of an unknown program can select code, but does not contain its arguments."""
+def trace_output(name: str, arguments: Sequence[Traced], stdin: Traced, head: Traced, look_up: LookUp) -> Traced:
+    """Return the output of a program. That of an unknown program can select code, but does not contain its arguments.
+    `head`: the commit in the current folder."""
     texts = [argument.text for argument in arguments]
     if name == "echo":
         return join((word for word in arguments if word.text not in {"-e", "-n"}), " ")
@@ -85,12 +89,14 @@ def trace_output(name: str, arguments: Sequence[Traced], stdin: Traced, look_up:
     if name == "git":
         if {"log", "show"} & set(texts) and (fields := _MESSAGE.findall(line)):
             return look_up("git log", "lines" if {"%B", "%b"} & set(fields) else "line")
+        if {"log", "show"} & set(texts) and "%h" in line.lower() and not value.origins:
+            return head
         if not value.origins and ({"describe", "tag"} & set(texts) or "--tags" in texts):
             return NEWEST_TAG
         if texts[:1] == ["rev-parse"] and not texts[-1].startswith("-"):
-            return own_ref() if texts[-1].startswith("HEAD") else arguments[-1].limit("word")
+            return head if texts[-1].startswith("HEAD") else arguments[-1].limit("word")
         if "--show-current" in texts:
-            return own_ref()
+            return head
     if name in {"curl", "wget"}:  # the address determines the response
         return derive([value.limit("word"), *(word for word in arguments if word.text.startswith(CHOSEN))])
     return value.limit("word")
@@ -119,5 +125,5 @@ def _find_limit(name: str, texts: Sequence[str], value: Traced) -> Form | None:
         return "word"
     if name == "jq" and _KEY.search(first) and all(origin.name.startswith(("gh ", "curl")) for origin in value.origins):
         return form if (form := find_form(first)) != "lines" else None
-    is_one_line = name in {"head", "tail"} and re.fullmatch(r"-n? ?1", " ".join(texts))
+    is_one_line = re.fullmatch(r"(?:head|tail) -n? ?1|xargs", " ".join([name, *texts]))
     return "line" if is_one_line or (name == "tr" and "\\n" in first) or (name == "jq" and "c" in flags) else None

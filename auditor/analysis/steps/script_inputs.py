@@ -12,9 +12,11 @@ from functools import partial
 from msgspec import Struct
 
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
+from auditor.analysis.steps.code_arguments import find_inner_command, list_code
 from auditor.analysis.steps.printed_values import (
     FILTERS,
     LISTS,
+    find_form,
     is_safe_pattern,
     removes_special_characters,
     trace_output,
@@ -40,12 +42,13 @@ from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
 LOADING = LISTS.words("loading")
-_DEPLOYING, _EVALUATING, _INTERPRETERS = map(LISTS.words, ("deploying", "evaluating", "interpreters"))
+_DEPLOYING = LISTS.words("deploying")
 _EDITING = LISTS.words("editing") | FILTERS
-_CODE_OPTIONS = {name: options.split() for name, options in LISTS.mapping("code_options").items()}
-_CONTAINERS = frozenset({"docker", "kubectl", "oc", "podman"})
 _EXPRESSION = compile_lazily(r"(\$\{\{ #\d+\s*\}\})")
 _FIRST_WORD = compile_lazily(r"\s*(?:\$\{\{[^{}]*\}\}|\S)*")
+_SET_OUTPUT = compile_lazily(r"::set-output name=([\w-]+)::")
+_VERSION_FILE = compile_lazily(r"(?i)(?:version|ref|commit|revision|sha|tag)(?:\.txt)?$")
+_VERSION = compile_lazily(r"[\w./-]{1,100}\s*")
 _NAME = compile_lazily(r"[A-Za-z_]\w*")
 Output = list[Traced]
 """What commands print, in order."""
@@ -74,6 +77,9 @@ class ScriptInputs(Struct, kw_only=True):
     _functions: dict[str, tuple[tree.Item, ...]] = {}
     _has_ended: bool = False
     _may_end_early: bool = False
+    _is_in_loop: bool = False
+    _returns: int = 0
+    _arguments: Sequence[Traced] = ()
     _level: int = 0
     _steps: int = 0
 
@@ -86,7 +92,8 @@ class ScriptInputs(Struct, kw_only=True):
             self.code.note_command(self.folder)
             return []
         names = () if self._may_end_early else sorted(self._tested - self._assigned)
-        return [o for name in names if not self._read(name).free_texts for o in self.read_variable(name).origins]
+        values = [self.read_variable(name) for name in names if not self._read(name).free_texts]
+        return [origin for value in values for origin in value.origins if set(value.texts) - {""} == {origin.mark}]
 
     def record(self, values: Iterable[Traced], at: At) -> None:
         """Record that values become a command."""
@@ -99,7 +106,13 @@ class ScriptInputs(Struct, kw_only=True):
         self.record([Traced(("",), tuple(unknown))], self.locate(0))
 
     def _read(self, name: str) -> Traced:
-        return self._variables.get(name) or self.read_variable(name)
+        if name in self._variables:
+            return self._variables[name]
+        if name in {"@", "*"}:
+            return join(self._arguments, " ")
+        if name.isdigit() and name != "0":  # a loop can shift them
+            return either(self._arguments[int(name[:4]) - 1 :][: None if self._is_in_loop else 1])
+        return self.read_variable(name)
 
     def _assign(self, name: str, value: Traced, at: At) -> None:
         self._variables[name] = value
@@ -146,7 +159,7 @@ class ScriptInputs(Struct, kw_only=True):
         self._variables, self.is_certain, self._has_ended = dict(before), was_certain, has_ended or not ends
         self.folder = folders[-1]
         for name in {name for end in ends for name, value in end.items() if before.get(name) is not value}:
-            values = [end.get(name) or self.read_variable(name) for end in ends]
+            values = [end.get(name) or self._read(name) for end in ends]
             self._variables[name] = either([value for value in values if value != OTHER] or values)
         return output
 
@@ -170,7 +183,18 @@ class ScriptInputs(Struct, kw_only=True):
     def _read_file(self, path: Traced) -> Traced:
         if path.text.startswith(("<(", "$GITHUB_EVENT_PATH")):
             return path
-        return join(self.files[path.text], "\n") if path.text in self.files else OTHER
+        if path.text in self.files:
+            return join(self.files[path.text], "\n")
+        name = (
+            None
+            if "$" in path.text
+            else self.code.context.find_own_path(self.code.resolve_path(self.folder, path.text))
+        )
+        try:  # a file with a version or commit
+            text = self.code.context.workspace.text(name, {}) if name and _VERSION_FILE.search(name) else None
+        except Unreadable:
+            return OTHER
+        return plain(text.strip()) if text and _VERSION.fullmatch(text) else OTHER
 
     def _write(self, path: str, output: Output, at: At) -> None:
         """Record the content of a file. A further line in GITHUB_ENV sets any variable, unless a random delimiter ends it."""
@@ -198,7 +222,10 @@ class ScriptInputs(Struct, kw_only=True):
             return self._run_case(node, stdin)
         if node.variable:
             self._assign(node.variable, either(map(self._expand, node.words)), self.locate(0))
-        return self._branch([({}, partial(self._run_items, (*node.condition, *node.body), stdin)), ({}, Output)])
+        was_in_loop, self._is_in_loop = self._is_in_loop, not node.variable and bool(self._arguments)
+        output = self._branch([({}, partial(self._run_items, (*node.condition, *node.body), stdin)), ({}, Output)])
+        self._is_in_loop = was_in_loop
+        return output
 
     def _run_if(
         self,
@@ -232,21 +259,13 @@ class ScriptInputs(Struct, kw_only=True):
         """Evaluate a function, script or subshell. Its variables are kept, except for its arguments."""
         if self._level >= MAX_LEVEL:
             raise tree.ShellError("too many levels", 0)
-        outer = (self._has_ended, self.folder, self.locate)
-        names = [] if arguments is None else ["@", "*", *"123456789"]
-        saved = {name: self._variables.get(name, OTHER) for name in names}
-        self._set_arguments(arguments)
+        outer = (self._has_ended, self.folder, self.locate, self._arguments)
+        self._arguments = self._arguments if arguments is None else arguments
         self._level += 1
         output = run()
         self._level -= 1
-        self._has_ended, self.folder, self.locate = outer
-        self._variables |= saved
+        self._has_ended, self.folder, self.locate, self._arguments = outer
         return output
-
-    def _set_arguments(self, arguments: Sequence[Traced] | None) -> None:
-        if arguments is not None:
-            self._variables |= dict(zip("123456789", [*arguments, *[EMPTY] * 9], strict=False))
-            self._variables |= dict.fromkeys("@*", join(arguments, " "))
 
     def _run_script(self, script: Script, arguments: Sequence[Traced] | None, stdin: Traced) -> Output:
         def run() -> Output:
@@ -272,9 +291,10 @@ class ScriptInputs(Struct, kw_only=True):
             return argument if value in {EMPTY, OTHER} else either([value, argument])
         if piece.operator in {":+", "+"}:
             return argument
-        if piece.operator == "//" and removes_special_characters(argument.text):
-            return value.limit("word")
-        return value
+        is_quoted = piece.operator == "@" and argument.text == "Q"
+        if is_quoted or (piece.operator == "//" and removes_special_characters(argument.text)):
+            return derive([value]).limit("word")
+        return derive([value]) if value.origins and piece.operator not in {"", "[", ":?", "?"} else value
 
     def _find_expression(self, placeholder: str) -> Traced:
         index = int(placeholder.strip("${}# \t\r\n")[:6])
@@ -283,9 +303,13 @@ class ScriptInputs(Struct, kw_only=True):
     def _run_simple(self, node: tree.SimpleCommand, stdin: Traced) -> Output:
         at, words, unquoted = self.locate(node.line), list[Traced](), list[Traced]()
         for word in node.words:
+            if word.raw in {'"$@"', '"${@}"'}:
+                words += self._arguments
+                continue
             pieces = [self._expand_piece(piece) for piece in word.pieces]
             unquoted += [value for piece, value in zip(word.pieces, pieces, strict=True) if not piece.quoted]
             value = join(pieces)
+            unquoted += [value] if "[@]" in word.raw and value.text.startswith(CHOSEN) else []
             is_split = (
                 len(pieces) == 1 and not word.pieces[0].quoted and len(value.texts) == 1 and "$" not in value.text
             )
@@ -298,8 +322,11 @@ class ScriptInputs(Struct, kw_only=True):
         for name, value in assigned.items():
             self._assign(name, value, at)
         words = words[len(texts) - len(remaining) :]
-        if words and words[0].text.rpartition("/")[2] in _DEPLOYING:
-            self.record(unquoted, at)
+        names = [
+            word.text.rpartition("/")[2] for word in words[: 3 if words and words[0].text in self._functions else 1]
+        ]
+        if _DEPLOYING.intersection(names) or (names == ["npx"] and _DEPLOYING.intersection(texts)):
+            self.record((value.only("lines", "line") for value in unquoted), at)
         output = self._run_command(words, stdin, at) if words else [stdin] if not assigned else []
         self._variables |= saved
         return output
@@ -310,14 +337,18 @@ class ScriptInputs(Struct, kw_only=True):
         if program.free_texts:  # a list such as "$@" starts with its program
             self.record([program.part(*(_FIRST_WORD.findall(text)[0] for text in program.texts))], at)
         if program.text in self._functions:
-            return self._run_nested(partial(self._run_items, self._functions[program.text], stdin), arguments)
+            return self._call_function(self._functions[program.text], arguments, stdin)
         if self._run_builtin(name, arguments, stdin, at):
             return []
         if name in SHELLS or name in {".", "source"}:
             return self._run_shell(arguments, stdin, at)
         if "/" in program.text and (output := self._run_file(words, stdin, at)) is not None:
             return output
-        self._record_code(name, arguments, stdin, at)
+        self.record(list_code(name, arguments, stdin), at)
+        if name == "eval" and not any(word.origins for word in arguments):
+            return self._run_text(" ".join(texts), None, at)
+        if inner := find_inner_command(name, arguments):
+            self._run_nested(partial(self._run_command, inner, stdin, at))
         if name == "git":
             self.code.run_git(arguments, self.folder, at, is_certain=self.is_certain)
         elif name == "gh" and texts[:2] == ["pr", "checkout"]:
@@ -331,12 +362,37 @@ class ScriptInputs(Struct, kw_only=True):
             self._note_use(name, [program.text, *texts])
         for path in texts if name == "tee" else ():
             self._write(path, [stdin], at)
+        return [self._trace_output(name, arguments, stdin, at)]
+
+    def _call_function(self, body: tuple[tree.Item, ...], arguments: Sequence[Traced], stdin: Traced) -> Output:
+        returns, exits = self._returns, list[bool]()
+
+        def run() -> Output:
+            output = self._run_items(body, stdin)
+            exits.append(self._has_ended and returns == self._returns)
+            return output
+
+        output = self._run_nested(run, arguments)
+        self._has_ended |= exits[0]
+        return output
+
+    def _trace_output(self, name: str, arguments: Sequence[Traced], stdin: Traced, at: At) -> Traced:
+        texts = [word.text for word in arguments]
+        if name == "echo" and (legacy := _SET_OUTPUT.match(" ".join(texts))):
+            value = join(arguments, " ")
+            self._write(
+                "$GITHUB_OUTPUT", [value.part(*(t.replace(legacy[0], f"{legacy[1]}=") for t in value.texts))], at
+            )
         if name in FILTERS:
-            contents = [self._read_file(word) for word in arguments if word.text in self.files and name != "tee"]
+            contents = [self._read_file(word) for word in arguments if word.text in self.files or name == "cat"]
+            contents = [] if name == "tee" else contents
             stdin = join(contents, "\n") if contents else stdin
             if "$GITHUB_EVENT_PATH" in texts or stdin.text == "$GITHUB_EVENT_PATH":
-                return [self.look_up(next((text for text in texts if text.startswith(".")), "."), "lines", at)]
-        return [trace_output(name, arguments, stdin, lambda command, form: self.look_up(command, form, at))]
+                query = next((text for text in texts if text[:1] in ".[(" and len(text) > 1), ".")
+                value = self.look_up(query if query[0] == "." else ".", "lines", at)
+                return value if query[0] == "." and "|" not in query else value.limit(find_form(query))
+        head = self.code.find_head(self.folder)
+        return trace_output(name, arguments, stdin, head, lambda command, form: self.look_up(command, form, at))
 
     def _note_use(self, name: str, texts: list[str]) -> None:
         paths = [
@@ -364,12 +420,12 @@ class ScriptInputs(Struct, kw_only=True):
             is_back = name == "popd" or texts in ([], ["-"])
             self.folder = "." if is_back else self.code.resolve_path(self.folder, texts[-1])
         elif name in {"exit", "return"}:
-            self._has_ended = True
+            self._has_ended, self._returns = True, self._returns + (name == "return")
             self._may_end_early |= name == "exit" and texts in ([], ["0"])
         elif name == "shift":
-            self._set_arguments([self._variables.get(digit, OTHER) for digit in "23456789"])
+            self._arguments = self._arguments[1:] if not self._is_in_loop else self._arguments
         elif name == "set" and "--" in texts:
-            self._set_arguments(arguments[texts.index("--") + 1 :])
+            self._arguments = arguments[texts.index("--") + 1 :]
         else:
             return name == "set"
         return True
@@ -392,7 +448,12 @@ class ScriptInputs(Struct, kw_only=True):
         return [] if script.origins else self._run_text(script.text, arguments[2:] if "c" in flags else arguments, at)
 
     def _run_text(self, text: str, arguments: Sequence[Traced] | None, at: At) -> Output:
-        return self._run_script(Script(text.replace("${}", "$UNKNOWN"), lambda _: at), arguments, EMPTY)
+        text = text.replace("${}", "${UNKNOWN}")
+        try:
+            parse(text)
+        except tree.ShellError:  # it has no origins, and unknown parts can contain the missing quotes
+            return []
+        return self._run_script(Script(text, lambda _: at), arguments, EMPTY)
 
     def _run_file(self, words: Sequence[Traced], stdin: Traced, at: At) -> Output | None:
         """Evaluate a script that the job has written, or one of the repository. Return None for other programs."""
@@ -408,35 +469,6 @@ class ScriptInputs(Struct, kw_only=True):
         if script is not None:
             self.code.note_command(None, [path])
         return None if script is None else self._run_script(script, words[1:], stdin)
-
-    def _record_code(self, name: str, arguments: Sequence[Traced], stdin: Traced, at: At) -> None:
-        """Record the arguments that a program runs as code."""
-        texts = [word.text for word in arguments]
-        if name in _EVALUATING:
-            self.record([*arguments, stdin], at)
-            if name == "eval" and not any(word.origins for word in arguments):
-                self._run_text(" ".join(texts), None, at)
-        elif name in _INTERPRETERS:
-            operands = [word for word in arguments if not word.text.startswith("-")]
-            reads_input = not operands or "-" in texts or name in {"mongosh", "mysql", "psql"}
-            self.record([stdin] if reads_input else operands[:1] if texts[0][:1] != "-" else (), at)
-        elif name in _CONTAINERS and {"exec", "run", "debug"} & set(texts):
-            shells = [index for index, text in enumerate(texts) if text.rpartition("/")[2] in SHELLS | _INTERPRETERS]
-            start = texts.index("--") + 1 if "--" in texts else shells[0] if shells else len(texts)
-            if inner := arguments[start:]:
-                self._run_nested(partial(self._run_command, inner, stdin, at))
-            elif "exec" in texts and len(texts) > 2 and not texts[-2].startswith("-"):
-                operands = [word for word in arguments[texts.index("exec") + 1 :] if not word.text.startswith("-")]
-                self.record(operands[1:2], at)
-        elif name == "xargs" and SHELLS & set(texts):
-            self.record([*arguments, stdin], at)
-        programs = [name, *(text.rpartition("/")[2] for text in texts[:3] if name in {"bundle", "poetry", "uv"})]
-        for option in (option for program in programs for option in _CODE_OPTIONS.get(program, ())):
-            for index, text in enumerate(texts):
-                following = arguments[index + 1 : index + 2 if option.startswith("-") else None]
-                self.record(
-                    following if text == option else [arguments[index]] if text.startswith(f"{option}=") else (), at
-                )
 
 
 def _name_variable(word: tree.Word) -> str | None:

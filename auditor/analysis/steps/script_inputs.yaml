@@ -1,11 +1,11 @@
 # Programs whose options can change what is deployed. An unquoted variable can add options.
 deploying: [
   ansible, ansible-playbook, argocd, aws, az, cdk, docker, doctl, firebase, flux, fly, flyctl, gcloud, helm, helmfile, heroku,
-  kamal, kubectl, kustomize, netlify, nomad, oc, podman, pulumi, rsync, sam, scp, serverless, skaffold, sls, terraform,
+  kamal, kubectl, kustomize, netlify, nomad, oc, podman, pulumi, rsync, sam, scp, serverless, skaffold, sls, ssh, terraform,
   terragrunt, tofu, vercel, wrangler,
 ]
 # Programs that pass their arguments to a shell, or expand them in a similar way.
-evaluating: [eval, make, ssh, sshpass, su, trap, watch]
+evaluating: [eval, make, su, trap, watch]
 # Program -> its options and subcommands whose value is code.
 code_options:
   aws: --command --parameters --overrides

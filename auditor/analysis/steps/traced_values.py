@@ -19,7 +19,8 @@ CHOSEN = "${{ ?"
 """Starts the mark of an origin in a text."""
 OWN = "${{ own:"
 """Starts the mark of the run's own commit or ref. The name of the ref follows if it is known."""
-Form = Literal["lines", "line", "word"]
+Form = Literal["lines", "line", "name", "word"]
+_FORMS: tuple[Form, ...] = ("lines", "line", "name", "word")
 
 
 class ValueOrigin(Struct, frozen=True):
@@ -30,8 +31,8 @@ class ValueOrigin(Struct, frozen=True):
     source: str
     at: At
     form: Form = "lines"
-    """`lines`: any text; `line`: any text without a line break; `word`: a number, commit ID or checked value, which can
-    select code but cannot contain a command."""
+    """`lines`: any text; `line`: one without a line break; `name`: one without spaces, such as a branch; `word`: a number,
+    commit ID or checked value, which can select code but cannot contain a command."""
     fixed: bool = True
     """Whether the value is determined when the run starts."""
     is_commit: bool = False
@@ -78,7 +79,11 @@ class Traced(Struct, frozen=True):
 
     def limit(self, form: Form) -> Traced:
         """Return the value after a check or filter that leaves one line or one word."""
-        return Traced(self.texts, tuple(o if o.form == "word" else replace(o, form=form) for o in self.origins))
+        return Traced(self.texts, tuple(replace(o, form=max(form, o.form, key=_FORMS.index)) for o in self.origins))
+
+    def only(self, *forms: Form) -> Traced:
+        """Return the value with the origins of these forms."""
+        return Traced(self.texts, tuple(origin for origin in self.origins if origin.form in forms))
 
 
 EMPTY = Traced(("",))
@@ -104,7 +109,7 @@ def chosen(*origins: ValueOrigin) -> Traced:
 def derive(values: Iterable[Traced]) -> Traced:
     """Return an unknown value that is computed from others."""
     origins = _unite_origins(values)
-    return Traced(("".join(origin.mark for origin in origins),), origins) if origins else OTHER
+    return Traced(("".join(origin.mark for origin in origins) + OTHER.text,), origins) if origins else OTHER
 
 
 def either(values: Iterable[Traced]) -> Traced:

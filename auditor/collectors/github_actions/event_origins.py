@@ -74,7 +74,7 @@ def trace_field(path: Path, lookup: Lookup, at: At) -> Traced:
     if values is not None and set(values.texts or "?") == {""}:
         return EMPTY
     if field == "event.ref" and event.name == "delete":
-        return create("line")
+        return create("name")
     if _OWN.fullmatch(field):
         return either(map(own_ref, (values and values.texts) or ("",)))
     if values is not None and values.texts:
@@ -104,7 +104,8 @@ def trace_field(path: Path, lookup: Lookup, at: At) -> Traced:
         return create("word", is_commit=is_commit)
     if _LINES.fullmatch(field) or (_OBJECT.fullmatch(field) and event.name not in {"schedule", "workflow_dispatch"}):
         return create("lines")
-    return create("line") if _LINE.fullmatch(field) else OTHER
+    is_branch = field.endswith(("ref", "branch", "head.label"))
+    return create("name" if is_branch else "line") if _LINE.fullmatch(field) else OTHER
 
 
 def _include(patterns: tuple[str, ...]) -> list[str]:

@@ -43,6 +43,8 @@ _RUNS_NO_FILES = compile_lazily(r"checkout|setup|install|login|auth|token|creden
 _RELEASES = compile_lazily(r"release|tag|commit|changesets|version")
 _CLEANS_OUTPUTS = ("actions/", "aws-actions/", "azure/", "docker/", "google-github-actions/")
 _FIELD = compile_lazily(r"(?:\.\w+)+")
+_SET_OUTPUT = compile_lazily(r"""setOutput\(\s*['"]([\w-]+)['"],\s*(\w+(?:\.\w+)+)\s*\)""")
+_RETURN = compile_lazily(r"(?m)return (\w+(?:\.\w+)+);?$")
 _WORDS = compile_lazily(r"\w+")
 _OF_MEMBERS = compile_lazily(r"\blabels?\b|milestone|release")
 _CONTEXT_VARIABLES = {
@@ -148,14 +150,17 @@ class ValueInputs(Struct):
         values = [reader.read_variable(name) for layer in lookup.env for name in layer if name in names]
         if _EVALUATES.search(text.replace("exec.exec", "").replace(".exec(", "")):
             reader.record_unknown(values, "The script can run it as a command.")
+        outputs, name = dict[str, Traced](), f"steps.{step.id}.outputs"
         if any(map(is_about_request, lookup.run.events)) and names & {"payload", "pulls", "issues"}:
-            values.append(reader.look_up(step.id or "script", find_form(text), step.at))
+            for output, value in [*_SET_OUTPUT.findall(text), *(("result", value) for value in _RETURN.findall(text))]:
+                outputs[output.lower()] = reader.look_up(f"{name}.{output}", find_form(value), step.at)
+            values.append(reader.look_up(name, find_form(text), step.at))
         self.code.note_command(reader.folder)
         reason = "It is unknown whether the outputs of the script contain it."
         origins = [
             replace(o, origin="unknown", source=reason) if o.form != "word" else o for o in derive(values).origins
         ]
-        lookup.traced[step_outputs_key(step, lookup)] = {ANY_NAME: chosen(*origins)}
+        lookup.traced[step_outputs_key(step, lookup)] = {ANY_NAME: chosen(*origins)} | outputs
 
     def _record(self, kind: InputType, texts: Iterable[Text], lookup: Lookup) -> None:
         for text in texts:
@@ -167,6 +172,9 @@ class ValueInputs(Struct):
         def read_variable(name: str) -> Traced:
             if name in _FILES:
                 return plain(f"${name}")
+            is_set = name in _CONTEXT_VARIABLES or any(name in layer for layer in lookup.env)
+            if not (is_set or lookup.traced.get(f"{lookup.node.id}#env")):
+                return OTHER
             if name not in variables:
                 path = f"github.{_CONTEXT_VARIABLES[name]}" if name in _CONTEXT_VARIABLES else f"env.{name}"
                 variables[name] = trace(Text(f"${{{{ {path} }}}}", at), lookup) if name.isidentifier() else OTHER

@@ -35,7 +35,7 @@ MAX_STEPS = 2000
 ANY_NAME = "*"
 """Stands for the outputs or variables whose names a step does not show."""
 _PLACEHOLDER = compile_lazily(r"\{(\d{1,3})\}")
-_WORD = compile_lazily(r"(?i)(?:^|[._-])(?:digest|id|imageid|number|sha|count|token|login|outcome|conclusion)$")
+_WORD = compile_lazily(r"(?i)(?:^|[._-])(?:digest|id|imageid|number|sha|count|token|login|url|outcome|conclusion)$")
 _OF_REQUEST = compile_lazily(r"(?i)(?:head|pr)[_-]?(?:ref|sha|branch)|(?:comment[_-])?body|title|\w+_files")
 
 
@@ -88,7 +88,7 @@ class _Tracer:
                 return self._trace_path(expression.root.lower(), keys, lookup, at)
             value = self._trace(expression.root, lookup, at)
             if value.origins:
-                return derive([value]).limit("word") if keys and _WORD.search(keys[-1]) else derive([value])
+                return _limit_field(derive([value]), "".join(keys[-1:]))
         elif isinstance(expression, Call) and expression.name in {"case", "format", "fromjson", "join", "tojson"}:
             arguments = expression.arguments
             arguments = (*arguments[1::2], arguments[-1]) if expression.name == "case" else arguments
@@ -223,4 +223,12 @@ def _trace_output(context: str, owner: str, name: str, lookup: Lookup, at: At) -
     value = tables[0].get(ANY_NAME, OTHER)
     if context == "steps" and is_about_request(event) and _OF_REQUEST.fullmatch(name):
         value = chosen(ValueOrigin(f"steps.{owner}.outputs.{name}", "event", event.name, at, "line", fixed=False))
-    return value.limit("word") if _WORD.search(name) else value
+    return _limit_field(value, name)
+
+
+def _limit_field(value: Traced, name: str) -> Traced:
+    """Return a field of a response or an output of an action. Its name can show that it is a number or ID."""
+    is_written = any(
+        o.origin != "unknown" and o.name.startswith(("github.", "inputs.", "vars.")) for o in value.origins
+    )
+    return value.limit("word") if not is_written and _WORD.search(name) else value
