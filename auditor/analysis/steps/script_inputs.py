@@ -458,7 +458,7 @@ class ScriptInputs(Struct, kw_only=True):
     def _run_file(self, words: Sequence[Traced], stdin: Traced, at: At) -> Output | None:
         """Evaluate a script that the job has written, or one of the repository. Return None for other programs."""
         if words[0].text in self.files or words[0].text.removeprefix("./") in self.files:
-            self.record(self.files.get(words[0].text) or self.files.get(words[0].text.removeprefix("./"), ()), at)
+            self.record(self.files.get(words[0].text) or self.files.get(words[0].text.removeprefix("./")) or (), at)
             return None
         path = self.code.resolve_path(self.folder, words[0].text)
         try:
