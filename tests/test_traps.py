@@ -23,6 +23,7 @@ TRAPS = sorted(path.parent for path in (auditing.FIXTURES / "traps").glob("*/*/t
 BASES = sorted(path.parent for path in (auditing.FIXTURES / "base").glob("*/auditor.yaml"))
 OTHER_CAUSES = {
     "github_actions/06-environment-as-free-text": "`credentials.scoped` accepts an environment that is an input",
+    "github_actions/76-action-of-another-branch": "no control evaluates which ref a job checks out",
     "gocdnext/server-alone-two-accounts": "no control evaluates whether one person has two accounts in a group",
 }
 """Traps in which one person is enough although the controls that close the path pass -> reason."""

@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
-from auditor.analysis.steps.printed_values import LISTS
 from auditor.analysis.steps.traced_values import Traced
 from auditor.readers.shell.simple import SHELLS
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
 
-_EVALUATING, _INTERPRETERS = LISTS.words("evaluating"), LISTS.words("interpreters")
-_CODE_OPTIONS = {name: names.split() for name, names in LISTS.mapping("code_options").items()}
+_LISTS = WordLists(__file__, "script_inputs.yaml")
+_EVALUATING, _INTERPRETERS = _LISTS.words("evaluating"), _LISTS.words("interpreters")
+_CODE_OPTIONS = {name: names.split() for name, names in _LISTS.mapping("code_options").items()}
 _CONTAINERS = frozenset({"docker", "kubectl", "oc", "podman"})
 _SSH_OPTIONS = frozenset(f"-{letter}" for letter in "BDEFIJLORSWbceilmopw")
 _EXEC_OPTIONS = frozenset({"--env", "--user", "--workdir", "-e", "-u", "-w", "--namespace", "-n", "--container", "-c"})

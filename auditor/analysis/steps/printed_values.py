@@ -19,8 +19,7 @@ from auditor.analysis.steps.traced_values import (
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
-LISTS = WordLists(__file__, "script_inputs.yaml")
-FILTERS = LISTS.words("filters")
+FILTERS = WordLists(__file__, "script_inputs.yaml").words("filters")
 LookUp = Callable[[str, Form], Traced]
 """Returns a value that a command reads from GitHub or Git, by the name of the command and the form of the value."""
 

@@ -15,7 +15,6 @@ from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.code_arguments import find_inner_command, list_code
 from auditor.analysis.steps.printed_values import (
     FILTERS,
-    LISTS,
     find_form,
     is_safe_pattern,
     removes_special_characters,
@@ -40,10 +39,12 @@ from auditor.readers.shell.simple import DECLARING, SHELLS, unwrap
 from auditor.readers.shell.state import MAX_COMMANDS, MAX_LEVEL, Script
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
 
-LOADING = LISTS.words("loading")
-_DEPLOYING = LISTS.words("deploying")
-_EDITING = LISTS.words("editing") | FILTERS
+_LISTS = WordLists(__file__, "script_inputs.yaml")
+LOADING = _LISTS.words("loading")
+_DEPLOYING = _LISTS.words("deploying")
+_EDITING = _LISTS.words("editing") | FILTERS
 _EXPRESSION = compile_lazily(r"(\$\{\{ #\d+\s*\}\})")
 _FIRST_WORD = compile_lazily(r"\s*(?:\$\{\{[^{}]*\}\}|\S)*")
 _SET_OUTPUT = compile_lazily(r"::set-output name=([\w-]+)::")

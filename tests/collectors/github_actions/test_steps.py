@@ -111,7 +111,8 @@ jobs:
     [
         ('echo "${{ github.event.pull_request.title }}"', True),
         ("git tag ${{ inputs.tag || github.head_ref || github.ref_name }}", True),
-        ('echo "${{ github.event.comment.body }}"', True),
+        ('echo "${{ github.event.pull_request.body }}"', True),
+        ('echo "${{ github.event.comment.body }}"', False),  # this event has no comment
         ("echo ${{ github.event.pull_request.number }}", False),
         ("echo ${{ contains(github.event.pull_request.title, 'docs') }}", False),
         ("echo ${{ github.head_ref == 'main' }}", False),

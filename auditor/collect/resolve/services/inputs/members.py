@@ -24,6 +24,8 @@ def list_starters(use: Use) -> Iterator[Write]:
         writes = [_write(use, f"send{{s}} a dispatch with any `{name}`", f"Replace `{name}` with a fixed value.")]
     else:
         other = f"Give `{name}` the type `choice`, or remove it."
+        if use.input.type == "code":
+            other = f"Do not check out `{name}`. Start the run on that branch or tag instead."
         writes = [_write(use, f"start{{s}} a run and choose{{s}} `{name}`", other)]
     triggers = {"repository_dispatch": (ON_DISPATCH,), "workflow_dispatch": (MANUALLY,)}
     yield from (replace(write, triggers=triggers.get(use.input.source, (MANUALLY, ON_DISPATCH))) for write in writes)
