@@ -108,6 +108,15 @@ SINGLE_JOBS = [
     ("go", job(step('vercel deploy --token "$API_TOKEN"')), "no"),
     ("deploy", job(step("zork up", "CODECOV_TOKEN")), "no"),
     ("deploy", job(step("zork up", "")), "no"),
+    ("deploy", job(step("zork up --env production"), step("frob up --env staging")), "named"),
+    ("go", job(step("zork deploy", "CARGO_TRACKER_DEPLOY_TOKEN")), "unknown"),
+    ("go", job(step("zork deploy --prod", "LICENSE_PORTAL_TOKEN")), "unknown"),
+    ("go", job(step("someone/deploy-ecs@v1", ""), environment="web", permissions={"id-token": "write"}), "assumed"),
+    ("purge-prod", job(step('curl -X POST -H "Key: $API_TOKEN" https://cdn.example/all')), "no"),
+    ("apply", job(step("someone/tools-setup@v1", "PROD_KEY"), step("someone/terraform-plan@v1", "PROD_KEY")), "no"),
+    ("services-staging", {"uses": "other/shared/.github/workflows/go.yml@v1", "secrets": "inherit"}, "no"),
+    ("scan", {"uses": "other/shared/.github/workflows/go.yml@v1", "secrets": {"KEY": "${{ secrets.A }}"}}, "no"),
+    ("go", job(step("someone/zork@v1", ""), environment="production", permissions={"id-token": "write"}), "scope"),
     ("chat", job(step("someone/chat@v1", "BOT_PAT", **{"with": {"commands": "lock\ndeploy\n"}})), "no"),
     ("go", {"uses": "other/shared/.github/workflows/go.yml@v1", "secrets": {"KEY": "${{ secrets.A }}"}}, "unknown"),
     ("go", {"uses": "other/shared/.github/workflows/go.yml@v1", "secrets": {"GH_TOKEN": "${{ secrets.A }}"}}, "no"),
@@ -269,3 +278,59 @@ def test_gocdnext_follows_the_same_rules(tmp_path, name, command, secret, expect
     pipeline = {"name": "main", "when": {"event": ["push"]}, "stages": ["last"], "jobs": jobs}
     (tmp_path / ".gocdnext/main.yaml").write_text(json.dumps(pipeline, indent=1))
     assert statuses(tmp_path) == {name: expected}
+
+
+def test_a_pull_request_does_not_have_the_name_of_a_branch(tmp_path):
+    deploy = job(step("flyctl deploy"), environment="production", **{"if": "github.ref_name == 'main'"})
+    write(tmp_path, {"test": job(step("pytest", "")), "deploy": deploy}, on="pull_request")
+    assert statuses(tmp_path) == {"test": "no"}
+
+
+def test_a_script_dispatches_to_its_own_repository(tmp_path):
+    script = (
+        "const { repo, owner } = context.repo; github.rest.repos.createDispatchEvent({owner, repo, event_type: 'a'})"
+    )
+    write(tmp_path, {"go": job(step("actions/github-script@v8", "", **{"with": {"script": script}}))})
+    (fact,) = auditing.collect(tmp_path).job.values()
+    assert [dispatch.repository for dispatch in fact.dispatches] == [""]
+
+
+def test_a_variable_from_an_earlier_step_names_the_target(tmp_path):
+    choose = step("if [ -f a ]; then echo C=prod-eu >> $GITHUB_ENV; else echo C=dev-eu >> $GITHUB_ENV; fi", "")
+    deploy = {
+        "run": 'helm upgrade shop ./chart -n "$TARGET"',
+        "env": {"TARGET": "${{ env.C }}", "K": "${{ secrets.K }}"},
+    }
+    write(tmp_path, {"go": job(choose, deploy)})
+    assert statuses(tmp_path) == {"go": "named"}
+
+
+def test_an_input_selects_production_only_for_pushes(tmp_path):
+    inputs = {"with": {"production-deploy": "${{ github.event_name == 'push' }}"}}
+    deploy = step("nwtgck/actions-netlify@v3", "NETLIFY_AUTH_TOKEN", **inputs)
+    write(tmp_path, {"go": job(deploy)}, on={"push": {"branches": ["main"], "tags-ignore": ["**"]}, "pull_request": {}})
+    targets = {
+        name.partition("#")[2]: fact.touches[0].environment for name, fact in auditing.collect(tmp_path).job.items()
+    }
+    assert targets == {"main.yml (push)/go": "production", "main.yml (pull_request)/go": "preview"}
+
+
+@pytest.mark.parametrize(
+    ("test", "fails"), [("grep -Fx OK", True), ("jq -e .ok", True), ("grep -v OK", False), ("jq .", False)]
+)
+def test_a_smoke_test_checks_the_response(tmp_path, test, fails):
+    write(tmp_path, {"go": job(step("flyctl deploy"), step(f"curl -s https://shop.example/health | {test}", ""))})
+    (fact,) = auditing.collect(tmp_path).job.values()
+    assert [smoke.fails for smoke in fact.smokes] == [fails]
+
+
+def test_the_job_that_builds_for_a_deployment_does_not_deploy(tmp_path):
+    image = job(step("docker build -t shop .", ""), step("someone/retag@v1", "AWS_SECRET_ACCESS_KEY"))
+    write(tmp_path, {"image": image, "deploy": job(step("flyctl deploy"))}, file="build-and-deploy")
+    assert statuses(tmp_path) == {"image": "no", "deploy": "assumed"}
+
+
+def test_an_unknown_action_logs_in_for_later_steps(tmp_path):
+    login = step("someone/zork@v1", "", **{"with": {"token": "${{ secrets.DIGITALOCEAN_TOKEN }}"}})
+    write(tmp_path, {"go": job(login, step("helm upgrade shop ./chart -n prod", ""))})
+    assert [fact.authentication for fact in auditing.collect(tmp_path).job.values()] == ["secret"]

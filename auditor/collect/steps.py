@@ -17,6 +17,7 @@ from auditor.discovery import unsupported_ci
 from auditor.evidence.compressed import candidates
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import KINDS, is_from_github
+from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.gap import Gap
 from auditor.model.record import prefixes
 from auditor.workers import Workers
@@ -66,7 +67,7 @@ def connect_sources(plan: Plan, context: CollectContext, gathered: EvidenceBuild
     if remaining := [task for task in plan.tasks if task.needs_images]:
         context = with_attestation_sources(with_production_images(context, gathered), plan.selected)
         run_collectors(remaining, context, gathered)
-    resolve_references(context, gathered, declared=plan.configuration.path is not None, workers=workers)
+    resolve_references(plan, context, gathered, workers)
     return context
 
 
@@ -104,9 +105,9 @@ def with_attestation_sources(context: CollectContext, tasks: Sequence[Task]) -> 
     return msgspec.structs.replace(context, attestation_sources=sources)
 
 
-def resolve_references(context: CollectContext, gathered: EvidenceBuilder, *, declared: bool, workers: Workers) -> None:
-    """Connect analyses with their templates, and cloud trust policies with pipelines and branches. `declared`: the
-    scope is configured and not assumed."""
+def resolve_references(plan: Plan, context: CollectContext, gathered: EvidenceBuilder, workers: Workers) -> None:
+    """Connect analyses with their templates, and cloud trust policies with pipelines and branches."""
+    declared = plan.configuration.path is not None
     facts, containers = gathered.facts, {*context.by_name, *gathered.hosted_repositories}
     if not declared:
         gathered.gaps = [_mark_unconfigured(gap) for gap in gathered.gaps]
@@ -135,7 +136,11 @@ def resolve_references(context: CollectContext, gathered: EvidenceBuilder, *, de
     gathered.replace_facts(resolve.resolve_unprotected_branches(facts, list(gathered.gaps), context.scope, containers))
     if not declared or any(assumption.what == "scope.production.namespaces" for assumption in gathered.assumed):
         gathered.replace_facts(resolve.mark_uncertain_scope(facts, list(gathered.gaps), context.scope))
-    gathered.replace_facts(resolve.resolve_production_credentials(facts["job"], context.scope))
+    if has_workflows and gathered.hosted_repositories:
+        from auditor.collect import job_settings
+
+        job_settings.add_settings(plan, context, gathered)
+    gathered.replace_facts(resolve.resolve_production_credentials(facts["job"], context.scope, facts["stored_names"]))
     resolve_services(context, gathered, hosting, workers)
 
 
@@ -143,9 +148,10 @@ def resolve_services(
     context: CollectContext, gathered: EvidenceBuilder, hosting: resolve.Hosting, workers: Workers
 ) -> None:
     """Count the people that a change to production needs. This replaces the services of an earlier audit."""
-    for identity in list(gathered.facts["service"]):
-        gathered.facts["service"].discard(identity)
-    gathered.gaps = [gap for gap in gathered.gaps if gap.kind.partition(".")[0] != "service"]
+    for kind in DERIVED_KINDS:
+        for identity in list(gathered.facts[kind]):
+            gathered.facts[kind].discard(identity)
+    gathered.gaps = [gap for gap in gathered.gaps if gap.kind.partition(".")[0] not in DERIVED_KINDS]
     names = {*context.by_name, *gathered.hosted_repositories}
     names.update(identity.partition("#")[0] for identity in gathered.facts["job"])
     repositories = resolve.AuditedRepositories(context, hosting, gathered.sources)

@@ -7,6 +7,7 @@ import sys
 import zlib
 from array import array
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from pathlib import Path
 
 import msgspec
@@ -45,7 +46,6 @@ class SourceLedger(Struct):
     """File -> the secrets in its text."""
     _hidden: dict[str, set[str]] = {}
     """File -> the secrets that it repeats without their keys."""
-    _other_secrets: set[str] = set()
     _new_secrets: list[tuple[str, set[str]]] = []
     _excerpts: dict[str, list[Excerpt]] = {}
     """The sources that were read, but whose text is not available."""
@@ -64,18 +64,23 @@ class SourceLedger(Struct):
         if self._secrets.get(identity):
             self._new_secrets.append((identity, self._secrets[identity]))
 
+    @contextmanager
+    def keep_collectors(self) -> Iterator[None]:
+        """Keep the collector of each source that was read, even if another one reads it again within the context."""
+        earlier = {identity: source.collector for identity, source in self.sources.items() if source.sha256}
+        yield
+        for identity, collector in earlier.items():
+            if self.sources[identity].collector != collector:
+                self.sources[identity] = msgspec.structs.replace(self.sources[identity], collector=collector)
+
     def take_secrets(self) -> list[tuple[str, set[str]]]:
         """Return the files with secrets that were added since the last call, and these secrets."""
         new, self._new_secrets = self._new_secrets, []
         return new
 
-    def remember_secrets(self, other: SourceLedger) -> None:
-        """Remember the secrets of files that were read, but that do not become sources."""
-        self._other_secrets.update(*other._secrets.values())
-
     def contains_secret(self, text: str) -> bool:
         """Return whether a text contains a secret of a file that was read."""
-        return any(redact.KnownValues(self._other_secrets.union(*self._secrets.values())).find(text))
+        return any(redact.KnownValues(set[str]().union(*self._secrets.values())).find(text))
 
     def hide(self, identity: str, known: redact.KnownValues) -> None:
         """Remove these secrets from the quoted lines of a file too."""

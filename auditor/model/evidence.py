@@ -16,11 +16,14 @@ from auditor.model.facts import (
     hosting,
     images,
     kubernetes,
+    machines,
     migrations,
     organization,
     pipelines,
+    refs,
     rollouts,
     services,
+    settings,
 )
 from auditor.model.facts import ci_server as servers
 from auditor.model.facts import repository as repositories
@@ -107,6 +110,10 @@ class Facts(Record, frozen=True, kw_only=True):
     hosted_repository: Mapping[str, hosting.HostedRepository] = {}
     repository_access: Mapping[str, hosting.RepositoryAccess] = {}
     team: Mapping[str, hosting.Team] = {}
+    stored_names: Mapping[str, settings.StoredNames] = {}
+    installed_apps: Mapping[str, settings.InstalledApps] = {}
+    deploy_keys: Mapping[str, settings.DeployKeys] = {}
+    available_runners: Mapping[str, settings.AvailableRunners] = {}
     hosted_code_owners: Mapping[str, hosting.HostedCodeOwners] = {}
     branch: Mapping[str, hosting.Branch] = {}
     branch_rule: Mapping[str, hosting.BranchRule] = {}
@@ -114,6 +121,8 @@ class Facts(Record, frozen=True, kw_only=True):
     bypass: Mapping[str, hosting.Bypass] = {}
     tag_bypass: Mapping[str, hosting.TagBypass] = {}
     environment: Mapping[str, hosting.Environment] = {}
+    environment_refs: Mapping[str, refs.EnvironmentRefs] = {}
+    ref_rules: Mapping[str, refs.RefRules] = {}
     change: Mapping[str, hosting.Change] = {}
     bypass_use: Mapping[str, hosting.BypassUse] = {}
     deployment: Mapping[str, deployments.Deployment] = {}
@@ -155,6 +164,7 @@ class Facts(Record, frozen=True, kw_only=True):
     image_signature: Mapping[str, images.ImageSignature] = {}
     image_attestation: Mapping[str, images.ImageAttestation] = {}
     service: Mapping[str, services.Service] = {}
+    bot_updates: Mapping[str, machines.BotUpdates] = {}
     signer: Mapping[str, organization.Signer] = {}
     waiver: Mapping[str, organization.Waiver] = {}
     schedule: Mapping[str, organization.Schedule] = {}
@@ -224,6 +234,7 @@ AUDIT_KINDS = frozenset({"schedule", "waiver"})
 
 ORGANIZATION_KINDS = AUDIT_KINDS | {
     "image", "image_signature", "image_attestation", "signer", "scope", "ci_server", "server_group", "team",
+    "installed_apps",
 }  # fmt: skip
 """Fact types that belong to no repository or cluster, and settings that apply to all of them."""
 
@@ -231,12 +242,12 @@ ORGANIZATION_KINDS = AUDIT_KINDS | {
 def can_be_in_files(kind: str) -> bool:
     """Return whether files can contain facts of this type. Those about GitHub, registries and the gocdnext server
     always come from a server."""
-    return KINDS[kind].__module__ not in {hosting.__name__, deployments.__name__, images.__name__, servers.__name__}
+    return not is_from_github(kind) and KINDS[kind].__module__ not in {images.__name__, servers.__name__}
 
 
 def is_from_github(kind: str) -> bool:
     """Return whether GitHub provides the facts of this type, for each repository."""
-    return KINDS[kind].__module__ in {hosting.__name__, deployments.__name__}
+    return KINDS[kind].__module__ in {hosting.__name__, refs.__name__, deployments.__name__, settings.__name__}
 
 
 @functools.cache

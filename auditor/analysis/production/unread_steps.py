@@ -24,12 +24,14 @@ from auditor.analysis.production.purposes import (
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
 from auditor.analysis.steps.deployments import record_touch
+from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch, UnknownCommand
 from auditor.readers.text.regex import compile_lazily
 
 _PAGES = compile_lazily(r"gh-deploy|gh-pages|github-pages")
 _REQUEST = compile_lazily(r"(?i)^curl$|webhook|http-?request")
+_ACTION = compile_lazily(r"[\w.-]+/[\w./-]+@\S+")
 _MAX_CREDENTIALS = 3
 _IDENTITY = "an OIDC token"
 
@@ -60,10 +62,20 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
         steps += [UnreadStep(effect, [""], True) for effect in started]
     if changes:
         steps = [step for step in steps if _adds_to(changes, step, job, scope)]
-    deploying = [step for step in steps if step.deploys]
-    named = [step for step in deploying if names_deployment(step.effect.command)]
-    named = named or [step for step in deploying if _is_named_deployment(step.effect, job)]
-    return named or deploying[-1:] or sorted(steps, key=lambda step: not _is_named_deployment(step.effect, job))[:1]
+    deploying = _select_deployments([step for step in steps if step.deploys], job)
+    return deploying or sorted(steps, key=lambda step: not _is_named_deployment(step.effect, job))[:1]
+
+
+def _select_deployments(steps: list[UnreadStep], job: JobSigns) -> list[UnreadStep]:
+    """Return the commands that are named like deployments, or else the last one with each credential. No choice leaves
+    out production."""
+    stages = {step.effect: job.find_stage(step.effect.at) for step in steps}
+    named = [step for step in steps if names_deployment(step.effect.command)]
+    named = named or [step for step in steps if _is_named_deployment(step.effect, job)]
+    selected = named or list({step.credentials[0]: step for step in steps}.values())
+    if all(stages[step.effect] != "production" for step in selected):
+        selected += [step for step in steps if stages[step.effect] == "production"][-1:]
+    return [step for step in steps if step in selected]
 
 
 def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | None:
@@ -93,20 +105,20 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     secrets = [name for name in sorted(clues.credentials - job.git_credentials) if may_deploy_with(name)]
     declared = [name for name in secrets if name in context.production_secrets]
     credentials = declared or context.login_credentials() or list(filter(is_for_infrastructure, secrets)) or secrets
-    credentials = credentials or ([""] if context.identity_tokens else [])
+    may_log_in = job.has_identity and bool(context.environment) and _ACTION.fullmatch(effect.command) is not None
+    credentials = credentials or ([""] if context.identity_tokens or may_log_in else [])
     is_named = _is_named_deployment(effect, job)
-    is_other_work = names_other_work(effect.command) or (not is_named and any(map(names_other_work, clues.titles[:1])))
+    is_explained = any(map(names_other_work, clues.titles[:1])) or _builds_for_neighbor(job)
+    is_other_work = names_other_work(effect.command) or (is_explained and not is_named)
     is_in_deployment = _is_deployment_job(job)
     is_pages = _PAGES.search(effect.command) is not None
     if (is_pages and not credentials) or effect.command.startswith(BRANCH_PUSH):  # the workflow's token is enough
         is_possible = job.is_releasing and not job.is_for_documentation and not job.is_elsewhere(effect.at)
         return UnreadStep(effect, ["a token for GitHub"], False) if is_possible else None
     if not credentials and is_named and not is_other_work:
-        if job.has_own_runner and is_in_deployment:
+        if (job.has_own_runner or job.has_identity) and is_in_deployment:
             return UnreadStep(effect, [""], True)
-        # A token for GitHub can hand the deployment over to another repository.
-        tokens = [name for name in sorted(clues.credentials) if is_for_git_host(name) or name in job.git_tokens]
-        credentials = [name for name in tokens if not is_harmless(name)]
+        credentials = [name for name in sorted(clues.credentials) if _may_be_misnamed(name, effect, job)]
         return UnreadStep(effect, credentials, False) if credentials and not job.is_elsewhere(effect.at) else None
     if not credentials:
         hooks = [name for name in sorted(clues.credentials) if may_be_deploy_hook(name)]
@@ -118,7 +130,7 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     names_production = "production" in stages_of_arguments(clues.arguments)
     if not is_other_work and (is_named or is_in_deployment or names_production):
         return UnreadStep(effect, credentials, not clues.is_possible)
-    if declared and "other" not in stages_of_name(context.environment):
+    if declared and "other" not in stages_of_name(context.environment) and not names_other_work(effect.command):
         return UnreadStep(effect, credentials, False)
     if job.is_elsewhere(effect.at):
         return None
@@ -129,6 +141,21 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     else:
         is_possible = _is_unexplained(job)
     return UnreadStep(effect, credentials, False) if is_possible else None
+
+
+def _may_be_misnamed(secret: str, effect: UnknownCommand, job: JobSigns) -> bool:
+    """Return whether a step that is named like a deployment may deploy with a secret whose name suggests another use. A
+    token for GitHub can hand the deployment over to another repository."""
+    if is_for_git_host(secret) or secret in job.git_tokens:
+        return not is_harmless(secret)
+    is_suggested = names_deployment(secret) or job.find_stage(effect.at) == "production"
+    return is_suggested and names_deployment(effect.command) and not is_public_name(secret)
+
+
+def _builds_for_neighbor(job: JobSigns) -> bool:
+    """Return whether a job builds an image, and only another job of its pipeline is named like a deployment."""
+    is_building = bool(job.context.actions.builds) and not job.context.environment
+    return is_building and job.has_deploying_neighbor and not any(map(names_deployment, job.names))
 
 
 def _is_deployment_job(job: JobSigns) -> bool:
@@ -157,7 +184,7 @@ def _adds_to(changes: list[Touch], step: UnreadStep, job: JobSigns, scope: Scope
     deployments = [touch for touch in changes if touch.verb == "deploy" and not touch.commits]
     if step.deploys and names_deployment(step.effect.command) and not deployments:
         return True
-    if any(on_production(touch, scope) for touch in changes):
+    if any(on_production(touch, scope) or job.find_stage(touch.at) == "production" for touch in changes):
         return False
     is_declared = not job.context.production_secrets.isdisjoint(step.credentials)
     are_elsewhere = all(job.is_elsewhere(touch.at, touch.namespace or touch.environment) for touch in changes)

@@ -13,6 +13,7 @@ from typing import Literal, NamedTuple
 
 from msgspec import Struct, field
 
+from auditor.analysis.steps.inputs.fetched import Fetched
 from auditor.analysis.steps.storage import Sbom, Storage
 from auditor.analysis.steps.workspace import Workspace, join_path
 from auditor.model.facts.actions import (
@@ -39,6 +40,7 @@ from auditor.model.facts.actions import (
 )
 from auditor.model.facts.federation import CloudLogin
 from auditor.model.facts.inputs import Input
+from auditor.model.facts.machines import AccountAction
 from auditor.model.place import At
 from auditor.readers.shell.state import Command, Script
 from auditor.readers.text.files import Unreadable
@@ -144,6 +146,19 @@ class Checkout(NamedTuple):
     """The secrets with which the job can push."""
 
 
+class GithubWrite(NamedTuple):
+    """A change of a repository or pull request on GitHub."""
+
+    action: AccountAction
+    by: Literal["git", "api", "any"]
+    """Which credentials it uses."""
+    repository: str
+    """OWNER/NAME, "" for the repository of the job."""
+    branch: str
+    """The branch of a push, "" for that of the run."""
+    at: At
+
+
 class Edit(NamedTuple):
     """A change of a file."""
 
@@ -235,6 +250,8 @@ class Actions(Struct):
     """Whether the job cloned another repository."""
     checkouts: dict[str, Checkout] = {}
     """Folder -> the repository in it."""
+    github_writes: list[GithubWrite] = []
+    """The changes on GitHub that the current step makes."""
     edits: list[Edit] = []
     """Changes of files, with paths relative to the workspace."""
 
@@ -242,6 +259,7 @@ class Actions(Struct):
     """File that the job wrote -> its text."""
     storage: Storage = field(default_factory=Storage)
     """The files of the job by their full paths, and its artifacts."""
+    fetched: Fetched = field(default_factory=Fetched)
     sboms: dict[str, Sbom] = {}
     """File -> the SBOM in it."""
     sbom_file_texts: dict[str, str] = {}

@@ -8,6 +8,7 @@ from msgspec import UNSET, UnsetType
 
 from auditor.analysis.steps.context import UNRESOLVED, JobContext, remove_marks, resolved_name
 from auditor.analysis.steps.digest_origin import digest_origin, image_origin
+from auditor.analysis.steps.inputs.verifications import mark_verified_images
 from auditor.analysis.steps.origins import SOUND
 from auditor.model.facts.actions import ImageSetting, Platform, Touch, Trace
 from auditor.model.place import At
@@ -45,6 +46,7 @@ def record_touch(
     unread: bool = False,
     platform: Platform | UnsetType = UNSET,
     without_rollouts: bool = False,
+    folder: str = "",
 ) -> None:
     """Record a change of an outside system, once for each credential that the command may use.
 
@@ -53,6 +55,7 @@ def record_touch(
     """
     if tool in _CLUSTER_TOOLS and _is_in_own_cluster(cluster, context):
         return
+    mark_verified_images(images or (), context)
     for credential in credentials or [""]:
         touch = Touch(
             verb=verb,  # type: ignore[arg-type]
@@ -68,6 +71,7 @@ def record_touch(
             waits=waits,  # type: ignore[arg-type]
             without_rollouts=without_rollouts or UNSET,
             platform=platform,
+            folder=remove_marks(folder) or UNSET,
             fails=not why,
             why=why,
             unread=unread or UNSET,

@@ -23,11 +23,13 @@ from auditor.collectors.github_actions.authentication import (
     find_authentication,
     list_cloud_logins,
 )
+from auditor.collectors.github_actions.caches import writes_cache
 from auditor.collectors.github_actions.calls import call_facts, find_other_workflow
 from auditor.collectors.github_actions.cancellation import mark_cancelled_waiting
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.images import list_job_images
 from auditor.collectors.github_actions.job_files import JobFiles
+from auditor.collectors.github_actions.job_inputs import list_job_inputs
 from auditor.collectors.github_actions.job_outputs import (
     Variant,
     call_outputs,
@@ -44,6 +46,7 @@ from auditor.collectors.github_actions.other_repositories import OtherRepositori
 from auditor.collectors.github_actions.permissions import list_token_writes, permissions_of
 from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_branches, running_jobs
 from auditor.collectors.github_actions.references import TAG_VARIABLES, reference_finder
+from auditor.collectors.github_actions.runners import list_runners
 from auditor.collectors.github_actions.secrets import find_all_secrets, list_secrets, mark_unused_secrets
 from auditor.collectors.github_actions.step_values import StepValues
 from auditor.collectors.github_actions.steps import StepReader
@@ -74,6 +77,8 @@ class Repository(Struct, frozen=True, kw_only=True):
     declared_actions: Mapping[str, DeclaredAction]
     finished: dict[str, list[Actions]] = {}
     """Path of an evaluated workflow -> the outputs and artifacts of its jobs, for workflows that run after it."""
+    analyzed: dict[str, list[AnalyzedJob]] = {}
+    """Path of an evaluated workflow -> its jobs in all pipelines."""
 
     def locked_actions(self, workflow: Workflow) -> Mapping[str, str]:
         """Return the commits of a workflow's actions, from the lockfile of the repository that contains it."""
@@ -95,6 +100,8 @@ class AnalyzedJob(Struct, kw_only=True):
     secrets: list[Secret]
     has_identity: bool
     """Whether the job can request OIDC tokens."""
+    runners: list[tuple[str, ...]]
+    """The labels of each runner that it can select."""
 
 
 def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> list[AnalyzedJob]:
@@ -124,8 +131,9 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
             jobs.append(job)
         variants = [(job.actions, job.variants) for job in jobs[-len(groups) :]]
         done[f"{identity}/{name}"] = combine_variants(node, f"{identity}/{name}", variants)
+    path = next((node.workflow.path for node in nodes.values() if node.caller is None), "")
+    repository.analyzed.setdefault(path, []).extend(jobs)
     if any(event.cause != "pull_request" for event in pipeline.events):
-        path = next((node.workflow.path for node in nodes.values() if node.caller is None), "")
         repository.finished.setdefault(path, []).extend(done.values())
     return jobs
 
@@ -212,6 +220,7 @@ def _analyze(
         signs=signs,
         secrets=secrets,
         has_identity=permissions_of(node).allows_write("id-token"),
+        runners=list_runners(legs.lookups),
     )
 
 
@@ -287,6 +296,7 @@ def _build_job(
     node, actions, at = job.node, job.actions, job.node.job.at
     runner = describe_runner(job.lookup, has_identity=job.has_identity)
     actions.touches = [add_access(touch, job.reader.credentials, runner) for touch in actions.touches]
+    actions.inputs += list_job_inputs(job, by_node, pipeline, repository)
     lists, gaps = action_fields(actions, job.id, at, [secret.name for secret in job.secrets])
     yield from gaps
     if job.signs.question is not None and lists["touches"] is not None:
@@ -365,8 +375,11 @@ def _build_job(
             docker=False,
             isolated=find_other_workflow(node, repository.name),
             images=job.reader.images,
+            runner=list(dict.fromkeys(label for labels in job.runners for label in labels)) or msgspec.UNSET,
+            writes_cache=writes_cache(job.lookup) or msgspec.UNSET,
             secrets=job.secrets,
             all_secrets=find_all_secrets([job.lookup], repository.find_action),
+            accounts=job.reader.accounts.found or msgspec.UNSET,
             id_tokens=[IdentityToken(name="id-token", audiences=[], at=at)] if job.has_identity else [],
             cloud_logins=list_cloud_logins(actions, node.workflow.path),
             authentication=authentication,

@@ -12,12 +12,15 @@ from msgspec.structs import replace
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.analysis.steps.digest_origin import output_origin
+from auditor.analysis.steps.inputs.downloads import finish_downloads, record_powershell_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
 from auditor.analysis.steps.scripts import read_outputs, run_script
 from auditor.collectors.github_actions import DeclaredAction, known_actions, other_actions, request_code
+from auditor.collectors.github_actions.account_uses import AccountUses
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS
 from auditor.collectors.github_actions.conditions import FAILED, SUCCEEDED, can_be_skipped, is_possible, may_run
 from auditor.collectors.github_actions.declared_actions import find_declaration, record_declaration, suggest_declaration
+from auditor.collectors.github_actions.fetching_actions import record_fetched_files
 from auditor.collectors.github_actions.images import COMMIT, container_image, referenced_code
 from auditor.collectors.github_actions.job_files import UNKNOWN_REVISION, JobFiles
 from auditor.collectors.github_actions.job_signs import note_step
@@ -68,6 +71,7 @@ class StepReader(Struct, kw_only=True):
     values: StepValues
     value_inputs: ValueInputs
     credentials: StepCredentials = msgspec.field(default_factory=StepCredentials)
+    accounts: AccountUses = msgspec.field(default_factory=AccountUses)
     unread_action: Text | None = None
     """The first local action that could not be read."""
     unread_scan: Text | None = None
@@ -100,10 +104,12 @@ class StepReader(Struct, kw_only=True):
         lookup.step_outputs.clear()
         if self._action_steps <= MAX_ACTION_STEPS:
             self._action_steps = 0
+        actions.fetched.verifications = []
         self.value_inputs = ValueInputs(CheckedOutCode(self.context))
         self.value_inputs.start_job(lookup)
         self._run_steps(lookup.node.job.steps, lookup, 0)
         self.value_inputs.finish_job(lookup)
+        finish_downloads(self.context)
 
     def _run_steps(self, steps: Iterable[Step], lookup: Lookup, level: int) -> None:
         """Evaluate steps. `level`: the number of composite actions that contain them."""
@@ -116,6 +122,7 @@ class StepReader(Struct, kw_only=True):
                 before = count_effects(self.context.actions)
                 self._run_step(step, inner, level, ordered[position + 1 :])
                 self.credentials.add(step, inner, self.context.actions, before)
+                self.accounts.add(step, inner, self.context)
 
     def _run_step(self, step: Step, lookup: Lookup, level: int, later_steps: list[Step]) -> None:
         actions = self.context.actions
@@ -125,12 +132,14 @@ class StepReader(Struct, kw_only=True):
         why = self._weakness(step, lookup)
         why = "" if why and is_failure_raised(step, later_steps, lookup) else why
         self.values.set_variables(lookup)
-        outer_folder = actions.current.get("folder", "")
+        outer_folder, verified = actions.current.get("folder", ""), len(actions.fetched.verifications)
         if step.run is not None:
             self._run_script(step, step.run, lookup)
         elif step.uses is not None:
             self._run_action(step, step.uses, lookup, level, why)
         actions.current["folder"] = outer_folder
+        if len(actions.fetched.verifications) > verified and (why or can_be_skipped(step, lookup)):
+            del actions.fetched.verifications[verified:]
         if why:
             weaken(actions, counts, why)
         if step.condition is not None and self._reacts_to_failure(step, lookup):
@@ -171,6 +180,7 @@ class StepReader(Struct, kw_only=True):
         may_fail = is_optional or step.continue_on_error is not None
         self.value_inputs.run_script(step, script, lookup, is_shell=is_shell, is_optional=may_fail)
         if not is_shell:
+            record_powershell_downloads(script.text, script.at, self.context)
             first = next((line.strip() for line in script.text.splitlines() if line.strip()), "")
             self.context.add_unknown_command(first[:60], script.at, f"{shell[:40]} script")
             self._set_outputs(step, lookup, {}, has_unknown_outputs=True)
@@ -232,6 +242,7 @@ class StepReader(Struct, kw_only=True):
         action = ActionStep(
             name.lower(), reference, _major_version(reference), inputs, self.context, step.at, why, _list_starts(lookup)
         )
+        record_fetched_files(action, lookup)
         if action.name == "actions/checkout":
             self._check_out(step, action, lookup)
         self.has_upstream_files |= request_code.downloads_into_workspace(step)
@@ -309,6 +320,8 @@ class StepReader(Struct, kw_only=True):
             self._add_image(image)
         if action is None:
             self.unread_action = self.unread_action or uses
+        elif action.image is not None and action.image.text.startswith("docker://"):
+            self.context.actions.fetched.containers.append((action.image.text, action.image.at))
         self.value_inputs.code.note_command(None, [folder])
         if action is None or action.using != "composite":
             self.value_inputs.run_action(step, uses, lookup)

@@ -59,6 +59,8 @@ class Command(Struct, eq=False):
     nested: bool = False
     """Whether the command runs in a command substitution."""
     locate: Callable[[int], At] | None = None
+    is_output_tested: bool = False
+    """Whether the script fails unless its output has an expected content, as in `curl URL | grep OK`."""
     is_expanded: bool = False
     """Whether the commands that it runs are also recorded, as for `make`."""
     started_count: int = 0
@@ -211,6 +213,8 @@ class State(Struct):
     """The arguments of programs that start others, such as `env`, `sh -c` and `xargs`."""
     unread: list[tuple[str, At, str, bool]] = []
     """Commands that cannot be evaluated: a message for users, and the other arguments of `add_unread`."""
+    unread_code: list[tuple[int, list[str]]] = []
+    """The arguments and input of each shell, `eval` and `source` whose code is unknown, after the number of commands."""
     sourced_files: list[str] = []
     """Files with variables that the script reads with `source`."""
     is_sourced: bool = False

@@ -7,19 +7,24 @@ from collections.abc import Mapping
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Gate, Job, Unread
-from auditor.collect.resolve.services import ci_server, clusters
+from auditor.collect.resolve.services import ci_server, clusters, packages
 from auditor.collect.resolve.services.accounts import Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
+from auditor.collect.resolve.services.bot_updates import find_bot_updates
 from auditor.collect.resolve.services.gitops import GitOps
 from auditor.collect.resolve.services.gocdnext import add_gocdnext_job
 from auditor.collect.resolve.services.gocdnext_tokens import select_token_holders
 from auditor.collect.resolve.services.handovers import Handovers
 from auditor.collect.resolve.services.inputs import add_input_paths
+from auditor.collect.resolve.services.inputs.registries import list_uncounted_images
 from auditor.collect.resolve.services.inputs.writes import list_uses
+from auditor.collect.resolve.services.machines import Machines
 from auditor.collect.resolve.services.production_jobs import SelectedJob, rate_as_deployment, select_jobs
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
+from auditor.collect.resolve.services.role_access import RoleAccess
 from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.collect.resolve.services.stored_secrets import add_shared_secrets
 from auditor.collect.resolve.services.triggers import ON_PUSH
 from auditor.collect.resolve.services.workflow_credentials import Credentials
 from auditor.collect.resolve.services.workflows import add_workflow_job
@@ -27,7 +32,6 @@ from auditor.model.facts import pipelines
 from auditor.model.facts.services import UNREAD_FILES, Administrators
 
 _UNREAD_PIPELINES = ("pipeline", "job", "repository.other_pipelines")
-_IMAGES = "who can publish the images that are deployed"
 _UNHELD = "who can use the machine accounts and Apps that no person lists in `scope.people`"
 _GatedJob = tuple[SelectedJob, tuple[Gate, ...]]
 """A job, and the gates in another repository that follow it."""
@@ -43,6 +47,8 @@ class PathFinder:
         self._handovers = Handovers(audit, self.accounts)
         self._clusters = clusters.Clusters(audit, self.accounts)
         self._gitops = GitOps(audit, self._handovers)
+        self._machines = Machines(audit, self.accounts, self._handovers)
+        self._roles = RoleAccess(audit, self._handovers)
 
     def find(self, name: str) -> ServicePaths:
         """Return the paths of a repository. It is a service if they have a location."""
@@ -53,6 +59,10 @@ class PathFinder:
         unread = (*audit.gaps(name, *_UNREAD_PIPELINES), *self._gitops.unread.get(name, ()))
         senders = {identity: job for identity, job in jobs.items() if job.dispatches}
         locations = [*(item.job.at for item in selected if item.changes), *(fact.at for fact in deployed)]
+        published = list(packages.select_publishers(jobs, audit, may_deploy=bool(selected or deployed or senders)))
+        paths.is_optional = bool(published) and not any(packages.is_declared(it.job, audit.scope) for it in published)
+        selected += published
+        locations += [item.job.at for item in published]
         if not locations and not senders:
             paths.unread = self._explain_possible(name, selected, unread)
             return paths
@@ -62,11 +72,15 @@ class PathFinder:
         self._add_jobs(
             paths, [*((item, self._handovers.find_review(item)) for item in selected), *dispatches], repository
         )
+        for item, owner in self._roles.select_jobs(paths, selected, jobs, repository):
+            self._add_jobs(paths, [(item, ())], owner)
         self._gitops.add_paths(paths, selected, jobs, repository)
         if unread := (*unread, *self._gitops.unread.get("", ())):
             source = repository.branches.resolve(ANY_REF)[0]
             paths.add(Job(name=UNREAD_FILES, source=source, trigger=ON_PUSH, unread=unread, at=repository.at))
         _add_tag_creations(paths, jobs, repository)
+        self._machines.add_to(paths, jobs, repository)
+        find_bot_updates(paths, jobs, repository)
         paths.unread = self._explain_possible(name, [*selected, *(item for item, _ in dispatches)], unread)
         if paths.at is not None and paths.namespaces:
             paths.direct += self._clusters.list_access(paths.namespaces, paths.at)
@@ -92,12 +106,12 @@ class PathFinder:
         server = ci_server.CiServer(repository, in_gocdnext) if in_gocdnext else None
         for item, later in selected:
             paths.namespaces.update(clusters.list_namespaces(item.changes, self._audit.scope))
-            if any(image.trace.kind in {"tag", "input"} for touch in item.changes for image in touch.images):
-                paths.not_evaluated.add(_IMAGES)
+            paths.not_evaluated.update(list_uncounted_images(item.job, item.changes))
             if server is not None and item.job.product == "gocdnext":
                 runs = add_gocdnext_job(paths, item, repository, server, later)
             else:
                 runs = add_workflow_job(paths, item, repository, self._credentials, later)
+                add_shared_secrets(paths, item, repository, later)
             uses = list_uses(item.job.inputs or (), item.job, repository, self._handovers, paths.not_evaluated)
             add_input_paths(paths, uses, runs, later)
         if server is None:

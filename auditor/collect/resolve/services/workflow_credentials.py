@@ -1,12 +1,13 @@
 """Determine which runs of GitHub Actions can get the credentials of a job.
 
 A workflow file on any branch can use the secrets of the repository. The secrets of an environment need a job in this
-environment. A cloud role needs a token that its trust policy accepts.
+environment; `stored_secrets` checks that they are stored there. A cloud role needs a token that its trust policy accepts.
 """
 
 from __future__ import annotations
 
 from auditor.analysis.people.permissions import Fix, Unread
+from auditor.collect.resolve.services import packages
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.cloud_roles import CloudRoles
 from auditor.collect.resolve.services.entrances import Entrance
@@ -16,7 +17,6 @@ from auditor.collect.resolve.services.repository import Repository
 from auditor.model.facts.actions import ProductionCredential
 
 TRUST_POLICIES = "cloud trust policies"
-ENVIRONMENT_SECRETS = "secrets that are stored outside of the environment of their job"
 _TRUST_HINT = "Add the Terraform files with the trust policy to `sources.terraform`."
 
 
@@ -30,17 +30,21 @@ class Credentials:
     def find(self, item: SelectedJob, repository: Repository, own_refs: list[str]) -> tuple[list[Entrance], str]:
         """Return the runs that get the credentials of a job, and what was not evaluated for them. `own_refs`: the
         references that start the job."""
+        if item.entrances:
+            return item.entrances, ""
         job = item.job
         own = [Entrance(ref) for ref in own_refs]
         if item.role is not None:
             return self._by_shared_role(item, item.role, repository, own_refs), ""
         if job.unknown_environment:
             return [*own, Entrance(ANY_REF, unread=self._audit.gaps_around(item.identity, "job.gates"))], ""
+        if item.publishes:
+            return packages.list_entrances(item, own_refs)
         if item.secret is None and (job.authentication == "identity" or (job.touches is None and job.cloud_logins)):
             return self._by_identity(item, repository, own_refs)
         if job.environment:  # a job with a stored key can also use a role
             by_role = self._roles.list_entrances(item, repository) if item.secret is None else []
-            return [Entrance(ANY_REF, job.environment), *by_role], ENVIRONMENT_SECRETS if job.secrets else ""
+            return [Entrance(ANY_REF, job.environment), *by_role], ""
         keys = {key.name for touch in item.changes for key in touch.access or () if key.kind == "key"}
         keys = keys or {touch.credential for touch in item.changes}
         secret = item.secret or next((secret for secret in job.secrets if secret.name in keys), None)
