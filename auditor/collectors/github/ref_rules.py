@@ -7,7 +7,10 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from typing import Any
 
+from msgspec.structs import replace
+
 from auditor.collectors.github import classic, rulesets
+from auditor.collectors.github.bypasses import DEPLOY_KEYS
 from auditor.collectors.github.granting import is_missing_in_plan
 from auditor.collectors.github.people import name_actor
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
@@ -42,23 +45,24 @@ def read(repository: GithubRepository) -> Iterator[Item]:
     yield from read_branches(repository, names | repository.deploying_branches)
 
 
-def read_branches(repository: GithubRepository, names: set[str]) -> Iterator[Item]:
-    """Yield the rules of branches, and those of all branches if a name is a pattern or does not exist."""
+def read_branches(repository: GithubRepository, names: set[str], *, is_late: bool = False) -> Iterator[Item]:
+    """Yield the rules of branches, and those of all branches if a name is a pattern or does not exist. `is_late`:
+    the deploy keys are not read afterward."""
     literal = sorted(name for name in names - {repository.default_branch} if not is_pattern(name))
     needs_all = len(literal) > MAX_BRANCHES or any(map(is_pattern, names))
     for name in literal[:MAX_BRANCHES]:
-        rules = _Rules(repository, f"refs/heads/{name}")
+        rules = _Rules(repository, f"refs/heads/{name}", is_late=is_late)
         yield from rules.read_branch(name)
         needs_all = needs_all or rules.is_missing
     if needs_all:
-        yield from _Rules(repository, "refs/heads").read_all_branches()
+        yield from _Rules(repository, "refs/heads", is_late=is_late).read_all_branches()
 
 
 class _Rules:
     """The rules of the refs below `prefix`, while they are read."""
 
-    def __init__(self, repository: GithubRepository, prefix: str) -> None:
-        self._repository, self._prefix = repository, prefix
+    def __init__(self, repository: GithubRepository, prefix: str, *, is_late: bool = False) -> None:
+        self._repository, self._prefix, self._is_late = repository, prefix, is_late
         self._rules, self._errors, self._hidden = list[RefRule](), list[RequestError](), list[RequestError]()
         self._existing, self._all_existing = list[str](), False
         self.is_missing = False
@@ -90,14 +94,15 @@ class _Rules:
 
     def _build(self) -> Iterator[Item]:
         identity = f"{self._repository.name}#{self._prefix}"
-        failed = [error for error in self._errors if not error.unrecorded]
-        yield from (build_gap("ref_rules.complete", identity, error) for error in failed[:1])
+        if self._errors:
+            gap = build_gap("ref_rules.complete", identity, min(self._errors, key=lambda error: bool(error.unrecorded)))
+            yield replace(gap, unconfigured=gap.unconfigured and not self._is_late)  # a fact keeps its gap
         yield from (build_gap("ref_rules.rules.restrictions.exempt", identity, error) for error in self._hidden[:1])
         fact = RefRules(
             at=self._repository.settings.at(),
             origin="live",
             rules=self._rules,
-            complete=None if failed else not (self._errors or self.is_missing),
+            complete=None if self._errors else not self.is_missing,
             existing=self._existing,
             all_existing=self._all_existing,
         )
@@ -230,6 +235,10 @@ class _Rules:
         for actor in exempt or ():
             listed[actor.actor] = actor.name or listed.get(actor.actor, "")
         names = None if exempt is None else sorted({name_actor(self._repository, actor) for actor in exempt})
+        if self._is_late and DEPLOY_KEYS in (names or ()):
+            reason = f"The deploy keys that can bypass a rule for `{self._prefix}` were not read."
+            self._hidden.append(RequestError(reason, "Add the branch to `scope.production.branches`."))
+            names = None
         return RefRestriction(action=action, exempt=names)
 
 
