@@ -63,7 +63,7 @@ def other(job: dict[str, Any], on: Any = ON_MAIN, **keys: Any) -> Files:
 
 def typed(*items: Any, separator: str = "@", builder: dict[str, Any] | None = None) -> Files:
     job = {"on": MANUAL, "env": {"VALUE": "${{ inputs.value }}"}}
-    return deploy(*items, last=f"{SET_IMAGE}{separator}$VALUE", **job) | other(builder or build())
+    return deploy(*items, last=f'{SET_IMAGE}{separator}"$VALUE"', **job) | other(builder or build())
 
 
 def upstream(*items: Any, on: Any = ON_MAIN, job: Any = None, **filters: Any) -> Files:
