@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="auditor my-org: 95 of 106 controls evaluated" tests="493" failures="93" errors="34">
+<testsuites name="auditor my-org: 96 of 107 controls evaluated" tests="498" failures="94" errors="34">
   <testsuite name="Image signatures" tests="42" failures="8" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
     <testcase classname="signatures.admission_policy" name="production/prod|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
 kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod`.
@@ -176,7 +176,7 @@ deployment wait for it.
     deploy-prod:
       needs: [preflight]</failure></testcase>
     <testcase classname="digests.released_digest_runs" name="organization/image/ghcr.io/my-org/shop@sha256:4f49eb5066b0f03e5e2a31decbb6eb890104fc7ed0b969cab3249bd6512e80bc (implementation)"><failure message="An image tag no longer points to the image used in production. Tag `v1.4.0` of `ghcr.io/my-org/shop` points to sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf, but production uses sha256:4f49eb5066b0f03e5e2a31decbb6eb890104fc7ed0b969cab3249bd6512e80bc." type="high">An image tag no longer points to the image used in production
-auditor.yaml:37: Tag `v1.4.0` of `ghcr.io/my-org/shop` points to sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf, but production uses sha256:4f49eb5066b0f03e5e2a31decbb6eb890104fc7ed0b969cab3249bd6512e80bc.
+auditor.yaml:39: Tag `v1.4.0` of `ghcr.io/my-org/shop` points to sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf, but production uses sha256:4f49eb5066b0f03e5e2a31decbb6eb890104fc7ed0b969cab3249bd6512e80bc.
 How to fix it: Find out who moved or deleted the tag, and why. If production runs the right image, restore the tag with
 `crane tag IMAGE@DIGEST TAG`. If the tag now points to the right image, release that image under a new
 tag and deploy it by digest.
@@ -857,7 +857,7 @@ How to fix it: Build and attest the image in a workflow of another repository, a
     <testcase classname="attestations.isolated_builder" name="my-org/pay#release/attest-slsa (design)"/>
     <testcase classname="attestations.isolated_builder" name="my-org/shop#release/attest-slsa (design)"/>
   </testsuite>
-  <testsuite name="Separation of duties" tests="86" failures="17" errors="15" skipped="5" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Separation of duties" tests="88" failures="18" errors="15" skipped="6" timestamp="2026-11-24T14:30:00">
     <testcase classname="duties.gate_quorum" name="my-org/shop#prod/deploy-prod (design)"><failure message="Too few people are needed to approve changes to production. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`." type="critical">Too few people are needed to approve changes to production
 my-org/shop/.gocdnext/prod.yaml:14: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
 my-org/shop/.gocdnext/prod.yaml:22: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
@@ -939,6 +939,11 @@ my-org/shop/.github/CODEOWNERS:7: `.github/CODEOWNERS` has only one code owner, 
 How to fix it: At the end of CODEOWNERS, assign `.github/CODEOWNERS` to a team that can review it. Later lines replace earlier ones.
 
     /.github/CODEOWNERS  @my-org/platform-maintainers</failure></testcase>
+    <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/.github/workflows/ (design)"><failure message="Critical files have no code owner, or only one person. `.github/workflows/translations.yml` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
+my-org/shop/.github/CODEOWNERS:7: `.github/workflows/translations.yml` has only one code owner, @sam, who cannot review their own changes.
+How to fix it: At the end of CODEOWNERS, assign `.github/workflows/` to a team that can review it. Later lines replace earlier ones.
+
+    /.github/workflows/  @my-org/platform-maintainers</failure></testcase>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/.gocdnext/ (design)"><failure message="Critical files have no code owner, or only one person. `.gocdnext/main.yaml` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
 my-org/shop/.github/CODEOWNERS:7: `.gocdnext/main.yaml` has only one code owner, @sam, who cannot review their own changes.
 How to fix it: At the end of CODEOWNERS, assign `.gocdnext/` to a team that can review it. Later lines replace earlier ones.
@@ -959,9 +964,9 @@ my-org/shop/.github/CODEOWNERS:7: `migrations/001_carts.sql` has only one code o
 How to fix it: At the end of CODEOWNERS, assign `migrations/` to a team that can review it. Later lines replace earlier ones.
 
     /migrations/  @my-org/platform-maintainers</failure></testcase>
-    <testcase classname="duties.environments_guarded" name="my-org/shop#environments/prod (implementation)"><failure message="People can approve their own deployments to production. Reviewers of environment `prod` can approve deployments that they started: team sre-team." type="high">People can approve their own deployments to production
-https://github.com/my-org/shop/settings/environments: Reviewers of environment `prod` can approve deployments that they started: team sre-team.
-How to fix it: Under Settings &gt; Environments &gt; prod of my-org/shop, turn on "Prevent self-review". If the environment is no longer used, delete it.</failure></testcase>
+    <testcase classname="duties.environments_guarded" name="my-org/shop#environments/prod (implementation)"><failure message="A GitHub production environment is not fully protected. Environment `prod` is not fully protected, and no workflow uses it." type="high">A GitHub production environment is not fully protected
+https://github.com/my-org/shop/settings/environments: Environment `prod` is not fully protected, and no workflow uses it.
+How to fix it: Delete the environment under Settings &gt; Environments of my-org/shop, or complete its rules.</failure></testcase>
     <testcase classname="duties.no_direct_pushes" name="my-org/shop@main/60908a6aef0a (operation)"><failure message="A change was pushed directly to a production branch. Commit 60908a6 was pushed directly to a production branch on 2026-11-12 by ada." type="high">A change was pushed directly to a production branch
 https://github.com/my-org/shop/activity: Commit 60908a6 was pushed directly to a production branch on 2026-11-12 by ada.
 How to fix it: Have commit 60908a6 reviewed now, and record the result as a waiver in auditor.yaml. To prevent this in the future, see `branches.pull_request_required`.
@@ -975,7 +980,7 @@ How to fix it: Have commit 60908a6 reviewed now, and record the result as a waiv
         expires: 2027-06-30</failure></testcase>
     <testcase classname="duties.two_people_at_least" name="my-org/shop (design)"><failure message="One person can bring unreviewed code to production. 1 person is enough to change production, but 2 are required. An administrator bypasses the rules of `main` to add a change without a review, and `main/deploy-preview` runs without an approval gate." type="high">One person can bring unreviewed code to production
 my-org/shop/.gocdnext/main.yaml:33: 1 person is enough to change production, but 2 are required. An administrator bypasses the rules of `main` to add a change without a review, and `main/deploy-preview` runs without an approval gate.
-How to fix it: Do not allow an administrator to bypass the rules of `main`. After this fix, a change needs 1 or 2 people, depending on evidence that could not be read.</failure></testcase>
+How to fix it: Store the secret `ROBOT_TOKEN` of my-org/shop only in an environment that only production branches can use. Do not allow an administrator to bypass the rules of `main`. After these 2 fixes, a change needs 1 or 2 people, depending on evidence that could not be read.</failure></testcase>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Only dedicated production pipelines change production
 pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/shop#prod/migrate-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Only dedicated production pipelines change production
@@ -1056,6 +1061,7 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="duties.dismissal_restricted" name="my-org/pay@main (implementation)"/>
     <testcase classname="duties.dismissal_restricted" name="my-org/shop@main (implementation)"/>
     <testcase classname="duties.quorum_overrides" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
+    <testcase classname="duties.no_unattended_changes" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
     <testcase classname="duties.approvals_after_evidence" name="* (operation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
     <testcase classname="duties.approvers_staffed" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
     <testcase classname="duties.author_exclusion_in_force" name="* (operation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
@@ -1117,7 +1123,7 @@ example with `git push origin --delete BRANCH`. To delete branches automatically
     <testcase classname="branches.small_changes" name="my-org/pay@main/b62014981129 (operation)"/>
     <testcase classname="branches.small_changes" name="my-org/shop@main/09c1b67427ec (operation)"/>
   </testsuite>
-  <testsuite name="Pipelines" tests="49" failures="8" errors="2" skipped="3" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Pipelines" tests="51" failures="8" errors="2" skipped="3" timestamp="2026-11-24T14:30:00">
     <testcase classname="pipelines.pr_never_publishes" name="my-org/shop#pr (design)"><failure message="Unreviewed code can publish, deploy or use production secrets. Pipeline `pr` publishes `ghcr.io/my-org/shop:pr-${CI_PULL_REQUEST_KEY}`." type="critical">Unreviewed code can publish, deploy or use production secrets
 my-org/shop/.gocdnext/pr.yaml:55: Pipeline `pr` publishes `ghcr.io/my-org/shop:pr-${CI_PULL_REQUEST_KEY}`.
 How to fix it: Set `push` of job `build` to `false`.
@@ -1205,6 +1211,7 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="pipelines.honoured_keys" name="my-org/pay/.gocdnext/pr.yaml (design)"/>
     <testcase classname="pipelines.honoured_keys" name="my-org/pay/.gocdnext/prod.yaml (design)"/>
     <testcase classname="pipelines.honoured_keys" name="my-org/pay/.gocdnext/release.yaml (design)"/>
+    <testcase classname="pipelines.honoured_keys" name="my-org/shop/.github/workflows/translations.yml (design)"/>
     <testcase classname="pipelines.honoured_keys" name="my-org/shop/.gocdnext/main.yaml (design)"/>
     <testcase classname="pipelines.honoured_keys" name="my-org/shop/.gocdnext/pr.yaml (design)"/>
     <testcase classname="pipelines.honoured_keys" name="my-org/shop/.gocdnext/release.yaml (design)"/>
@@ -1212,6 +1219,7 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="pipelines.main_green_before_tag" name="my-org/pay#release (design)"/>
     <testcase classname="pipelines.main_never_releases" name="my-org/mail#main.yml (design)"/>
     <testcase classname="pipelines.main_never_releases" name="my-org/pay#main (design)"/>
+    <testcase classname="pipelines.main_never_releases" name="my-org/shop#translations.yml (design)"/>
     <testcase classname="pipelines.pr_validates" name="my-org/mail (design)"/>
     <testcase classname="pipelines.pr_validates" name="my-org/pay#pr (design)"/>
     <testcase classname="pipelines.production_manual_only" name="my-org/mail#deploy.yml (design)"/>
@@ -1235,7 +1243,7 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="pipelines.production_manual_only" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url or the run history on GitHub, which is not supported">not evaluated: requires sources.gocdnext.url or the run history on GitHub, which is not supported</skipped></testcase>
     <testcase classname="pipelines.reviewed_definition_only" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
   </testsuite>
-  <testsuite name="Credentials" tests="77" failures="5" errors="10" skipped="4" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Credentials" tests="78" failures="5" errors="10" skipped="4" timestamp="2026-11-24T14:30:00">
     <testcase classname="credentials.not_on_argv" name="my-org/shop#prod/smoke-prod (design)"><failure message="Secrets can leak through process lists, logs or image history. Job `smoke-prod` passes secret `PROD_SMOKE_TOKEN` as a command-line argument: `curl -fsS --retry 5 -H Authorization: Bearer ${PROD_SMOKE_TOKEN} https://shop.example.com/healthz`." type="high">Secrets can leak through process lists, logs or image history
 my-org/shop/.gocdnext/prod.yaml:91: Job `smoke-prod` passes secret `PROD_SMOKE_TOKEN` as a command-line argument: `curl -fsS --retry 5 -H Authorization: Bearer ${PROD_SMOKE_TOKEN} https://shop.example.com/healthz`.
 How to fix it: Pass the secret through standard input, a file or an environment variable.
@@ -1363,6 +1371,7 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="credentials.not_on_argv" name="my-org/shop#release/sbom (design)"/>
     <testcase classname="credentials.not_on_argv" name="my-org/shop#release/trivy-image (design)"/>
     <testcase classname="credentials.not_on_argv" name="my-org/shop#release/verify-main-green (design)"/>
+    <testcase classname="credentials.not_on_argv" name="my-org/shop#translations.yml/propose (design)"/>
     <testcase classname="credentials.scoped" name="my-org/pay#prod/migrate-prod#GOOSE_DBSTRING (design)"/>
     <testcase classname="credentials.scoped" name="my-org/pay#release/attest-sbom#COSIGN_PASSWORD (design)"/>
     <testcase classname="credentials.scoped" name="my-org/pay#release/attest-sbom#COSIGN_PRIVATE_KEY (design)"/>
@@ -1397,7 +1406,7 @@ How to fix it: Apply the manifest again with `kubectl apply -f FILE`, or add the
 To see all changes first, run `kubectl diff -f FILE`. Flux, and Argo CD with `selfHeal`, revert manual
 changes automatically.</failure></testcase>
     <testcase classname="audit.waivers_sound" name="organization/waiver/pipelines.pr_never_publishes:my-org/shop#pr (design)"><failure message="A waiver is invalid, expired or no longer needed. The waiver for `pipelines.pr_never_publishes` was approved by the person who requested it." type="medium">A waiver is invalid, expired or no longer needed
-auditor.yaml:47: The waiver for `pipelines.pr_never_publishes` was approved by the person who requested it.
+auditor.yaml:49: The waiver for `pipelines.pr_never_publishes` was approved by the person who requested it.
 How to fix it: Let another person approve the waiver, and enter their name under `approved_by`.</failure></testcase>
     <testcase classname="audit.cluster_matches_files" name="production/ClusterPolicy/require-attestations (implementation)"/>
     <testcase classname="audit.cluster_matches_files" name="production/Namespace/prod (implementation)"/>

@@ -19,6 +19,8 @@ from auditor.model.facts.inputs import InputOrigin
 
 MAX_JOBS = 500
 """Jobs that are followed from one production job."""
+_HIDDEN = frozenset({"cache", "runner", "unknown"})
+"""Origins whose content no reviewer of a later job sees."""
 
 
 def _follow_job(use: Use) -> Iterator[Write]:
@@ -29,8 +31,8 @@ def _follow_job(use: Use) -> Iterator[Write]:
     elif use.input.source not in use.followed:
         is_reviewed = use.job is not None and earlier.gates != use.job.gates
         for write in list_writes(_list_code(use, use.input.source, earlier)):
-            is_shared = write.use.input.origin in {"cache", "runner"}
-            yield replace(write, is_visible=write.is_visible or (is_reviewed and not is_shared))
+            is_hidden = write.actor == "third_party" or (write.through or write.use).input.origin in _HIDDEN
+            yield replace(write, is_visible=write.is_visible or (is_reviewed and not is_hidden))
 
 
 def _follow_cache(use: Use) -> Iterator[Write]:
