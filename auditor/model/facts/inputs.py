@@ -42,6 +42,9 @@ class Input(Record, frozen=True, kw_only=True, omit_defaults=True):
     name of the event. For `registry`, the name of the image or chart without its tag. For `unknown`, the reason."""
     fixed: bool = False
     """Whether the content is determined when the run starts, so that the reviewers of an approval gate can see it."""
+    outsiders: bool | UnsetType = UNSET
+    """`true` if a person without write access can choose it in a run that the conditions of the job and step allow.
+    Missing otherwise."""
     entered: At | UnsetType = UNSET
     """Location at which the value enters the pipeline. Missing if this is `at`."""
     at: At
