@@ -95,6 +95,7 @@ def _has_key(job: Job) -> bool:
     """Return whether a job gets a secret that may give access to production."""
     touches = job.touches or ()
     is_used = any(touch.credential or any(each.kind != "role" for each in touch.access or ()) for touch in touches)
+    is_used |= any(each.origin == "secret" for each in job.inputs or ())
     return is_used or bool(job.all_secrets) or not all(is_harmless(secret.name) for secret in job.secrets)
 
 

@@ -182,7 +182,7 @@ JOBS = {
     "checked": (workflow([{"run": f"echo {TEXT}"}], MANUAL, {"first": {"steps": [CHECK]}}, needs="first"), set()),
     "matrix": (workflow([{"run": "echo ${{ matrix.a }}"}], MANUAL, strategy={"matrix": "${{ fromJSON(inputs.text) }}"}), STARTER),
     "fixed key": (workflow([{"run": "echo ${{ matrix.a }}"}], MANUAL, strategy={"matrix": {"a": [1], "b": "${{ fromJSON(inputs.text) }}"}}), set()),
-    "container": (workflow(on=MANUAL, container=TEXT), {"action starter inputs.text", f"action starter {TEXT}"}),
+    "container": (workflow(on=MANUAL, container=TEXT), {"action starter inputs.text"}),
     "runner": (workflow(on=MANUAL, **{"runs-on": TEXT}), {"runner starter inputs.text"}),
     "payload": (workflow([{"run": "echo ${{ github.event.client_payload.a }}"}], "repository_dispatch"), {"text starter github.event.client_payload.a"}),
     "message": (workflow([{"run": "echo ${{ github.event.head_commit.message }}"}]), {"text event github.event.head_commit.message"}),

@@ -6,12 +6,24 @@ import posixpath
 from collections.abc import Iterable, Iterator, Sequence
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployment_repository import repository_name
-from auditor.analysis.steps.traced_values import CHOSEN, EMPTY, OWN, Traced, either, join, own_ref, plain
-from auditor.model.facts.inputs import Input, InputOrigin
+from auditor.analysis.steps.traced_values import (
+    CHOSEN,
+    EMPTY,
+    OWN,
+    STORED,
+    Traced,
+    either,
+    join,
+    list_secrets,
+    own_ref,
+    plain,
+)
+from auditor.model.facts.inputs import Input, InputOrigin, InputType
 from auditor.model.place import At
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
@@ -23,9 +35,10 @@ _PREFIX = compile_lazily(r"^\+?(?:refs/remotes/)?(?:origin/)?")
 _ANCESTOR = compile_lazily(r"(?:[~^]\d*|\^\{\w*\})+$")
 _FILE = compile_lazily(r"^(?!refs/)(?:\.|.*(?:/$|\*|\.[a-z]{2,5}$))")
 _HOST = compile_lazily(r"(?:[a-z+]+://(?:[^/]*@)?|[\w-]+@)([\w.-]+)[:/]")
+_CONTENTS = compile_lazily(r"(?:^|/)repos/(.+?)/contents/[^?]*(?:\?(?:.*&)?ref=([^&]+))?")
 _VALUED = frozenset(
-    {"-b", "-B", "--branch", "-c", "--config", "--create", "--depth", "--filter", "-j", "-m", "--message", "-o", "--onto",
-     "--origin", "--orphan", "--reference", "-R", "--repo", "-s", "--source", "--strategy", "-X"}
+    {"-b", "-B", "--branch", "-c", "--config", "--create", "--depth", "--filter", "--format", "-j", "-m", "--message", "-o", "--onto",
+     "--origin", "--orphan", "--output", "--prefix", "--reference", "-R", "--repo", "-s", "--source", "--strategy", "-X"}
 )  # fmt: skip
 _CREATING = ("-b", "-B", "-c", "--create", "--orphan")
 
@@ -47,6 +60,10 @@ class CheckedOutCode(Struct):
     """The checkouts of one variant of a job. Folders are relative to the workspace."""
 
     context: JobContext
+    written: dict[str, Traced] = {}
+    """Path -> the chosen values that the job has written to the file."""
+    _printed: list[list[Input]] = []
+    """The origins of the files of other refs that commands have printed."""
     _code: list[_Code] = []
     _repositories: dict[str, Traced] = {}
     """Folder or name of a remote -> its repository."""
@@ -62,6 +79,35 @@ class CheckedOutCode(Struct):
             is_target = code.folder in self._committed and not (code.is_used or code.is_merged)
             if code.is_available or code.is_merged:
                 yield from (each for each in code.inputs if not is_target or each.origin not in {"ref", "unknown"})
+
+    def list_stored(self, value: Traced, kind: InputType, at: At) -> Iterator[Input]:
+        """Yield the secrets and the files of other refs in a value."""
+        for name in list_secrets(value):
+            yield Input(type=kind, name=f"secrets.{name}", origin="secret", source=name, at=at)
+        for mark, number in (match for text in value.texts for match in STORED.findall(text)):
+            for inputs in self._printed[int(number[:6]) :][:1] if mark == "FILE" and number.isdigit() else ():
+                yield from (replace(each, type="code" if kind == "text" else kind) for each in inputs)
+
+    def print_file(self, name: str, words: Sequence[Traced], folder: str, at: At) -> Traced:
+        """Return the file of another ref that `git show`, `git cat-file` or `gh api` prints."""
+        texts, found = [word.text for word in words], None
+        if (
+            name == "git"
+            and {"show", "cat-file"} & set(texts)
+            and _split_refspec(texts[-1])[1]
+            and texts[-1][0] not in "-:"
+        ):
+            root = self.find_root(self.resolve_path(folder, texts[1]) if texts[0] == "-C" else folder)
+            found = self._find_ref(root, words[-1].part(*(_split_refspec(text)[0] for text in words[-1].texts)))
+        elif (
+            name == "gh" and texts[:1] == ["api"] and (match := next(filter(None, map(_CONTENTS.search, texts)), None))
+        ):
+            ref = match[2] or next((text[4:] for text in texts if text.startswith("ref=")), "HEAD")
+            found = join(words).part(match[1].replace("{owner}/{repo}", "")), join(words).part(ref)
+        if found is None:
+            return EMPTY
+        self._printed.append(list(self._describe(*found, at)))
+        return plain(f"${{FILE__{len(self._printed) - 1}}}")
 
     def check_out(self, folder: str, repository: Traced, ref: Traced, at: At, *, is_certain: bool = True) -> None:
         """Record that a folder gets the files of a ref. `is_certain`: whether they always replace the earlier files."""
@@ -134,6 +180,8 @@ class CheckedOutCode(Struct):
         elif verb in {"merge", "cherry-pick", "restore"}:
             for ref in operands if verb != "restore" else [option] if named else []:
                 self._switch(root, ref, at, is_certain=False, is_merged=True)
+        elif verb == "archive" and operands:
+            self._switch(root, operands[0], at, is_certain=False, is_merged=True)
         elif verb == "submodule" and arguments.has("--remote"):
             reason = "`git submodule update --remote` uses the newest commit of each submodule."
             unknown = Input(type="code", name="submodules", origin="unknown", source=reason, at=at)
@@ -163,12 +211,16 @@ class CheckedOutCode(Struct):
         default = self._repositories.get(root, EMPTY) if name == "origin" else None
         return self._repositories.get(f"{root} {name}", default)
 
-    def _switch(self, root: str, ref: Traced, at: At, *, is_certain: bool, is_merged: bool = False) -> None:
+    def _find_ref(self, root: str, ref: Traced) -> tuple[Traced, Traced] | None:
+        """Return the repository and ref for a local name, None for the current commit."""
         name, (remote, _, branch) = _ANCESTOR.sub("", _PREFIX.sub("", ref.text)), ref.text.partition("/")
         other = self._find_remote(root, remote) if branch and remote != "origin" else None
         default = (other, ref.part(branch)) if other else (self._find_remote(root, "origin") or EMPTY, ref)
-        found = self._refs.get(f"{root} {name}", default)
-        if found is None or (name in {"HEAD", "-", "@", "@{u}"} and len(ref.texts) == 1):
+        is_current = name in {"HEAD", "-", "@", "@{u}"} and len(ref.texts) == 1
+        return None if is_current else self._refs.get(f"{root} {name}", default)
+
+    def _switch(self, root: str, ref: Traced, at: At, *, is_certain: bool, is_merged: bool = False) -> None:
+        if (found := self._find_ref(root, ref)) is None:
             return
         if is_certain:
             self._code = [code for code in self._code if code.folder != root or code.is_available]
@@ -216,7 +268,7 @@ def _describe_ref(repository: str, address: str, written: str, at: At) -> Input 
         return None
     ref = _OWN.sub(lambda match: match[1] or "*", ref)
     ref = "" if ref == "HEAD" else ref
-    name = "@".join(filter(None, (repository, ref))).replace("${}", "*") or "HEAD"
+    name = STORED.sub("*", "@".join(filter(None, (repository, ref)))).replace("${}", "*") or "HEAD"
 
     def create(origin: InputOrigin, ref: str = "", source: str = "") -> Input:
         known = "" if "$" in repository else repository

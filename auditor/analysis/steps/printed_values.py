@@ -12,6 +12,7 @@ from auditor.analysis.steps.traced_values import (
     EMPTY,
     Form,
     Traced,
+    blend,
     derive,
     either,
     join,
@@ -30,7 +31,9 @@ _SAFE_SET = compile_lazily(rf"\[?{_SAFE_CLASS}\]?")
 _REMOVED = compile_lazily(rf"\[[!^]{_SAFE_CLASS}\](?:/[\w.-]*)?")
 _GROUP = compile_lazily(r"\([^()]*\)")
 _FORMAT = compile_lazily(r"(%[-\d.]*[a-z])")
-_FREE_FIELD = compile_lazily(r"(?i)\b(?:body|comments(?!\W*\.)|commits(?!\W*\.)|message\w*|reviews(?!\W*\.))\b")
+_FREE_FIELD = compile_lazily(
+    r"(?i)\b(?:body|\w*payload|inputs|comments(?!\W*\.)|commits(?!\W*\.)|message\w*|reviews(?!\W*\.))\b"
+)
 _LINE_FIELD = compile_lazily(r"(?i)\b(?:title|files|filename|labels|name)\b")
 _BRANCH_FIELD = compile_lazily(r"(?i)\bhead[._]?(?:ref|refName|branch)\b")
 _SELECTED = compile_lazily(r"select\((?:[^()]|\([^()]*\))*\)")
@@ -77,7 +80,8 @@ def trace_output(name: str, arguments: Sequence[Traced], stdin: Traced, head: Tr
         return stdin
     value = derive([*arguments, stdin])
     if name in FILTERS:
-        return value.limit(form) if value.origins and (form := _find_limit(name, texts, value)) else value
+        whole = blend([*arguments, stdin])
+        return value.limit(form) if value.origins and (form := _find_limit(name, texts, value)) else whole
     line = " ".join([name, *texts])
     if name in {"gh", "curl"} and (_OF_REQUESTS.search(line) or _OF_RELEASES.search(line)):
         filters = [after for flag in ("--jq", "-q", "--json") for text, after in pairwise(texts) if text == flag]

@@ -13,6 +13,7 @@ from msgspec import Struct
 
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.code_arguments import find_inner_command, list_code
+from auditor.analysis.steps.deployed_data import DeployedData
 from auditor.analysis.steps.printed_values import (
     FILTERS,
     find_form,
@@ -27,8 +28,10 @@ from auditor.analysis.steps.traced_values import (
     Form,
     Traced,
     ValueOrigin,
+    blend,
     derive,
     either,
+    has_data,
     join,
     plain,
 )
@@ -83,6 +86,13 @@ class ScriptInputs(Struct, kw_only=True):
     _arguments: Sequence[Traced] = ()
     _level: int = 0
     _steps: int = 0
+    _templates: list[str] = []
+    """The files that the current pipe reads."""
+
+    @property
+    def data(self) -> DeployedData:
+        """The files in the current folder."""
+        return DeployedData(self.code, self.folder, self._read)
 
     def run(self, text: str) -> list[ValueOrigin]:
         """Add the inputs of a script to the job. Return the origins that it checks, so that it fails for free text."""
@@ -96,9 +106,12 @@ class ScriptInputs(Struct, kw_only=True):
         values = [self.read_variable(name) for name in names if not self._read(name).free_texts]
         return [origin for value in values for origin in value.origins if set(value.texts) - {""} == {origin.mark}]
 
-    def record(self, values: Iterable[Traced], at: At) -> None:
-        """Record that values become a command."""
-        self.code.context.actions.inputs += [o.as_input("text", at) for value in values for o in value.free_texts]
+    def record(self, values: Iterable[Traced], at: At, *, is_whole: bool = True) -> None:
+        """Record that values become a command. `is_whole`: whether this also applies to their secrets and files."""
+        inputs = self.code.context.actions.inputs
+        for value in values:
+            inputs += [origin.as_input("text", at) for origin in value.free_texts]
+            inputs += self.code.list_stored(value, "text", at) if is_whole else ()
 
     def record_unknown(self, values: Iterable[Traced], reason: str) -> None:
         """Record that values may become a command."""
@@ -165,7 +178,7 @@ class ScriptInputs(Struct, kw_only=True):
         return output
 
     def _run_pipe(self, pipe: tree.Pipe, stdin: Traced) -> Output:
-        output = Output()
+        output, self._templates = Output(), []
         for index, part in enumerate(pipe.parts):
             self._steps += 1
             if self._steps > MAX_COMMANDS:
@@ -184,8 +197,12 @@ class ScriptInputs(Struct, kw_only=True):
     def _read_file(self, path: Traced) -> Traced:
         if path.text.startswith(("<(", "$GITHUB_EVENT_PATH")):
             return path
+        self._templates.append(path.text)
+        written = list(self.data.read([path]))
         if path.text in self.files:
-            return join(self.files[path.text], "\n")
+            return join([*self.files[path.text], *written], "\n")
+        if written:
+            return blend(written)
         name = (
             None
             if "$" in path.text
@@ -200,12 +217,17 @@ class ScriptInputs(Struct, kw_only=True):
     def _write(self, path: str, output: Output, at: At) -> None:
         """Record the content of a file. A further line in GITHUB_ENV sets any variable, unless a random delimiter ends it."""
         self.files[path] = [*self.files.get(path, ()), *output][-200:]
+        self.data.write(path, output)
         has_delimiter = any(
             "<<" in text and "$" in text.split("\n")[0] for part in self.files[path] for text in part.texts
         )
         for part in output if path == "$GITHUB_ENV" and not has_delimiter else ():
             is_name = part.text.startswith(CHOSEN) and not any("<<" in other.text for other in self.files[path])
-            self.record([Traced(part.texts, tuple(o for o in part.origins if is_name or o.form == "lines"))], at)
+            self.record(
+                [Traced(part.texts, tuple(o for o in part.origins if is_name or o.form == "lines"))],
+                at,
+                is_whole=is_name,
+            )
         self.record(output if path == "$GITHUB_PATH" else (), at)
 
     def _run_node(self, node: tree.Node, stdin: Traced) -> Output:
@@ -327,7 +349,7 @@ class ScriptInputs(Struct, kw_only=True):
             word.text.rpartition("/")[2] for word in words[: 3 if words and words[0].text in self._functions else 1]
         ]
         if _DEPLOYING.intersection(names) or (names == ["npx"] and _DEPLOYING.intersection(texts)):
-            self.record((value.only("lines", "line") for value in unquoted), at)
+            self.record((value.only("lines", "line") for value in unquoted), at, is_whole=False)
         output = self._run_command(words, stdin, at) if words else [stdin] if not assigned else []
         self._variables |= saved
         return output
@@ -363,7 +385,14 @@ class ScriptInputs(Struct, kw_only=True):
             self._note_use(name, [program.text, *texts])
         for path in texts if name == "tee" else ():
             self._write(path, [stdin], at)
-        return [self._trace_output(name, arguments, stdin, at)]
+        arguments = [self._read_event(word, at) for word in arguments] if name in {"cp", "helm"} else arguments
+        printed = (self.data.run(name, arguments, stdin, at), self.code.print_file(name, arguments, self.folder, at))
+        output = [self._trace_output(name, arguments, stdin, at)]
+        return [blend([*output, *printed])] if any(map(has_data, printed)) else output
+
+    def _read_event(self, word: Traced, at: At) -> Traced:
+        """Replace the path of the event file with its content."""
+        return join([plain("<("), self.look_up(".", "lines", at)]) if word.text == "$GITHUB_EVENT_PATH" else word
 
     def _call_function(self, body: tuple[tree.Item, ...], arguments: Sequence[Traced], stdin: Traced) -> Output:
         returns, exits = self._returns, list[bool]()
@@ -384,9 +413,17 @@ class ScriptInputs(Struct, kw_only=True):
             self._write(
                 "$GITHUB_OUTPUT", [value.part(*(t.replace(legacy[0], f"{legacy[1]}=") for t in value.texts))], at
             )
+        if name == "mktemp":
+            return plain(f"/tmp/${{TEMP_{at.line}}}")  # noqa: S108
         if name in FILTERS:
-            contents = [self._read_file(word) for word in arguments if word.text in self.files or name == "cat"]
-            contents = [] if name == "tee" else contents
+            files = [
+                word for word in arguments if word.text in self.files or name == "cat" or any(self.data.read([word]))
+            ]
+            contents = [] if name == "tee" else [self._read_file(word) for word in files if word.text != "."]
+            if name == "envsubst":
+                return blend([stdin, *self.data.substitute(arguments, self._templates)])
+            self._templates += texts[-1:]
+            arguments = list(self.data.list_filtered(name, arguments))
             stdin = join(contents, "\n") if contents else stdin
             if "$GITHUB_EVENT_PATH" in texts or stdin.text == "$GITHUB_EVENT_PATH":
                 query = next((text for text in texts if text[:1] in ".[(" and len(text) > 1), ".")

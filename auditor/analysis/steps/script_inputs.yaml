@@ -40,3 +40,31 @@ loading: [
   BASH_ENV, GIT_SSH_COMMAND, JAVA_TOOL_OPTIONS, LD_PRELOAD, NODE_OPTIONS, PERL5OPT, RUBYOPT, TF_CLI_ARGS,
   TF_CLI_ARGS_apply,
 ]
+# Program -> its subcommands that deploy or render files and values.
+applying:
+  aws: create-deployment create-service create-stack deploy register-task-definition run-task update-function-configuration update-service update-stack
+  az: create update
+  docker: deploy up
+  docker-compose: up
+  gcloud: deploy replace update
+  helm: install template upgrade
+  helmfile: apply sync template
+  kubectl: apply create env patch replace
+  nomad: run
+  oc: apply create env patch replace
+  sam: deploy
+  terraform: apply plan
+  terragrunt: apply plan
+  tofu: apply plan
+# Their options that name a file or folder.
+file_options: [
+  --compose-file, --env-file, --env-vars-file, --file, --filename, --from-env-file, --from-file, --kustomize, --patch-file,
+  --set-file, --state-values-file, --template-file, --values, --var-file, --yaml, -c, -f, -k, -var-file,
+]
+# Their options whose value can contain further keys, for example after a comma.
+text_options: [
+  --cli-input-json, --container-definitions, --patch, --set, --set-env-vars, --set-json, --set-string, --state-values-set,
+  --update-env-vars,
+]
+# Their options that set exactly one key.
+key_options: [--from-literal, --set-literal, --var, -var]

@@ -12,6 +12,7 @@ from msgspec.structs import replace
 
 from auditor.model.facts.inputs import Input, InputOrigin, InputType
 from auditor.model.place import At
+from auditor.readers.text.regex import compile_lazily
 
 MAX_TEXTS = 16
 MAX_LENGTH = 2000
@@ -19,6 +20,8 @@ CHOSEN = "${{ ?"
 """Starts the mark of an origin in a text."""
 OWN = "${{ own:"
 """Starts the mark of the run's own commit or ref. The name of the ref follows if it is known."""
+STORED = compile_lazily(r"\$\{(SECRET|FILE)__(\w+)\}")
+"""The mark of a secret, or of a file of another ref. They have no origin, because most commands only pass them on."""
 Form = Literal["lines", "line", "name", "word"]
 _FORMS: tuple[Form, ...] = ("lines", "line", "name", "word")
 
@@ -37,6 +40,8 @@ class ValueOrigin(Struct, frozen=True):
     """Whether the value is determined when the run starts."""
     is_commit: bool = False
     ref: str = ""
+    is_note: bool = False
+    """Whether it is the quoted value of a description or annotation."""
 
     @property
     def mark(self) -> str:
@@ -110,6 +115,24 @@ def derive(values: Iterable[Traced]) -> Traced:
     """Return an unknown value that is computed from others."""
     origins = _unite_origins(values)
     return Traced(("".join(origin.mark for origin in origins) + OTHER.text,), origins) if origins else OTHER
+
+
+def blend(values: Iterable[Traced]) -> Traced:
+    """Return an unknown text that contains others, including their secrets and files."""
+    values = list(values)
+    marks = dict.fromkeys(match[0] for value in values for text in value.texts for match in STORED.finditer(text))
+    derived = derive(values)
+    return Traced((derived.text + "".join(marks),), derived.origins)
+
+
+def has_data(value: Traced) -> bool:
+    """Return whether someone may choose a part of a value."""
+    return bool(value.origins) or any(map(STORED.search, value.texts))
+
+
+def list_secrets(value: Traced) -> list[str]:
+    """Return the names of the secrets in a value."""
+    return [name for text in value.texts for kind, name in STORED.findall(text) if kind == "SECRET"]
 
 
 def either(values: Iterable[Traced]) -> Traced:

@@ -240,13 +240,14 @@ def _trace_image(image: ImageSetting, links: list[_Link], facts: Mapping[str, An
 
 
 def _trace_input(received: Input, touches: list[Touch], links: list[_Link]) -> list[Input]:
-    """Return the senders in place of a digest in `client_payload` that all of them have built."""
+    """Add the senders to a digest in `client_payload` that all of them have built. Every writer can send another one."""
     is_traced = any(
         image.at == received.at and image.trace.kind in _TRACED for touch in touches for image in touch.images
     )
     if not (is_traced and received.type == "image" and received.source == "repository_dispatch"):
         return [received]
-    return [replace(received, origin="job", source=sender) for sender in dict.fromkeys(link.sender for link in links)]
+    senders = dict.fromkeys(link.sender for link in links)
+    return [received, *(replace(received, origin="job", source=sender) for sender in senders)]
 
 
 def _sent_trace(trace: Trace, facts: Mapping[str, Any]) -> Trace:

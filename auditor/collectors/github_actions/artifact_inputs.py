@@ -11,7 +11,7 @@ from auditor.analysis.steps.context import remove_marks
 from auditor.analysis.steps.inputs.downloads import find_searched_runs
 from auditor.analysis.steps.inputs.fetched import RunArtifact
 from auditor.analysis.steps.inputs.images import Run
-from auditor.analysis.steps.inputs.sources import RUN_COMMIT, TYPED, describe_job_result
+from auditor.analysis.steps.inputs.sources import RUN_COMMIT, describe_job_result
 from auditor.analysis.steps.path_patterns import matches
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.outcomes import JobGraph
@@ -46,7 +46,9 @@ def list_artifact_inputs(job: AnalyzedJob, run: Run, by_node: Jobs, graph: JobGr
             branch = find_searched_runs(download, identifier).branch
             if not RUN_COMMIT.fullmatch(branch):
                 refs = [f"branch {branch}" if branch and "$" not in branch else "*"]
-                yield from _describe_runs(download, download.workflow, refs, fixed=bool(TYPED.search(identifier)))
+                yield from _describe_runs(
+                    download, download.workflow, refs, fixed=run.find_choice(identifier) is not None
+                )
             is_own = download.repository.lower() in {"", graph.run.repository.lower(), job.id.partition("#")[0].lower()}
             jobs = [other for path in by_path if is_own for other in by_path[path] if other is not job]
             producers = [other for other in jobs if _runs_for(other, {"push", "schedule", "workflow_dispatch"})]

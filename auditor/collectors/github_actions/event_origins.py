@@ -73,6 +73,8 @@ def trace_field(path: Path, lookup: Lookup, at: At) -> Traced:
 
     if values is not None and set(values.texts or "?") == {""}:
         return EMPTY
+    if field == "event_path":
+        return Traced(("$GITHUB_EVENT_PATH",))
     if field == "event.ref" and event.name == "delete":
         return create("name")
     if _OWN.fullmatch(field):

@@ -3,15 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from functools import partial
 from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
 
 from auditor.analysis.steps.inputs.images import Run, list_image_inputs
 from auditor.analysis.steps.inputs.sources import describe_code, describe_job_result
+from auditor.analysis.steps.traced_values import ValueOrigin
 from auditor.collectors.github_actions.artifact_inputs import list_artifact_inputs
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.images import referenced_code
 from auditor.collectors.github_actions.pipelines import Pipeline
 from auditor.collectors.github_actions.runners import list_runner_inputs
+from auditor.collectors.github_actions.value_origins import list_origins
 from auditor.collectors.github_actions.workflow import local_path
 from auditor.model.facts.actions import JobImage
 from auditor.model.facts.inputs import Input
@@ -23,28 +28,56 @@ if TYPE_CHECKING:
     from auditor.collectors.github_actions.jobs import AnalyzedJob, Repository
 
 _NEEDS = compile_lazily(r"(?i)(?<![\w.-])(?:needs|jobs)(?:\.([\w*-]+)|\['([\w-]+)'\]|(?=\s*[\[)]))(\.result)?")
+_EVENT_FIELD = compile_lazily(r"\$\(.*?((?:\.[A-Za-z_]\w*)+)")
 _INPUTS = compile_lazily(r"(?i)(?<![\w.-])inputs(?:\.([\w-]+)|(?=\s*[\[)]))")
 
 
 def list_job_inputs(
     job: AnalyzedJob, by_node: Mapping[str, list[AnalyzedJob]], pipeline: Pipeline, repository: Repository
 ) -> Iterator[Input]:
-    """Yield the inputs that do not depend on the order of the steps. `by_node`: the jobs of the pipeline."""
+    """Yield the inputs of the steps, and those that do not depend on their order. `by_node`: the jobs of the pipeline."""
     graph, node = pipeline.graph, job.node
+    earlier = [other for name in sorted(graph.preceding_jobs(node.id)) for other in by_node.get(name, ())]
+    verifying = [other for other in earlier if other.actions.fetched.verifications]
+    required = [other.actions for other in verifying if graph.is_required(other.node.id, node.id)]
+    contexts = {other.id: other.signs.context for other in (*earlier, job)}
+    run = Run(job.id, contexts, partial(_list_origins, [job, *reversed(earlier)]))
+    verified = [item.subject for actions in (*required, job.actions) for item in actions.fetched.verifications]
+    yield from _refine(job.actions.inputs, run, verified)
     yield from _list_code_inputs(node, job.reader.images)
     yield from list_runner_inputs(job.runners, job.lookup)
     for name, at in _list_used_jobs(node, graph.nodes):
         yield from (describe_job_result(other.id, at) for other in by_node.get(name, ()))
     fetched = job.actions.fetched
-    fetched.containers += [(image.reference, image.at) for image in job.reader.images if image.role == "image"]
+    typed = {each.at for each in job.actions.inputs if each.type == "action" and each.origin == "starter"}
+    images = [image for image in job.reader.images if image.role == "image" and image.at not in typed]
+    fetched.containers += [(image.reference, image.at) for image in images]
     if not (job.actions.touches or fetched.containers or fetched.artifacts):
         return
-    earlier = [other for name in sorted(graph.preceding_jobs(node.id)) for other in by_node.get(name, ())]
-    verifying = [other for other in earlier if other.actions.fetched.verifications]
-    required = [other.actions for other in verifying if graph.is_required(other.node.id, node.id)]
-    run = Run(job.id, {other.id: other.signs.context for other in (*earlier, job)})
     yield from list_image_inputs(run, required, repository.scope)
     yield from list_artifact_inputs(job, run, by_node, graph, repository.analyzed)
+
+
+def _list_origins(jobs: list[AnalyzedJob], text: str) -> Iterator[ValueOrigin]:
+    """Yield the origins of a text in which inputs and outputs are filled in, so that it can be one of a caller or of an
+    earlier job. `jobs`: the job, followed by the earlier ones."""
+    if "GITHUB_EVENT_PATH" in text and (field := _EVENT_FIELD.search(text)):
+        text += f"${{{{ github.event{field[1]} }}}}"
+    for job in jobs[: None if "steps." in text else 1]:
+        node = job.node
+        while node.caller is not None and "inputs." in text:
+            node = node.caller
+        yield from list_origins(Text(text, job.node.job.at), replace(job.lookup, node=node))
+
+
+def _refine(inputs: list[Input], run: Run, verified: list[str]) -> Iterator[Input]:
+    """Yield the inputs of the steps. A value is no manifest if it is a command already, or a verified digest."""
+    covered = {each.name for each in inputs if each.type == "text" and each.origin not in {"secret", "unknown"}}
+    covered |= {origin.name for digest in verified for origin in run.list_origins(digest)}
+    for each in inputs:
+        can_be_any = each.origin == "release" or (each.origin == "ref" and not each.ref.startswith("tag "))
+        if each.type != "manifests" or each.name not in covered:
+            yield replace(each, ref="*") if can_be_any and run.find_choice(each.ref) else each
 
 
 def _list_code_inputs(node: JobNode, images: Iterable[JobImage]) -> Iterator[Input]:

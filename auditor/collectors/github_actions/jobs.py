@@ -297,7 +297,7 @@ def _build_job(
     node, actions, at = job.node, job.actions, job.node.job.at
     runner = describe_runner(job.lookup, has_identity=job.has_identity)
     actions.touches = [add_access(touch, job.reader.credentials, runner) for touch in actions.touches]
-    actions.inputs += list_job_inputs(job, by_node, pipeline, repository)
+    actions.inputs = list(list_job_inputs(job, by_node, pipeline, repository))
     lists, gaps = action_fields(actions, job.id, at, [secret.name for secret in job.secrets])
     yield from gaps
     if job.signs.question is not None and lists["touches"] is not None:

@@ -33,10 +33,14 @@ from auditor.readers.github_expressions import find_expressions
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
-_RELEVANT = compile_lazily(r"\$|\bg(?:it|h)\b|\./|sh\b")
+_RELEVANT = compile_lazily(r"\$|\bg(?:it|h)\b|\./|sh\b|env")
 _CODE_INPUT = compile_lazily(
     r"(?:inline|pre|post|custom)?[-_]?(?:script|commands?|cmd|run)|entrypoint|(?:(?:extra|helm|helmfile)[-_])?args|flags"
 )
+_FILE_INPUT = compile_lazily(r"manifests|task-definition|template|(?:values?|env[-_]vars|compose|var)[-_]?files?")
+_PAYLOAD = compile_lazily(r"\bcontext\.payload((?:\??\.\w+)*)")
+_WRITE_FILE = compile_lazily(r"""(?:write|append)File(?:Sync)?\(\s*['"`]([^'"`]+)""")
+_WITH_PAYLOAD = frozenset({"deployment", "deployment_status", "repository_dispatch", "workflow_dispatch"})
 _EVALUATES = compile_lazily(r"(?i)\b(?:eval|exec|execSync|iex|Invoke-Expression|system|shell\s*=\s*True)\b")
 _COMMITS = compile_lazily(r"commit|create-pull-request|push-action$(?<!build-push-action)|yaml-update")
 _RUNS_NO_FILES = compile_lazily(r"checkout|setup|install|login|auth|token|credentials|slack|/yq")
@@ -85,7 +89,7 @@ class ValueInputs(Struct):
         reader = self._start_script(lookup, script.at)
         reader.locate, reader.is_certain = script.locate, not is_optional
         reader.folder = self.code.resolve_path(".", trace(folder, lookup).text) if folder is not None else "."
-        if not _RELEVANT.search(script.text) and is_shell:
+        if is_shell and not (self.code.written or _RELEVANT.search(script.text)):
             self.code.note_command(
                 reader.folder, [self.code.resolve_path(reader.folder, w) for w in script.text.split()]
             )
@@ -127,6 +131,12 @@ class ValueInputs(Struct):
             self.code.check_out(folder, repository, values.get("ref", EMPTY), at, is_certain=step.condition is None)
             return
         self._record("text", (text for key, text in inputs.items() if _CODE_INPUT.fullmatch(key)), lookup)
+        data = self._start_script(lookup, uses.at).data
+        for key, value in values.items():
+            if _FILE_INPUT.fullmatch(key) and ("deploy" in name or "helm" in name or "ecs" in name):
+                data.apply_files(value.text.split(), inputs[key].at)
+            elif key in {"values", "overrides"} and ("helm" in name or "k8s" in name):
+                data.record([value], inputs[key].at)
         if _COMMITS.search(name):
             self.code.note_commit(folder)
         words = [uses.text, *(word for value in values.values() for word in value.text.split()[:50])]
@@ -155,11 +165,16 @@ class ValueInputs(Struct):
             for output, value in [*_SET_OUTPUT.findall(text), *(("result", value) for value in _RETURN.findall(text))]:
                 outputs[output.lower()] = reader.look_up(f"{name}.{output}", find_form(value), step.at)
             values.append(reader.look_up(name, find_form(text), step.at))
+        elif any(event.name in _WITH_PAYLOAD for event in lookup.run.events):
+            fields = (field.replace("?", "") or "." for field in _PAYLOAD.findall(text))
+            values += [reader.look_up(field, "lines", step.at) for field in fields]
         self.code.note_command(reader.folder)
         reason = "It is unknown whether the outputs of the script contain it."
         origins = [
             replace(o, origin="unknown", source=reason) if o.form != "word" else o for o in derive(values).origins
         ]
+        for path in _WRITE_FILE.findall(text):
+            reader.data.write(path, [chosen(*origins)])
         lookup.traced[step_outputs_key(step, lookup)] = {ANY_NAME: chosen(*origins)} | outputs
 
     def _record(self, kind: InputType, texts: Iterable[Text], lookup: Lookup) -> None:

@@ -15,9 +15,11 @@ from auditor.analysis.steps.traced_values import (
     OTHER,
     Traced,
     ValueOrigin,
+    blend,
     chosen,
     derive,
     either,
+    has_data,
     join,
     own_ref,
     plain,
@@ -100,6 +102,8 @@ class _Tracer:
                 return join(either(values[int(part) + 1 :][:1]) if index % 2 else plain(part) for index, part in parts)
             if any(value.origins for value in values):
                 return derive(values)
+            if expression.name in {"fromjson", "tojson"} and any(map(has_data, values)):
+                return blend(values)
         return Traced(tuple(evaluate(expression, lookup).texts or OTHER.texts))
 
     def _list_operands(self, expression: Logical, lookup: Lookup, at: At) -> Iterator[Traced]:
@@ -128,6 +132,12 @@ class _Tracer:
                 return trace_field(path, lookup, at)
         elif context == "vars":
             return chosen(ValueOrigin(f"vars.{name}", "variable", name, at, fixed=False))
+        elif context == "secrets" and name.isidentifier() and name.upper() != "GITHUB_TOKEN":
+            caller = lookup.node.caller
+            for key, text in caller.job.secrets.items() if caller is not None else ():
+                if caller is not None and key.lower() == name.lower():
+                    return self.trace_text(text, replace(lookup, node=caller, level=lookup.level + 1))
+            return plain(f"${{SECRET__{name.upper()}}}")
         elif context == "inputs":
             return self._trace_input(name, lookup, at)
         elif context == "env":

@@ -13,7 +13,7 @@ from auditor.model.record import Record
 InputType = Literal["code", "workflow", "action", "manifests", "script", "file", "image", "text", "cache", "runner"]
 InputOrigin = Literal[
     "pinned", "ref", "job", "run", "release", "registry", "download", "starter", "variable", "event", "cache", "runner",
-    "unknown",
+    "secret", "unknown",
 ]  # fmt: skip
 
 
@@ -30,7 +30,7 @@ class Input(Record, frozen=True, kw_only=True, omit_defaults=True):
     """Where it comes from. `pinned`: reviewed files contain its commit, checksum or digest; `ref`: a branch or tag, or
     an image whose provenance is verified for one; `job`: another job; `run`: any run of another pipeline; `release`: a
     release on GitHub; `registry`: a mutable tag or version; `download`: an address without a checksum; `starter`: the
-    person who starts the run enters or selects it; `variable`: a variable of the CI system; `event`: the author of a
+    person who starts the run enters or selects it; `variable`: a variable of the CI system; `secret`; `event`: the author of a
     pull request, issue, comment or commit; `cache`; `runner`: a machine that other jobs can use; `unknown`."""
     repository: str = ""
     """`OWNER/NAME` for `pinned`, `ref`, `run` and `release`. Empty for the repository of the job."""
@@ -38,7 +38,7 @@ class Input(Record, frozen=True, kw_only=True, omit_defaults=True):
     """For `ref`, `run` and `release`: `branch NAME`, `tag NAME`, or only the name if its type is unknown. `*` for any.
     Empty for the default branch or the latest release."""
     source: str = ""
-    """For `job`, its ID. For `run`, the name of the pipeline. For `variable`, its name. For `starter` and `event`, the
+    """For `job`, its ID. For `run`, the name of the pipeline. For `variable` and `secret`, its name. For `starter` and `event`, the
     name of the event. For `registry`, the name of the image or chart without its tag. For `unknown`, the reason."""
     fixed: bool = False
     """Whether the content is determined when the run starts, so that the reviewers of an approval gate can see it."""

@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.production.declared import on_production
 from auditor.analysis.steps.context import Actions, JobContext, remove_marks
-from auditor.analysis.steps.inputs.sources import TYPED, describe_job_result, describe_registry
+from auditor.analysis.steps.inputs.sources import describe_job_result, describe_registry
 from auditor.analysis.steps.inputs.verifications import find_verification
 from auditor.analysis.steps.origins import EMPTY, SOUND
 from auditor.analysis.steps.path_patterns import matches
 from auditor.analysis.steps.registry_lookups import reads_registry, requested_image
 from auditor.analysis.steps.tags import tag_kind
+from auditor.analysis.steps.traced_values import ValueOrigin
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ImageSetting, Publish, Touch, Trace
 from auditor.model.facts.inputs import Input, InputType
@@ -36,6 +37,15 @@ class Run(Struct, frozen=True):
     job: str
     contexts: Mapping[str, JobContext]
     """The ID of each of them -> its context."""
+    list_origins: Callable[[str], Iterable[ValueOrigin]] = lambda _: ()
+    """Returns the origins of a text of the job."""
+
+    def find_choice(self, text: str) -> ValueOrigin | None:
+        """Return the part of a text that a person enters for the run."""
+        origins = self.list_origins(text)
+        return next(
+            (o for o in origins if o.origin == "starter" or (o.origin == "event" and "payload" in o.name)), None
+        )
 
     def expand(self, text: str, job: str = "", depth: int = 0) -> str:
         """Replace the outputs of steps and jobs in a text by their known texts. `job`: the job that contains it."""
@@ -127,8 +137,8 @@ def _trace_digest(kind: InputType, text: str, traced: str, run: Run, at: At, dep
         and reads_registry(words := split_words(digest[2:-1].partition(" | ")[0]))
     ):
         yield from _trace_reference(kind, requested_image(words), run, at, depth=depth + 1)
-    elif typed := TYPED.search(digest):
-        yield replace(found, origin="starter", source=_name_event(typed), fixed=True)
+    elif typed := run.find_choice(digest):
+        yield replace(found, origin="starter", source=typed.source, fixed=True)
     elif variable := _VARIABLE.search(digest):
         yield replace(found, origin="variable", source=variable[1])
     elif traced == "tag":
@@ -142,10 +152,11 @@ def _trace_digest(kind: InputType, text: str, traced: str, run: Run, at: At, dep
 def _trace_tag(kind: InputType, name: str, tag: str, run: Run, at: At, depth: int) -> Iterator[Input]:
     """Yield the origin of a tag. It is the output of the run only if the run builds it and no other run has this tag."""
     text = f"{name}:{tag}" if name and tag else name or tag
-    if typed := TYPED.search(tag):
-        yield Input(type=kind, name=text, origin="starter", source=_name_event(typed), at=at)
-        return
     builders = list(_list_builders(name, run)) if _is_unique(tag, run.contexts[run.job]) else []
+    is_built = ".outputs." in tag and any(not each or tag in run.expand(each.tag, job) for job, each in builders)
+    if not is_built and (typed := run.find_choice(tag)):
+        yield Input(type=kind, name=text, origin="starter", source=typed.source, at=at)
+        return
     if not builders:
         yield Input(type=kind, name=text, origin="registry", source=name, at=at)
     for job, publish in builders:
@@ -208,7 +219,3 @@ def _may_build(context: JobContext) -> bool:
     actions = context.actions
     has_program = actions.unknown_effects or any(check.of == "build" for check in actions.checks)
     return bool(has_program) and not actions.publishes
-
-
-def _name_event(typed: re.Match[str]) -> str:
-    return "workflow_dispatch" if typed[1] else "repository_dispatch"

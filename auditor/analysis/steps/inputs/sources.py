@@ -15,7 +15,6 @@ from auditor.readers.text.regex import compile_lazily
 ADDRESS = compile_lazily(r"""https?://[^\s'"()|]+""")
 COMMIT = compile_lazily(r"[0-9a-f]{40}")
 RUN_COMMIT = compile_lazily(r"\$\{\{ ?github\.sha ?\}\}|\$\{?(?:GITHUB_SHA|CI_COMMIT_SHA)\}?")
-TYPED = compile_lazily(r"\b(?:(inputs)|client_payload)\.")
 _OWN_REPOSITORY = compile_lazily(r"\$\{\{ ?github\.repository ?\}\}|\$\{?GITHUB_REPOSITORY\}?")
 _ON_GITHUB = compile_lazily(
     r"(?:git::)?(?:\w+://)?(?:[^/@]+@)?(raw\.githubusercontent|(?:api\.|codeload\.|www\.)?github)\.com[/:](?:repos/)?"
@@ -81,7 +80,7 @@ def describe_address(kind: InputType, address: str, at: At) -> Input:
 
 def describe_release(kind: InputType, name: str, repository: str, tag: str, at: At) -> Input:
     """Return a file of a release on GitHub as an input. `tag`: "" for the latest release."""
-    ref = "*" if TYPED.search(tag) else f"tag {remove_marks(tag)}" if tag else ""
+    ref = f"tag {remove_marks(tag)}" if tag else ""
     return Input(
         type=kind, name=remove_marks(name), origin="release", repository=name_repository(repository), ref=ref, at=at
     )
@@ -94,8 +93,6 @@ def name_repository(text: str) -> str:
 
 def name_ref(text: str) -> str:
     """Return a ref as in `Input`."""
-    if TYPED.search(text) and not text.startswith("refs/tags/"):
-        return "*"
     return "" if text == "HEAD" else text.replace("refs/heads/", "branch ").replace("refs/tags/", "tag ")
 
 

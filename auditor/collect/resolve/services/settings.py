@@ -63,6 +63,14 @@ class Settings:
         own = self._find("secrets", "environment", name, environment)
         return own if own.place == "nowhere" else Stored("environment", at=own.at)  # no other place remains
 
+    def find_used_secret(self, name: str, environment: str) -> Stored:
+        """Return the place of the value that a job in this environment gets. That of the environment counts first."""
+        own = self._find("secrets", "environment", name, environment) if environment else Stored("nowhere")
+        if own.place not in {"nowhere", "unknown"}:
+            return own
+        shared = self.find_secret(name, environment)
+        return shared._replace(unread=(*shared.unread, *own.unread)) if shared.place in _SHARED else shared
+
     def find_variable(self, name: str, environment: str) -> Stored:
         """Return the place of the value that a job in this environment gets. That of the environment counts first.
         `unknown` without `unread`: the environment lacks it, and the other lists were not read."""

@@ -21,6 +21,7 @@ MAX_JOBS = 500
 """Jobs that are followed from one production job."""
 _HIDDEN = frozenset({"cache", "runner", "unknown"})
 """Origins whose content no reviewer of a later job sees."""
+_OF_VALUES = frozenset({"event", "starter", "variable"})
 
 
 def _follow_job(use: Use) -> Iterator[Write]:
@@ -67,8 +68,11 @@ def _follow_ref(use: Use) -> Iterator[Write]:
 
 
 def _list_code(use: Use, identity: str, job: pipelines.Job) -> Iterator[Use]:
-    """Yield the inputs of another job, except the images that it deploys: they do not run in this job."""
-    return (other for other in use.of_job(identity, job) if other.input.type != "image")
+    """Yield the inputs of another job, except its secrets, and the images and values that it deploys itself."""
+    for other in use.of_job(identity, job):
+        kind, origin = other.input.type, other.input.origin
+        if kind != "image" and origin != "secret" and (kind != "manifests" or origin not in _OF_VALUES):
+            yield other
 
 
 WRITERS: dict[InputOrigin, Callable[[Use], Iterable[Write]]] = {
@@ -81,6 +85,7 @@ WRITERS: dict[InputOrigin, Callable[[Use], Iterable[Write]]] = {
     "download": third_parties.list_hosts,
     "starter": members.list_starters,
     "variable": members.list_variable_writers,
+    "secret": members.list_secret_writers,
     "event": members.list_authors,
     "cache": _follow_cache,
     "runner": runners.list_runner_users,

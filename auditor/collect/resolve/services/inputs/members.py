@@ -7,12 +7,15 @@ from collections.abc import Iterable, Iterator
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Unread
+from auditor.analysis.production.access import is_harmless
+from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.inputs.registries import list_publishers
 from auditor.collect.resolve.services.inputs.writes import Use, Write, by_any_writer, describe, name_of
 from auditor.collect.resolve.services.triggers import MANUALLY, ON_DISPATCH, describe_trigger
 
 VARIABLES = "who can change the variables that production jobs insert into commands"
+SECRETS = "who can replace the secrets that production jobs deploy or insert into commands"
 
 
 def list_starters(use: Use) -> Iterator[Write]:
@@ -44,6 +47,24 @@ def list_variable_writers(use: Use) -> Iterator[Write]:
         )
         write = _write(use, f"set{{s}} the variable `{name}` of the repository", other, stored.unread if stored else ())
         yield replace(write, fix=use.fix(other)) if environment else write
+
+
+def list_secret_writers(use: Use) -> Iterator[Write]:
+    """Yield the people who can replace a secret. Every writer can do so in the repository, which also overrides a secret
+    of the organization. That of an environment counts first."""
+    name, environment = use.input.source, use.job.environment if use.job is not None else ""
+    if use.repository.branches.unhosted:
+        return
+    stored, is_text = use.repository.settings.find_used_secret(name, environment), use.input.type == "text"
+    is_token = is_harmless(name) and not is_public_name(name)
+    if stored.place == "not recorded" or (is_token and stored.place != "environment"):
+        use.not_evaluated.add(SECRETS)
+    elif stored.place in {"repository", "organization"} or (stored.place != "environment" and not is_text):
+        target = (
+            f"environment `{environment}`" if environment else "an environment that only production branches can use"
+        )
+        action = f"set{{s}} the secret `{name}` of the repository"
+        yield by_any_writer(use, use.repository, action, use.fix(f"Store `{name}` in {target}."), stored.unread)
 
 
 def list_authors(use: Use) -> Iterator[Write]:
@@ -78,6 +99,8 @@ def _write(use: Use, action: str, fix: str, unread: Unread = ()) -> Write:
     """Return a change of a value. `fix` applies unless the value is a text in a command."""
     if use.input.type == "text":
         fix = f'Pass `{name_of(use)}` in `env`, and use it only as a quoted argument, such as "$VALUE", never as a command.'
+    elif use.input.type == "manifests" and use.input.origin != "variable":
+        fix = f"Move the values from `{name_of(use)}` into a reviewed file. Pass a description with `--set-literal` or `strenv`."
     elif use.input.type == "runner":  # the person also needs access to a runner
         reason = f"`{name_of(use)}` selects the runner. It is unknown who controls the runners that it can select."
         unread = (*unread, *doubt(reason, "Write the labels in `runs-on`.", use.input.at))

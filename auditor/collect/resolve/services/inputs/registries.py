@@ -13,7 +13,6 @@ from auditor.model.facts.actions import Touch
 from auditor.readers.text.images import is_first_party, split
 
 _TAGS = "who else can publish the image tags that a run builds and deploys"
-_SENDERS = "who else can send the dispatch that contains the digest to deploy"
 OTHER_IMAGES = "who can publish the third-party images that are deployed by tag"
 _SHARED_REGISTRIES = frozenset({"docker.io", "gcr.io", "ghcr.io", "public.ecr.aws", "quay.io", "registry.terraform.io"})
 """Registries in which the first folder is the owner."""
@@ -61,8 +60,6 @@ def list_uncounted_images(job: pipelines.Job, changes: list[Touch]) -> Iterator[
     images = (image for touch in changes for image in touch.images if image.at not in counted)
     if any(image.trace.kind in {"tag", "input"} for image in images):
         yield _TAGS
-    if any(each.origin == "job" and "client_payload" in each.name for each in inputs):
-        yield _SENDERS
 
 
 def find_publishers(use: Use) -> list[tuple[str, pipelines.Job]]:
