@@ -52,7 +52,7 @@ STEPS = {
     "git show for notes": (["git show origin/config:a.md > notes.md", "git show HEAD~1:a.yaml > v.yaml", VALUES], set()),
     "git cat-file": (["git cat-file -p origin/config:a.sh | sh"], {"code ref config"}),
     "git archive": (["git archive --format tar origin/config | tar x", HELM], {"code ref config"}),
-    "gh api": ([f"gh api 'repos/my-org/b/contents/a?ref=next' -q .content | base64 -d | {APPLY} -f -"], {"manifests ref my-org/b@next"}),
+    "gh api": (["gh api -X GET repos/my-org/b/contents/a -f ref=next > v.json", f"{HELM} -f v.json"], {"script ref https://api.github.com/repos/my-org/b/contents/a?ref=next"}),
     "token of a clone": (['git clone "https://x:$KEY@github.com/my-org/b"', HELM], {"code ref my-org/b"}),
     "image from the event": ([f'kubectl set image -n prod deploy/pay "pay={IMAGE}@$(jq -r .inputs.text $GITHUB_EVENT_PATH)"'], {"image starter"}),
     "image through an output": (
@@ -93,3 +93,27 @@ SECRETS = {
 def test_who_can_replace_a_secret(tmp_path, name):
     files, lists, expected = SECRETS[name]
     assert interval(collect(tmp_path, files, github(environments={"production": environment()}) | lists)) == expected
+
+
+SENT = "${{ github.event.client_payload.digest }}"
+VERIFY = f'gh attestation verify "oci://{IMAGE}@$DIGEST" -R my-org/pay --source-ref refs/heads/main'
+
+
+@pytest.mark.parametrize(("checks", "least"), [([], 1), ([VERIFY], 2)])
+def test_every_writer_can_send_another_digest(tmp_path, checks, least):
+    push = {
+        "id": "push",
+        "uses": "docker/build-push-action@v6",
+        "with": {"push": True, "tags": f"{IMAGE}:${{{{ github.sha }}}}"},
+    }
+    send = "gh api repos/my-org/pay/dispatches -f event_type=built -f client_payload[digest]=${{ steps.push.outputs.digest }}"
+    steps = [
+        LOGIN,
+        *({"run": text} for text in (*checks, f'kubectl set image -n prod deploy/pay "pay={IMAGE}@$DIGEST"')),
+    ]
+    files = workflow([push, {"run": send}], name="build.yml")
+    files |= workflow(
+        steps, {"repository_dispatch": {"types": ["built"]}}, environment="production", env={"DIGEST": SENT}
+    )
+    evidence = collect(tmp_path, files, github(environments={"production": environment()}))
+    assert interval(evidence)[0] == least

@@ -35,7 +35,6 @@ _PREFIX = compile_lazily(r"^\+?(?:refs/remotes/)?(?:origin/)?")
 _ANCESTOR = compile_lazily(r"(?:[~^]\d*|\^\{\w*\})+$")
 _FILE = compile_lazily(r"^(?!refs/)(?:\.|.*(?:/$|\*|\.[a-z]{2,5}$))")
 _HOST = compile_lazily(r"(?:[a-z+]+://(?:[^/]*@)?|[\w-]+@)([\w.-]+)[:/]")
-_CONTENTS = compile_lazily(r"(?:^|/)repos/(.+?)/contents/[^?]*(?:\?(?:.*&)?ref=([^&]+))?")
 _VALUED = frozenset(
     {"-b", "-B", "--branch", "-c", "--config", "--create", "--depth", "--filter", "--format", "-j", "-m", "--message", "-o", "--onto",
      "--origin", "--orphan", "--output", "--prefix", "--reference", "-R", "--repo", "-s", "--source", "--strategy", "-X"}
@@ -89,22 +88,13 @@ class CheckedOutCode(Struct):
                 yield from (replace(each, type="code" if kind == "text" else kind) for each in inputs)
 
     def print_file(self, name: str, words: Sequence[Traced], folder: str, at: At) -> Traced:
-        """Return the file of another ref that `git show`, `git cat-file` or `gh api` prints."""
-        texts, found = [word.text for word in words], None
-        if (
-            name == "git"
-            and {"show", "cat-file"} & set(texts)
-            and _split_refspec(texts[-1])[1]
-            and texts[-1][0] not in "-:"
-        ):
-            root = self.find_root(self.resolve_path(folder, texts[1]) if texts[0] == "-C" else folder)
-            found = self._find_ref(root, words[-1].part(*(_split_refspec(text)[0] for text in words[-1].texts)))
-        elif (
-            name == "gh" and texts[:1] == ["api"] and (match := next(filter(None, map(_CONTENTS.search, texts)), None))
-        ):
-            ref = match[2] or next((text[4:] for text in texts if text.startswith("ref=")), "HEAD")
-            found = join(words).part(match[1].replace("{owner}/{repo}", "")), join(words).part(ref)
-        if found is None:
+        """Return the file of another ref that `git show` or `git cat-file` prints."""
+        texts = [word.text for word in words]
+        if name != "git" or not {"show", "cat-file"} & set(texts) or texts[-1][:1] in "-:":
+            return EMPTY
+        root = self.find_root(self.resolve_path(folder, texts[1]) if texts[0] == "-C" else folder)
+        ref = words[-1].part(*(_split_refspec(text)[0] for text in words[-1].texts))
+        if not _split_refspec(texts[-1])[1] or (found := self._find_ref(root, ref)) is None:
             return EMPTY
         self._printed.append(list(self._describe(*found, at)))
         return plain(f"${{FILE__{len(self._printed) - 1}}}")

@@ -89,7 +89,9 @@ def _list_downloads(command: Command, context: JobContext) -> Iterator[Download]
                 yield Download(release, [arguments.last("-O", "--output") or name])
     elif command.name == "gh" and words[1:2] == ["api"]:
         for path in (word.lstrip("/") for word in words if word.lstrip("/").startswith("repos/")):
-            yield _describe_download(f"https://api.github.com/{path}", command.writes, command)
+            query = "".join(f"?{word}" for word in words if word.startswith("ref="))
+            address = f"https://api.github.com/{path}{query}".replace("{owner}/{repo}", "${GITHUB_REPOSITORY}")
+            yield _describe_download(address, command.writes, command)
     elif command.name in {"aws", "gcloud", "gsutil"} and "cp" in words[1:3]:
         source, *targets = [word for word in words[words.index("cp") + 1 :] if not word.startswith("--")] or [""]
         if source.startswith(_BUCKETS) and targets and not targets[0].startswith(_BUCKETS):
