@@ -9,9 +9,11 @@ from auditor.analysis.people.permissions import (
     Branch,
     Bypass,
     DirectAccess,
+    Fix,
     Gate,
     Group,
     Job,
+    JobInput,
     Machine,
     People,
     Permissions,
@@ -19,6 +21,7 @@ from auditor.analysis.people.permissions import (
 from tests.people.building import (
     AT,
     REQUIREMENTS,
+    STRICT,
     any_branch,
     branch,
     bypass,
@@ -117,6 +120,10 @@ def create_world(random):
             "definition_owners": owners(),
         }
         parts.append(job(source, *gates(), name=f"prod/job{number}", protected=main, **options))
+    if chance(0.2):  # an action of another repository, behind the gates of the job or not
+        tools = branch(team(sizes=(2, 3)), "`main` in tools", **(STRICT if chance(0.7) else {"approvals": 1}))
+        used = JobInput(name="an action", fix=Fix(control="", text="Pin the action.", at=AT), entered=AT, at=AT)
+        parts.append(job(tools, *random.choice(((), parts[0].gates)), name=parts[0].name, input=used))
     if chance(0.12):
         parts.append(direct("CI server", team("gocdnext"), *gates()))
     if chance(0.04):
