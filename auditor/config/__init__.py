@@ -192,6 +192,7 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
     )
     _check_people(root.scope, node)
     _check_credentials(root.scope, node)
+    _check_trusted_owners(root.scope, node)
     declared = msgspec.structs.asdict(root.scope) | {
         "hotfix_labels": [label.lower() for label in root.scope.hotfix_labels],
         "production": _expand_patterns(root.scope.production, node),
@@ -278,6 +279,15 @@ def _check_credentials(scope: _Scope, node: Node) -> None:
             )
             message = f"scope.credentials: `{secret}: {account}` is not a secret with its account"
             raise Mismatch(message, node.get("scope", "credentials", secret) or node, hint)
+
+
+def _check_trusted_owners(scope: _Scope, node: Node) -> None:
+    """Raise Mismatch for an entry of `scope.trusted_owners` that cannot match an owner."""
+    listed = node.get("scope", "trusted_owners")
+    for owner, item in zip(scope.trusted_owners or (), (listed and listed.items) or (), strict=False):
+        if not owner or re.search(r"[\s@,]|://|^/|/$", owner):
+            hint = "Write one name or host, without a version or `https://`: `some-org` or `get.example.com`."
+            raise Mismatch(f"scope.trusted_owners: `{owner}` is not an owner", item, hint)
 
 
 def _builders(scope: _Scope, node: Node) -> dict[str, Any]:

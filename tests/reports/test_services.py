@@ -174,3 +174,18 @@ def test_the_page_shows_a_repeated_gap_once_and_the_others_on_demand():
         11,
     )
     assert "The same reason affects 11 other resources (12 unknown results in total): my-org/app-01, " in shown
+
+
+def test_an_input_of_a_third_party_is_listed_once():
+    fields = {"type": "input", "actor": "third_party", "input": "the action `someone/setup@v1`"}
+    paths = [people.path(1, 0), *(people.path(1, 0, name=f"main/deploy-{n}", **fields) for n in range(4))]
+    report = people.report({"my-org/app": msgspec.structs.replace(people.service(1, 0), paths=paths)})
+    page = plain(text_services.all_paths(report, services.rows(report)[0]))
+    assert (page.count("someone/setup@v1"), "Other paths" in page) == (1, False)
+
+
+def test_a_fix_that_leaves_the_number_unknown_promises_none():
+    entry = people.service(1, 1)
+    fix = msgspec.structs.replace(entry.fixes[0], least=1, most=0)
+    ((_, described),) = services.describe_fixes(msgspec.structs.replace(entry, fixes=[fix]))
+    assert described == "Remove the bypass. Then the number depends on evidence that could not be read."

@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from auditor.errors import ConfigurationError
 from tests.services.organization import (
     HELM,
     LOGIN,
@@ -261,6 +262,7 @@ def test_an_owner_with_many_actions_is_one_reason(tmp_path):
     files = deploy(*({"uses": f"someone/setup-{number}@v1"} for number in range(4)))
     (gap,) = [gap for gap in audit(tmp_path / "a", files).gaps if gap.kind == "service.exact"]
     assert '"someone" to `scope.trusted_owners`' in gap.hint
+    assert "replaces the default" in gap.hint
     assert interval(audit(tmp_path / "b", files, trusted_owners=["someone", "aws-actions"])) == TWO
 
 
@@ -310,3 +312,14 @@ def test_inputs_of_gocdnext(tmp_path, name):
     files, expected = GOCDNEXT[name]
     answers = github() | github(None, name="tools")
     assert interval(collect(tmp_path, files | {"tools/README.md": ""}, answers)) == expected
+
+
+def test_a_path_names_the_earlier_job_that_has_the_input(tmp_path):
+    (path, *_) = audit(tmp_path, after(build(WEAK))).service[PAY].paths
+    assert path.input == "the action `my-org/tools/setup@main`, through job `build`"
+
+
+@pytest.mark.parametrize("owners", ["someone", [""], ["someone/setup@v1"], ["https://get.example.com"], ["a, b"]])
+def test_invalid_trusted_owners_are_rejected(tmp_path, owners):
+    with pytest.raises(ConfigurationError, match=r"auditor\.yaml:\d+: scope\.trusted_owners"):
+        audit(tmp_path, deploy(), trusted_owners=owners)

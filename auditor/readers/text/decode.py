@@ -69,6 +69,7 @@ def _decode(kind: Any, node: Node, where: str) -> Any:
 
 
 def _decode_union(kinds: tuple[Any, ...], node: Node, where: str) -> Any:
+    kinds = tuple(kind for kind in kinds if kind is not msgspec.UnsetType)  # no node stands for a missing key
     if node.is_null:
         if type(None) in kinds:
             return None

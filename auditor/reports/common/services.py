@@ -141,6 +141,8 @@ def describe_fixes(service: Service) -> list[tuple[ProvenFix, str]]:
     for fix in service.fixes:
         after = fix.least, fix.most
         effect = f" Then a change needs {describe_interval(*after)}." if after != before else ""
+        if effect and not fix.most and fix.least == before[0]:
+            effect = " Then the number depends on evidence that could not be read."
         described.append((fix, one_line(fix.text) + effect))
         before = after
     return described

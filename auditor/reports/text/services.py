@@ -95,7 +95,9 @@ def all_paths(report: Report, row: services.Row) -> Iterator[Line]:
         number = services.describe_interval(path.least, path.most)
         yield Line(Text.assemble((f"{number}: ", "bold"), services.describe_path(path)), 0, 2)
         yield from steps(report, path)
-    yield from _possible_paths(report, service.paths[detailed:])
+    others = service.paths[detailed:]
+    yield from _possible_paths(report, [path for path in others if path.actor != "third_party"])
+    yield from _third_parties(report, [path for path in others if path.actor == "third_party"])
     yield from _fixes(report, service)
     if causes := services.unread(report).get(row.name):
         yield EMPTY
@@ -116,6 +118,17 @@ def _possible_paths(report: Report, paths: list[ProductionPath]) -> Iterator[Lin
         for path in group:
             summary = one_line(path.summary).removeprefix("Not proven: ")
             yield Line(Text(f"- {services.describe_interval(path.least, path.most)}: {summary}"), 2, 2)
+
+
+def _third_parties(report: Report, paths: list[ProductionPath]) -> Iterator[Line]:
+    """Yield each input of a third party once, with the location of its first use."""
+    if paths:
+        yield EMPTY
+        title = "Inputs that third parties can change (pin each, or add its owner to `scope.trusted_owners`):"
+        yield Line(Text(title, "bold"), 0, 2)
+    for name, group in group_by(paths, lambda path: path.input or path.summary).items():
+        yield Line(Text(f"- {one_line(name)}"), 2, 2)
+        yield _location(report, group[0].steps[0].at if group[0].steps else group[0].at, 4)
 
 
 def _fixes(report: Report, service: Service) -> Iterator[Line]:

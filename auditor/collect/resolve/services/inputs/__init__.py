@@ -99,10 +99,10 @@ def add_input_paths(
 ) -> None:
     """Add the paths through inputs. `runs`: how the job runs; `later`: the gates in another repository that follow it."""
     existing = [run for run in runs if not run.needs_edit]
-    for write in list_writes(uses) if existing else ():
+    for own, write in ((each, found) for each in (uses if existing else ()) for found in list_writes([each])):
         use = write.through or write.use
         named = JobInput(
-            name=describe(write.use) + (f", through {describe(use)}" if write.through else ""),
+            name=describe(write.use) + _describe_carrier(write, own),
             action=write.action,
             actor=write.actor,
             fix=write.fix,
@@ -123,6 +123,14 @@ def add_input_paths(
             )
             for owned in write.owner.with_owners(path) if write.owner is not None else [path]:
                 paths.add(owned)
+
+
+def _describe_carrier(write: Write, own: Use) -> str:
+    """Return the cache or earlier job through which a change reaches the input `own` of a production job."""
+    if write.through:
+        return f", through {describe(write.through)}"
+    job = write.use.job
+    return f", through job `{job.name}`" if job is not None and job != own.job else ""
 
 
 def _select_runs(runs: Sequence[Job], write: Write) -> list[Job]:

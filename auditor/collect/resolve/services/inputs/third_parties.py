@@ -53,6 +53,8 @@ def list_owners(use: Use, name: str) -> Iterator[Write]:
         text = f"Copy `{name_of(use)}` into the repository"  # its tool accepts no digest
     reason = f"`{owner}` can change production at any time, because production depends on its mutable code."
     hint = f"{text}, or add {json.dumps(owner)} to `scope.trusted_owners` in auditor.yaml."
+    if not isinstance(use.repository.audit.scope.trusted_owners, list):
+        hint += " This list replaces the default, so also add owners such as `docker` if you use them."
     action = f"`{owner}` changes `{name_of(use)}`"
     write = by_any_writer(use, use.repository, action, use.fix(f"{text}."), doubt(reason, hint, use.input.at))
     yield replace(write, actor="third_party")

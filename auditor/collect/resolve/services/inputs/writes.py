@@ -102,4 +102,5 @@ def name_of(use: Use) -> str:
 
 def describe(use: Use) -> str:
     """Return an input as the object of a sentence: "the action `my-org/actions/setup@main`"."""
-    return _TYPES[use.input.type].format(name_of(use))
+    is_artifact = (use.input.type, use.input.origin) == ("file", "run")
+    return ("the artifact `{}` of another run" if is_artifact else _TYPES[use.input.type]).format(name_of(use))
