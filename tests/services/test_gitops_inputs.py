@@ -272,3 +272,7 @@ def test_the_branch_that_contains_an_application_is_an_input_of_its_source(tmp_p
 
 def test_the_publishers_of_a_commit_tag_are_not_evaluated(tmp_path):
     assert PUBLISHERS in audit(tmp_path, deployment(f"{IMAGE}:{COMMIT}")).service[PAY].not_evaluated
+
+
+def test_the_fix_for_an_updated_image_changes_its_controller(tmp_path):
+    assert "commit to another branch" in audit(tmp_path, updater()).service[PAY].fixes[0].text

@@ -37,6 +37,8 @@ def list_publishers(use: Use) -> Iterator[Write]:
         text = f"Build without the cache `{name_of(use)}`."
     elif use.input.origin == "registry":
         text = f"Use `{name_of(use)}` by the digest that a reviewed run built."
+        if use.job is None and use.input.type == "image" and use.input.name == name:  # updaters select the tag
+            text += " If a controller updates this image, let it commit to another branch, and review its changes."
     else:
         text = f"Accept only a digest for `{name_of(use)}`, and first run `gh attestation verify` with `--source-ref`."
     is_tag = use.input.type == "image" and not use.input.fixed and use.job is not None
