@@ -109,6 +109,34 @@ def automation(branch="main"):
     )
 
 
+OPEN_SOURCE = OWN | {"repoURL": OPEN_URL}
+
+
+def neighbor(origin=OPEN_SOURCE, path="apps/pay-staging", **spec):
+    spec = argo_spec(origin, namespace="staging") | spec
+    return file(path, manifest("argoproj.io/v1alpha1", "Application", "pay-staging", spec, "argocd"))
+
+
+def project(*namespaces, kinds=()):
+    spec = {"destinations": [{"server": "*", "namespace": n} for n in namespaces], "clusterResourceWhitelist": kinds}
+    limits = manifest("argoproj.io/v1alpha1", "AppProject", "limited", spec, "argocd")
+    return neighbor(project="limited") | file("apps/project", limits)
+
+
+def tenant(binding="", path="apps/tenant", **spec):
+    spec |= {"path": "./staging", "sourceRef": {"kind": "GitRepository", "name": "other", "namespace": "flux-system"}}
+    objects = [
+        source("GitRepository", url=OPEN_URL, ref={"branch": "main"}),
+        manifest("kustomize.toolkit.fluxcd.io/v1", "Kustomization", "staging", spec, "staging"),
+    ]
+    rights = {
+        "roleRef": {"kind": "ClusterRole", "name": "cluster-admin"},
+        "subjects": [{"kind": "ServiceAccount", "name": "tenant", "namespace": "staging"}],
+    }
+    objects += [manifest("rbac.authorization.k8s.io/v1", binding, "tenant", {}, "staging") | rights] if binding else []
+    return flux() | file(path, *objects)
+
+
 def audit(folder, files, rules=REVIEWED):
     """Return the evidence for `pay` and `mail`, which `gitops` deploys. The repository `open` has no rules."""
     build = workflow(
@@ -147,7 +175,35 @@ CASES = {
     "own image in a chart of a kustomization": (inflated(valuesInline={"image": PINNED}), OPEN),
     "database at any version": (application(chart("1.*", name="redis"), name="cache"), OPEN),
     "platform chart": (application(chart("1.*", name="cert-manager"), name="tls", namespace="cert-manager"), TWO),
-    "staging from an open repository": (application(OWN | {"repoURL": OPEN_URL}, name="a", namespace="staging"), TWO),
+    "staging from an open repository": (application(OWN | {"repoURL": OPEN_URL}, name="a", namespace="staging"), ONE),
+    "staging from the same branch": (neighbor(OWN), TWO),
+    "staging from a protected repository": (neighbor(OWN | {"repoURL": f"https://github.com/{MAIL}"}), TWO),
+    "staging from a commit": (neighbor(OPEN_SOURCE | {"targetRevision": COMMIT}), TWO),
+    "staging in another cluster": (neighbor(destination={"namespace": "staging", "server": "https://b"}), TWO),
+    "staging in the folder of an environment": (neighbor(path="staging/app"), OPEN),
+    "staging with a manual sync": (neighbor(syncPolicy={}), OPEN),
+    "staging in an unread project": (neighbor(project="limited"), OPEN),
+    "staging in its own project": (project("staging"), TWO),
+    "project for all namespaces": (project("*"), ONE),
+    "project that denies production": (project("*", "!prod*", "!argocd"), TWO),
+    "project for the namespace of Argo CD": (project("staging", "argocd"), ONE),
+    "project with namespaces": (project("staging", kinds=[{"group": "", "kind": "Namespace"}]), TWO),
+    "project with all kinds": (project("staging", kinds=[{"group": "*", "kind": "*"}]), ONE),
+    "previews of manifests": (
+        generated(
+            {"pullRequest": {"github": {"owner": "my-org", "repo": "pay"}}},
+            OWN | {"targetRevision": "{{head_sha}}"},
+            "pr-{{number}}",
+        ),
+        ONE,
+    ),
+    "tenant of Flux": (tenant(), ONE),
+    "tenant in the folder of another cluster": (tenant(path="clusters/staging/apps"), TWO),
+    "tenant with a kubeconfig": (tenant(kubeConfig={"secretRef": {"name": "b"}}), TWO),
+    "tenant with a target namespace": (tenant(targetNamespace="staging"), OPEN),
+    "tenant with an unread account": (tenant(serviceAccountName="tenant"), OPEN),
+    "tenant with rights in its namespace": (tenant("RoleBinding", serviceAccountName="tenant"), TWO),
+    "tenant with rights in the cluster": (tenant("ClusterRoleBinding", serviceAccountName="tenant"), ONE),
     "mutable tag": (deployment(f"{IMAGE}:main"), ONE),
     "version tag": (deployment(f"{IMAGE}:1.4.0"), ONE),
     "commit tag": (deployment(f"{IMAGE}:sha-3d3c42e"), TWO),
@@ -268,6 +324,11 @@ def test_the_branch_that_contains_an_application_is_an_input_of_its_source(tmp_p
     files = application({"repoURL": f"https://github.com/{MAIL}", "path": "deploy"}, name="mail") | {"mail/a.md": ""}
     files |= application(OWN | {"path": "manifests/apps"}, name="root", namespace="argocd") if has_root else {}
     assert interval(audit(tmp_path, files, None), MAIL) == expected
+
+
+def test_an_application_for_another_namespace_counts_for_each_service_in_the_cluster(tmp_path):
+    files = application(OWN | {"path": "manifests/mail"}, name="mail") | neighbor()
+    assert interval(audit(tmp_path, files), PAY) == ONE
 
 
 def test_the_publishers_of_a_commit_tag_are_not_evaluated(tmp_path):

@@ -12,6 +12,7 @@ from tests.services.organization import (
     REVIEWED,
     WITH_ROLE,
     WRITERS,
+    classic,
     collect,
     environment,
     github,
@@ -77,6 +78,9 @@ ONE, TWO, OPEN = (1, 1), (2, 2), (1, 2)
 IN_RELEASE = bot(app(), *push(token=APP_TOKEN), environment="release")
 TWO_APPS = {"release": WRITES, "labels": {"issues": "write"}}
 STRICTER = REVIEWED | {"approvals": 2}
+PROTECTION = f"GET /repos/{PAY}/branches/main/protection"
+MAY_BYPASS = classic(allowed={"apps": [{"slug": "release"}]})[PROTECTION]
+MAY_BYPASS["required_pull_request_reviews"]["required_approving_review_count"] = 2
 CASES = {
     "an App that approves": (ONE, bot(app()), settings()),
     "an App by its client ID": (ONE, bot(app("Iv1.7002", "client-id")), settings(apps=TWO_APPS)),
@@ -97,6 +101,14 @@ CASES = {
     "unread Apps, and a bypass": (ONE, bot(app()), settings(REVIEWED | {"bypass": "app"}, apps=False)),
     "an App and two approvals": (TWO, bot(app()), settings(STRICTER)),
     "an App that bypasses two approvals": (ONE, bot(app()), settings(STRICTER | {"bypass": "app"})),
+    "an App that bypasses the stricter ruleset": (ONE, bot(app()), settings([REVIEWED, STRICTER | {"bypass": "app"}])),
+    "this bypass without a key": ((3, 3), {}, settings([REVIEWED, STRICTER | {"bypass": "app"}])),
+    "an App that may bypass classic protection": (
+        OPEN,
+        bot(app()),
+        settings(None, apps={"release": {"contents": "write"}}) | {PROTECTION: MAY_BYPASS},
+        {"bypass_actors": ["release"]},
+    ),
     "a key in an environment for main": (TWO, IN_RELEASE, settings(stored="release")),
     "a key in the organization": (ONE, IN_RELEASE, settings(stored="organization")),
     "a key in an unread place": (OPEN, IN_RELEASE, settings(stored="unread")),

@@ -91,6 +91,55 @@ def test_everyone_who_can_use_or_change_the_role_can_change_production(tmp_path,
     assert interval(audit(tmp_path, files)) == expected
 
 
+def access(policy="Edit", cluster='"main"', scope='type = "cluster"', holder="aws_iam_role.terraform.arn"):
+    return f"""resource "aws_eks_access_policy_association" "a" {{
+cluster_name = {cluster}
+principal_arn = {holder}
+policy_arn = "arn:aws:eks::aws:cluster-access-policy/AmazonEKS{policy}Policy"
+access_scope {{\n{scope}\n}}
+}}
+resource "aws_eks_cluster" "this" {{ name = "main" }}"""
+
+
+def aws_auth(roles):
+    return f"""resource "kubernetes_config_map_v1_data" "a" {{\ndata = {{\nmapRoles = {roles}\n}}\n}}
+resource "aws_eks_cluster" "this" {{ name = "main" }}"""
+
+
+MAPPING = 'yamlencode([{rolearn = aws_iam_role.terraform.arn, groups = ["GROUP"]}])'
+ENTRIES = """module "eks" {
+source = "terraform-aws-modules/eks/aws"
+cluster_name = "main"
+access_entries = {ci = {principal_arn = aws_iam_role.terraform.arn, policy_associations = {all = {
+policy_arn = "arn:aws:eks::aws:cluster-access-policy/AmazonEKSClusterAdminPolicy", access_scope = {type = "cluster"}}}}}
+}"""
+CLUSTER_CASES = {
+    "whole cluster": (access(), ONE),
+    "reference to the cluster": (access(cluster="aws_eks_cluster.this.name"), ONE),
+    "ARN of the role": (access(holder='"arn:aws:iam::111122223333:role/terraform"'), ONE),
+    "another role": (access(holder='"arn:aws:iam::111122223333:role/other"'), TWO),
+    "another cluster": (access(cluster='"tools"'), TWO),
+    "unknown cluster": (access(cluster="var.cluster"), OPEN),
+    "reader": (access("View"), TWO),
+    "production namespace": (access(scope='type = "namespace"\nnamespaces = ["dev", "pro*"]'), ONE),
+    "another namespace": (access(scope='type = "namespace"\nnamespaces = ["dev"]'), TWO),
+    "module": (ENTRIES, ONE),
+    "masters": (aws_auth(MAPPING.replace("GROUP", "system:masters")), ONE),
+    "masters in YAML": (
+        aws_auth("<<EOT\n- rolearn: ${aws_iam_role.terraform.arn}\n  groups: [system:masters]\nEOT"),
+        ONE,
+    ),
+    "unread group": (aws_auth(MAPPING.replace("GROUP", "deployers")), OPEN),
+}
+
+
+@pytest.mark.parametrize("name", CLUSTER_CASES)
+def test_a_role_that_can_write_to_the_cluster_can_change_production(tmp_path, name):
+    grant, expected = CLUSTER_CASES[name]
+    steps = [LOGIN, {"run": "aws eks update-kubeconfig --name main"}, *WITH_ROLE[1:]]
+    assert interval(audit(tmp_path, role(grant) | workflow(steps, environment="production"))) == expected
+
+
 @pytest.mark.parametrize(
     ("name", "is_listed"), [("reader", True), ("trust policy applied from the protected branch", False)]
 )
@@ -140,3 +189,31 @@ resource "azurerm_role_assignment" "ci" {{
 def test_the_administrators_of_each_cloud_are_recorded(tmp_path, text, name, administers):
     (fact,) = collect(tmp_path, {"pay/infra/main.tf": text.replace("ROLE", name)}).federation_trust.values()
     assert [item.administers for item in fact.installations] == [name if administers else ""]
+
+
+@pytest.mark.parametrize(
+    ("name", "command", "expected"),
+    [
+        ("container.developer", "helm upgrade pay ./chart --namespace prod", ONE),
+        ("container.viewer", "helm upgrade pay ./chart --namespace prod", TWO),
+        ("run.admin", "helm upgrade pay ./chart --namespace prod", TWO),
+        ("run.admin", "gcloud run deploy pay --image pay", ONE),
+    ],
+)
+def test_a_role_in_the_project_counts_for_the_platform_of_the_job(tmp_path, name, command, expected):
+    provider = "projects/1/locations/global/workloadIdentityPools/ci/providers/ci"
+    inputs = {"service_account": "deploy@shop.iam.gserviceaccount.com", "workload_identity_provider": provider}
+    steps = [{"uses": "google-github-actions/auth@v3", "with": inputs}, {"run": command}]
+    account = GOOGLE[GOOGLE.index('resource "google_service_account"') : GOOGLE.index('resource "google_project')]
+    account = account.replace('"ci"', '"deploy"').replace(".ci.", ".deploy.")
+    text = GOOGLE.replace("ROLE", f"roles/{name}") + account.replace("pull_request", "environment:production")
+    files = workflow(steps, environment="production") | {"pay/infra/trust.tf": text}
+    assert interval(audit(tmp_path, files)) == expected
+
+
+def test_a_role_for_a_namespace_of_aks_is_recorded(tmp_path):
+    text = AZURE.replace("ROLE", "Azure Kubernetes Service RBAC Writer")
+    text = text.replace("data.azurerm_subscription.current.id", '"${azurerm_kubernetes_cluster.a.id}/namespaces/prod"')
+    text += 'resource "azurerm_kubernetes_cluster" "a" { name = "main" }'
+    (fact,) = collect(tmp_path, {"pay/infra/main.tf": text}).federation_trust.values()
+    assert [(grant.cluster, grant.namespaces) for grant in fact.installations[0].workloads] == [("main", ["prod"])]

@@ -91,6 +91,10 @@ class Bypass(Struct, frozen=True, kw_only=True):
     """Accounts that can push to the repository and have the permission. Apps and keys need not be `writers`."""
     requirements: frozenset[Requirement]
     """Requirements that do not apply to the group."""
+    approvals: int | None = None
+    """Approvals that the remaining rules require of the group. None for those of the branch."""
+    unread: Unread = ()
+    """If not empty, the group has the permission only in the open run."""
     at: At
 
 

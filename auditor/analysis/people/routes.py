@@ -52,7 +52,8 @@ class Change(Struct, frozen=True, kw_only=True, cache_hash=True):
     def unread(self) -> tuple[Unread, ...]:
         """Return why more rules can apply to the change."""
         skips_reviews = any(bypass.requirements & {"pull request", "approvals"} for bypass in self.bypasses)
-        return (self.branch.unread,) if skips_reviews else (self.branch.unread, self.branch.reviews_unread)
+        rules = (self.branch.unread,) if skips_reviews else (self.branch.unread, self.branch.reviews_unread)
+        return (*rules, *(bypass.unread for bypass in self.bypasses if bypass.unread))
 
     @property
     def entry(self) -> Entry:
@@ -120,6 +121,8 @@ def _list_changes(branch: Branch, owners: Owners) -> tuple[Change, ...]:
     def build(bypasses: tuple[Bypass, ...]) -> Change:
         ignored = {requirement for bypass in bypasses for requirement in bypass.requirements}
         rules = _remaining_rules(branch, bool(owners) and None not in owners, ignored)
+        lowered = [bypass.approvals for bypass in bypasses if bypass.approvals is not None]
+        rules = rules._replace(approvals=min([rules.approvals, *lowered]))
         return Change(branch=branch, rules=rules, owners=owners if rules.code_owner_review else (), bypasses=bypasses)
 
     changes = [build(())]

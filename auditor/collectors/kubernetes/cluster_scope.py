@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from pathlib import PurePosixPath
 
 from msgspec.structs import replace
 
@@ -84,12 +85,7 @@ def manages_cluster(manifests: Manifests) -> bool:
             or any(_GITOPS_CHART.search(release.chart) for release in releases(obj, manifests.objects))
             for obj in manifests.objects
         )
-        or any(
-            _deploys_other(application, other)
-            for application in applications
-            for other in applications
-            if application is not other
-        )
+        or _deploys_other(applications)
     )
 
 
@@ -109,10 +105,14 @@ def covers_whole_cluster(manifests: Manifests, context: CollectContext) -> bool:
     return complete and configures_cluster(manifests) and not unread_deployment(manifests, context)
 
 
-def _deploys_other(application: Object, deployed: Object) -> bool:
+def _deploys_other(applications: list[Object]) -> bool:
     """Return whether an Application deploys the folder that contains another one."""
-    paths = [release.path.strip("/") for release in releases(application, [])]
-    return any(path and deployed.document.uri.startswith(f"{path}/") for path in paths)
+    counts = Counter(str(folder) for obj in applications for folder in PurePosixPath(obj.document.uri).parents[:-1])
+    return any(
+        counts[path] > obj.document.uri.startswith(f"{path}/")
+        for obj in applications
+        for path in (release.path.strip("/") for release in releases(obj, []))
+    )
 
 
 def unread_deployment(manifests: Manifests, context: CollectContext) -> str:

@@ -59,7 +59,7 @@ def merge_roles(entries: list[Entry]) -> Entry:
     roles = list(dict.fromkeys(role for trust in trusts for role in trust.roles))
     common = [item for item in trusts[0].accepts if all(item in trust.accepts for trust in trusts)]
     others = {repr(item): [*item, NOT_UNDERSTOOD] for trust in trusts for item in trust.accepts if item not in common}
-    installations = list(dict.fromkeys(item for trust in trusts for item in trust.installations))
+    installations = list({repr(item): item for trust in trusts for item in trust.installations}.values())
     fact = msgspec.structs.replace(trusts[0], roles=roles, installations=installations)
     return replace(entries[0], fact=msgspec.structs.replace(fact, accepts=[*common, *others.values()]))
 

@@ -11,6 +11,7 @@ from auditor.collectors.terraform.instances import instances_by_key
 from auditor.collectors.terraform.modules import Folder, Resource
 from auditor.collectors.terraform.trust import Trust
 from auditor.collectors.terraform.values import Ref, Unknown, Values, nested_bodies, to_outline
+from auditor.collectors.terraform.workload_grants import WorkloadGrants
 from auditor.model.facts.federation import RoleInstallation
 from auditor.readers.text.word_lists import WordLists
 
@@ -24,7 +25,7 @@ class Permissions:
     """The permissions that the resources of a folder grant."""
 
     def __init__(self, folder: Folder) -> None:
-        self._folder = folder
+        self._folder, self._workloads = folder, list(WorkloadGrants(folder).list_all())
         self._grants = [
             (instance, [to_outline(holder) for name in _HOLDERS for holder in as_list(self._read(instance, name))])
             for resource in folder.resources.values()
@@ -47,6 +48,7 @@ class Permissions:
             account=project if project and "$" not in project else account,
             administers=name,
             limited=bool(name) and (is_limited or self._read(trust.resource, "permissions_boundary") is not None),
+            workloads=[grant for holders, grant in self._workloads if self._is_holder(trust, holders)],
         )
 
     def _is_holder(self, trust: Trust, holders: list[str]) -> bool:
@@ -59,7 +61,9 @@ class Permissions:
             text = holder
             if principal is not None and principal.type == "azuread_service_principal":
                 text = to_outline(self._read(principal, "client_id") or self._read(principal, "application_id"))
-            is_named = name and (text == name or text.startswith(f"serviceAccount:{name}@"))
+            is_named = name and (
+                text == name or text.startswith(f"serviceAccount:{name}@") or _is_arn(text, name, trust)
+            )
             if is_named or (own.startswith("$") and (f"{own}." in text or f"{own}}}" in text)):
                 return True
         return False
@@ -91,6 +95,12 @@ class Permissions:
 
     def _read(self, resource: Resource, name: str) -> Any:
         return Values(self._folder).attribute(resource.body, name) if name in resource.body.attributes else None
+
+
+def _is_arn(text: str, name: str, trust: Trust) -> bool:
+    """Return whether a text is the ARN of the role of a trust policy."""
+    account = trust.role.account if trust.role is not None else ""
+    return ":role/" in text and text.endswith(f"/{name}") and ("$" in text or account in text)
 
 
 def _find_admin_action(statement: dict[str, Any]) -> str:

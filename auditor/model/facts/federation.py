@@ -52,6 +52,23 @@ class CloudRole(Record, frozen=True, kw_only=True):
     """AWS account, Google Cloud project or Azure client ID. Empty if the files do not contain it."""
 
 
+class WorkloadGrant(Record, frozen=True, kw_only=True):
+    """A permission of a cloud identity to change workloads. `${...}` stands for a part that the files do not contain."""
+
+    name: str
+    """Access policy, role or group, such as `AmazonEKSEditPolicy`."""
+    platform: str = ""
+    """`run`, `cloudfunctions` or `appengine` of Google Cloud. Empty for Kubernetes."""
+    account: str = ""
+    """Google Cloud project in which it applies. Empty for the account of the identity."""
+    cluster: str = ""
+    """Name of the cluster. Empty for all clusters of the account."""
+    namespaces: list[str]
+    """Patterns for the namespaces in which it applies."""
+    limited: bool = False
+    """Whether a condition or a role that was not read may restrict it."""
+
+
 class RoleInstallation(Record, frozen=True, kw_only=True):
     """Where Terraform creates a cloud identity, and what the identity administers there."""
 
@@ -66,6 +83,8 @@ class RoleInstallation(Record, frozen=True, kw_only=True):
     none was found."""
     limited: bool = False
     """Whether a condition, a denial or a permissions boundary may restrict this permission."""
+    workloads: list[WorkloadGrant] = []
+    """Its permissions to change workloads in clusters or on other platforms."""
 
 
 class CloudLogin(Record, frozen=True, kw_only=True):

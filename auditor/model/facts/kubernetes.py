@@ -151,7 +151,11 @@ class DeployedInput(Input, frozen=True, kw_only=True, omit_defaults=True):
     name of its application. Empty if none is known."""
     through: Literal["", "commit", "unknown"] = ""
     """How a change arrives. `commit`: a controller pushes it to the deployed branch; `unknown`: the input contains the
-    object that deploys the branch, but nothing was found that applies it. Empty if it is deployed directly."""
+    object that deploys the branch, but nothing was found that applies it, or it is unknown whether `neighbor` reaches
+    production. Empty if it is deployed directly."""
+    neighbor: str = ""
+    """Kind and name of the object that deploys the input to another namespace, but can also change production. Such an
+    input affects all workloads. Empty for the inputs of production's own objects."""
 
 
 class DeployedBranch(Fact, frozen=True, kw_only=True):

@@ -126,11 +126,14 @@ class Branches:
             if requirements := REQUIREMENTS.intersection(fact.lets_off):
                 bypasses.append(Bypass(group=group, requirements=requirements, at=fact.at))
             if "further approvals" in fact.lets_off and "approvals" not in fact.lets_off:
+                remaining = min((r for r in reviews if r.approvals), key=lambda r: r.approvals, default=reviews[0])
+                approvals = 1 if branch.unread else remaining.approvals
                 if self._accounts.list_people(group):  # one of them merges with the approvals of the remaining rule
-                    remaining = min((review for review in reviews if review.approvals), key=lambda r: r.approvals)
-                    branch = replace(branch, approvals=1 if branch.unread else remaining.approvals, at=remaining.at)
+                    branch = replace(branch, approvals=approvals, at=remaining.at)
                 elif group.unread:
                     bypasses.append(Bypass(group=group, requirements=requirements | {"approvals"}, at=fact.at))
+                elif group.accounts:  # only the holders of a machine's key can use it
+                    bypasses.append(Bypass(group=group, requirements=requirements, approvals=approvals, at=fact.at))
         gaps = self._audit.gaps(identity, "bypass")
         of_workflows = tuple(gap for gap in gaps if _WORKFLOW_PERMISSIONS in self._audit.repositories.uri(gap.source))
         if unread := tuple(gap for gap in gaps if gap not in of_workflows):
@@ -161,10 +164,11 @@ class Branches:
                 yield self._as_possible(bypass.group, requirements, unread, bypass.at)
 
     def _as_possible(self, group: Group, requirements: frozenset[Requirement], unread: Unread, at: At) -> Bypass:
-        """Return a bypass that no person has in the closed run. A group without people also has none in the open run."""
+        """Return a bypass that does not exist in the closed run. In the open run, a group of machine accounts gives it
+        only to the holders of their keys."""
         if group.unread or self._accounts.list_people(group):
-            group = replace(group, accounts=frozenset(), unread=unread)
-        return Bypass(group=group, requirements=requirements, at=at)
+            return Bypass(group=replace(group, accounts=frozenset(), unread=unread), requirements=requirements, at=at)
+        return Bypass(group=group, requirements=requirements, unread=unread, at=at)
 
 
 def _with_required_teams(branch: Branch, rules: list[hosting.BranchRule]) -> Branch:

@@ -7,7 +7,7 @@ from functools import cached_property
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Job, Unread
+from auditor.analysis.people.permissions import Fix, Job, Unread
 from auditor.analysis.production.declared import matches_any
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.clusters import SOME_NAMESPACE
@@ -24,7 +24,7 @@ from auditor.model.facts.kubernetes import DeployedBranch, DeployedInput
 from auditor.model.record import container_of
 from auditor.readers.text.images import split
 
-_KEY = "GitOps"
+_KEY, _ALL = "GitOps", "*"
 PUBLISHERS = "who can publish the images that are deployed"
 
 
@@ -78,7 +78,7 @@ class GitOps:
         return runs
 
     def _select_inputs(self, fact: DeployedBranch, names: Sequence[str]) -> list[DeployedInput]:
-        by_branch = (self._inputs.get(name, {}).get(fact.repository, {}) for name in names)
+        by_branch = (self._inputs.get(name, {}).get(fact.repository, {}) for name in (*names, _ALL))
         return [item for inputs in by_branch for item in inputs.get(fact.ref, ())]
 
     def _add_inputs(
@@ -95,10 +95,15 @@ class GitOps:
                 if item.through != "commit" or not run.source.pull_request or run.source.bypasses
             ]
             uses = list_uses([item], None, repository, self._handovers, paths.not_evaluated)
-            add_input_paths(paths, uses, possible)
+            fix = Fix(control="", text=_restrict(item), at=item.at) if item.neighbor else None
+            detail = f", which {item.neighbor} can deploy to production" if item.neighbor else ""
+            add_input_paths(paths, uses, possible, detail=detail, fix=fix)
 
     def _doubt(self, item: DeployedInput) -> Unread:
         """Return why a change of an input may not reach production."""
+        if item.through == "unknown" and item.neighbor:
+            reason = f"It is unknown whether {item.neighbor} can deploy `{item.name}` to production."
+            return doubt(reason, _restrict(item), item.at)
         if item.through == "unknown":
             reason = f"It is unknown how the objects of Argo CD or Flux in {item.repository} reach the cluster."
             return doubt(reason, "Require reviews in this repository, or add the object that deploys it.", item.at)
@@ -122,11 +127,11 @@ class GitOps:
 
     @cached_property
     def _inputs(self) -> dict[str, dict[str, dict[str, list[DeployedInput]]]]:
-        """Return affected image or repository, or "" -> repository and ref of a deployed branch -> its inputs."""
+        """Return affected image or repository, "" or `_ALL` -> repository and ref of a deployed branch -> its inputs."""
         found: dict[str, dict[str, dict[str, list[DeployedInput]]]] = {}
         for fact in (fact for facts in self.deployed.values() for fact in facts):
             for item in fact.inputs or ():
-                for name in item.affects or [""]:
+                for name in [_ALL] if item.neighbor else item.affects or [""]:
                     found.setdefault(name, {}).setdefault(fact.repository, {}).setdefault(fact.ref, []).append(item)
         return found
 
@@ -152,6 +157,12 @@ class GitOps:
                 name = container_of(audit.repositories.file_at(uri), audit.names) if uri else ""
                 by_repository[name] = (*by_repository.get(name, ())[:9], gap)
         return by_repository
+
+
+def _restrict(item: DeployedInput) -> str:
+    """Return how to keep an application for another namespace out of production."""
+    means = "an AppProject" if item.neighbor.startswith("Application") else "a service account"
+    return f"Limit {item.neighbor} to its namespace with {means}, or require reviews for `{item.name}`."
 
 
 def _list_deployments(fact: DeployedBranch, repository: Repository) -> Iterator[Job]:

@@ -126,4 +126,4 @@ def _list_single_writers(branch: Branch) -> Iterator[tuple[Group, Unread]]:
         yield branch.pushers or branch.writers, branch.unread or branch.reviews_unread or by_owners
     for bypass in branch.bypasses:
         if not bypass.requirements.isdisjoint({"pull request", "approvals"}):
-            yield bypass.group, branch.unread
+            yield bypass.group, branch.unread or bypass.unread

@@ -1,5 +1,5 @@
 """Find the other ways to the cloud role of a production job: jobs that can request its token, jobs that apply its trust
-policy, and roles that administer its account."""
+policy, and roles that administer its account or change its workloads."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Fix, Job, JobInput, Unread
 from auditor.analysis.production.declared import on_production
-from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.collect.resolve.oidc_tokens import ANY_BRANCH, OTHER_WORKFLOW, Token
 from auditor.collect.resolve.role_users import Role
 from auditor.collect.resolve.services.audit import Audit, doubt
@@ -22,6 +22,7 @@ from auditor.collect.resolve.services.refs import ANY_REF, intersect
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.collect.resolve.services.triggers import ON_PUSH
+from auditor.collect.resolve.services.workload_roles import WorkloadRoles
 from auditor.model.facts import pipelines
 from auditor.model.facts.federation import RoleInstallation
 from auditor.model.record import container_of
@@ -63,7 +64,7 @@ class RoleAccess:
                 roles.add(role)
                 found += self._add_administrator(paths, user, (role, grant, unread), own)
             if others[MAX_ADMINISTRATORS:]:
-                reason = f"More than {MAX_ADMINISTRATORS} roles administer the account of job `{user.name}`."
+                reason = f"More than {MAX_ADMINISTRATORS} other roles can change the workloads of job `{user.name}`."
                 unread, source = doubt(reason, _HINT, user.job.at), own.branches.resolve(ANY_REF)[0]
                 paths.add(Job(name=user.name, source=source, trigger=ON_PUSH, unread=unread, at=user.job.at))
             for item in found:
@@ -114,7 +115,8 @@ class RoleAccess:
         return True in results or (None if results else False)
 
     def _list_administrators(self, user: SelectedJob, production: list[Role]) -> Iterator[tuple[Role, str, Unread]]:
-        """Yield the roles that administer the account of a job, each with its permission and why this is unknown."""
+        """Yield the roles that administer the account of a job or can change its workloads, each with its permission
+        and why this is unknown."""
         own = [item for role in production for trust in role.trusts.values() for item in trust.installations]
         logins = [
             login for login in user.job.cloud_logins if not names_other_environment(login.role.rpartition("/")[2])
@@ -126,12 +128,12 @@ class RoleAccess:
             {(item.folder, item.variant) for item in own},
             {login.cloud for login in user.job.cloud_logins},
         )
+
+        def compare(item: RoleInstallation, account: str) -> bool | None:
+            return account in accounts if account and accounts else (item.folder, item.variant) in folders or None
+
         for role, item in self._administrators:
-            is_same = (
-                item.account in accounts
-                if item.account and accounts
-                else (item.folder, item.variant) in folders or None
-            )
+            is_same = compare(item, item.account)
             is_other = is_same is False or (is_same is None and role.first.serves == "another")
             if role.first.cloud in clouds and not is_other:
                 reason = (
@@ -142,6 +144,19 @@ class RoleAccess:
                     item.administers,
                     () if is_same and not item.limited else doubt(reason, _HINT, role.first.at),
                 )
+        for role, item, grant, is_cluster, is_certain in self._workload_roles.select(user, own):
+            is_same = compare(item, "" if "$" in grant.account else grant.account or item.account)
+            if is_cluster and names_production(grant.cluster):  # a cluster can accept roles of other accounts
+                is_same = is_same is not False or (item.folder, item.variant) in folders or None
+            is_same = True if grant.platform and is_cluster else is_same
+            is_other = is_same is None and not is_cluster and role.first.serves == "another"
+            if role.first.cloud in clouds and is_same is not False and not is_other:
+                reason = (
+                    f"It is unknown whether `{grant.name}` lets {role.label} change the workloads of job `{user.name}`."
+                )
+                hint = "Limit the permission to other namespaces, or accept only protected branches."
+                is_proven = is_same and is_certain and not grant.limited
+                yield role, grant.name, () if is_proven else doubt(reason, hint, role.first.at)
 
     def _add_administrator(
         self, paths: ServicePaths, user: SelectedJob, administrator: tuple[Role, str, Unread], own: Repository
@@ -186,6 +201,10 @@ class RoleAccess:
     def _find_repository(self, written: str, own: Repository) -> Repository:
         name = self._audit.repositories.find(written, own.name)
         return own if name == own.name else self._handovers.other(name, own.at)
+
+    @cached_property
+    def _workload_roles(self) -> WorkloadRoles:
+        return WorkloadRoles(self._roles.roles, self._audit.scope)
 
     @cached_property
     def _administrators(self) -> list[tuple[Role, RoleInstallation]]:

@@ -40,6 +40,10 @@ class Application(Struct, kw_only=True, eq=False):
     namespace: str
     names: list[str]
     """Its name, and other names that can show the environment."""
+    cluster: str = ""
+    """Name or address of its cluster, or the Secret with the kubeconfig, as written."""
+    identity: str = ""
+    """Its AppProject or service account, which limits what it can deploy."""
     automatic: bool = True
     sources: list[Origin] = []
     others: list[Origin] = []
@@ -103,6 +107,8 @@ class Applications:
             tool="Argo CD",
             namespace=filled(spec.text_at("destination", "namespace")),
             names=[filled(template.text_at("metadata", "name")), filled(spec.text_at("destination", "name"))],
+            cluster=filled(spec.text_at("destination", "server") or spec.text_at("destination", "name")),
+            identity=filled(spec.text_at("project")),
             automatic=automated is not None
             and automated.entries is not None
             and automated.text_at("enabled") != "false",
@@ -167,7 +173,13 @@ class Applications:
         is_release, spec = obj.kind == "HelmRelease", obj.node.get("spec") or obj.node
         namespace = spec.text_at("targetNamespace") or (obj.namespace if is_release else "")
         found = Application(
-            by=obj, tool="Flux", namespace=namespace, names=[obj.name, *spec.text_at("path").split("/")]
+            by=obj,
+            tool="Flux",
+            namespace=namespace,
+            names=[obj.name, *spec.text_at("path").split("/")],
+            cluster=spec.text_at("kubeConfig", "secretRef", "name")
+            or spec.text_at("kubeConfig", "configMapRef", "name"),
+            identity=spec.text_at("serviceAccountName"),
         )
         user = spec.get("chart", "spec") or spec
         self._add_flux_source(found, obj, user, user.get("chartRef") or user.get("sourceRef"))

@@ -18,6 +18,7 @@ from auditor.analysis.production.declared import is_other_environment, matches_a
 from auditor.collectors.kubernetes.gitops.applications import Application, Applications
 from auditor.collectors.kubernetes.gitops.contents import Contents
 from auditor.collectors.kubernetes.gitops.images import Images
+from auditor.collectors.kubernetes.gitops.neighbors import Cluster, Neighbors, find_cluster
 from auditor.collectors.kubernetes.gitops.origins import Origin, Origins
 from auditor.collectors.kubernetes.manifests.delivered_folders import deploys_previews
 from auditor.collectors.kubernetes.ownership import Ownership
@@ -53,6 +54,7 @@ def deployed_branch_facts(
     for found in applications:
         if found.tool == "Argo CD" and found.namespace == (found.by.namespace or "argocd"):
             branches.add_root(found)
+    branches.add_neighbors(manifests)
     yield from branches.list_facts()
 
 
@@ -69,6 +71,9 @@ class _Branches:
         self._inputs: dict[str, dict[object, tuple[DeployedInput, set[str]]]] = {}
         self._of_repository: dict[str, list[DeployedInput]] = {}
         """Repository -> the inputs of its objects that deploy only other repositories."""
+        self._production: list[Application] = []
+        self._clusters: dict[str, set[Cluster]] = {}
+        """ID of a deployed branch -> the clusters that it is deployed to."""
         self._by_file: dict[str, list[Application]] = {}
         """File, or folder of a chart -> the applications that deploy it."""
         for found in applications:
@@ -91,8 +96,20 @@ class _Branches:
                 inputs += [] if parents else [replace(own.input, affects=affects, through="unknown")]
             else:  # only a change of this file deploys something else
                 deployed.append((application, own))
+        self._production += [application, *parents]
         for found, origin in deployed:
-            self._add_inputs(self._add_branch(found, origin, namespaces), inputs)
+            identity = self._add_branch(found, origin, namespaces)
+            self._add_inputs(identity, inputs)
+            self._clusters.setdefault(identity, set()).add(find_cluster(application))
+
+    def add_neighbors(self, manifests: Manifests) -> None:
+        """Add the sources of the applications for other namespaces that can deploy to production."""
+        deployed = {(fact.repository, fact.ref) for fact in self._facts.values()}
+        neighbors = Neighbors(manifests, self._origins, self._production, deployed)
+        for identity, clusters in self._clusters.items():
+            self._add_inputs(
+                identity, [item for cluster in sorted(clusters) for item in neighbors.list_inputs(cluster)]
+            )
 
     def add_root(self, application: Application) -> None:
         """Add the sources of an Application that creates objects in the namespace of Argo CD, and so can deploy anything."""
@@ -142,4 +159,6 @@ class _Branches:
         fact, known = self._facts[identity], self._inputs.setdefault(identity, {})
         for item in inputs:
             if (item.origin, item.repository, item.ref) != ("ref", fact.repository, fact.ref):
-                known.setdefault((item.name, item.origin, item.through), (item, set()))[1].update(item.affects)
+                known.setdefault((item.name, item.origin, item.through, item.neighbor), (item, set()))[1].update(
+                    item.affects
+                )

@@ -35,7 +35,7 @@ _FLUX_FIELDS = {
     "images": "images",
     "targetNamespace": "namespace",
 }
-_OWN_CLUSTER = frozenset({"in-cluster", "https://kubernetes.default.svc"})
+OWN_CLUSTER = frozenset({"in-cluster", "https://kubernetes.default.svc"})
 UNREAD = "lost"
 """Key for a file of overrides that could not be read. It may set any image."""
 
@@ -140,7 +140,7 @@ def _argo(obj: Object, context: CollectContext, folders: list[str]) -> Iterator[
 
 def _destination(cluster: str) -> str:
     """Return the name or address of another cluster, "" for Argo CD's own one or several."""
-    return "" if cluster in _OWN_CLUSTER or "{{" in cluster else cluster
+    return "" if cluster in OWN_CLUSTER or "{{" in cluster else cluster
 
 
 # upstream: argoproj/argo-cd reposerver/repository/repository.go, since 2.0

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Gate, Job, JobInput
+from auditor.analysis.people.permissions import Fix, Gate, Job, JobInput
 from auditor.collect.resolve.services.inputs import members, refs, registries, runners, third_parties
 from auditor.collect.resolve.services.inputs.writes import Use, Write, describe
 from auditor.collect.resolve.services.service_paths import ServicePaths
@@ -95,17 +95,24 @@ def list_writes(uses: Iterable[Use]) -> Iterator[Write]:
 
 
 def add_input_paths(
-    paths: ServicePaths, uses: Iterable[Use], runs: Sequence[Job], later: tuple[Gate, ...] = ()
+    paths: ServicePaths,
+    uses: Iterable[Use],
+    runs: Sequence[Job],
+    later: tuple[Gate, ...] = (),
+    *,
+    detail: str = "",
+    fix: Fix | None = None,
 ) -> None:
-    """Add the paths through inputs. `runs`: how the job runs; `later`: the gates in another repository that follow it."""
+    """Add the paths through inputs. `runs`: how the job runs; `later`: the gates in another repository that follow it.
+    `detail` follows the name of each input, and `fix` replaces its fix."""
     existing = [run for run in runs if not run.needs_edit]
     for write in list_writes(uses) if existing else ():
         use = write.through or write.use
         named = JobInput(
-            name=describe(write.use) + (f", through {describe(use)}" if write.through else ""),
+            name=describe(write.use) + (f", through {describe(use)}" if write.through else "") + detail,
             action=write.action,
             actor=write.actor,
-            fix=write.fix,
+            fix=fix or write.fix,
             entered=write.use.input.entered or write.use.input.at,
             at=use.input.at,
         )
