@@ -79,7 +79,7 @@ IN_RELEASE = bot(app(), *push(token=APP_TOKEN), environment="release")
 TWO_APPS = {"release": WRITES, "labels": {"issues": "write"}}
 STRICTER = REVIEWED | {"approvals": 2}
 PROTECTION = f"GET /repos/{PAY}/branches/main/protection"
-MAY_BYPASS = classic(allowed={"apps": [{"slug": "release"}]})[PROTECTION]
+MAY_BYPASS = classic(allowed={"apps": [{"id": 7002, "slug": "release"}]})[PROTECTION]
 MAY_BYPASS["required_pull_request_reviews"]["required_approving_review_count"] = 2
 CASES = {
     "an App that approves": (ONE, bot(app()), settings()),

@@ -104,6 +104,8 @@ class _Branches:
 
     def add_neighbors(self, manifests: Manifests) -> None:
         """Add the sources of the applications for other namespaces that can deploy to production."""
+        if not self._facts:
+            return
         deployed = {(fact.repository, fact.ref) for fact in self._facts.values()}
         neighbors = Neighbors(manifests, self._origins, self._production, deployed)
         for identity, clusters in self._clusters.items():

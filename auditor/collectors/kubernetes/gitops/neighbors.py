@@ -57,7 +57,8 @@ class Neighbors:
         self._namespaces = origins.context.scope.production.namespaces
         self._own_namespaces = {*self._namespaces, *(found.namespace for found in production)} - {""}
         self._places = {found.by.at() for found in production}
-        self._environments = {part for found in production for part in found.by.document.uri.split("/")[:-1]}
+        self._folders = {str(PurePosixPath(found.by.document.uri).parent) for found in production}
+        self._environments = {part for folder in self._folders for part in folder.split("/")}
         known = {(obj.kind, obj.namespace, obj.name) for obj in manifests.objects}
         others = [obj for obj in manifests.other_environments if (obj.kind, obj.namespace, obj.name) not in known]
         objects = [*manifests.objects, *others]
@@ -122,11 +123,14 @@ class Neighbors:
     def _shares_cluster(self, other: Application, cluster: Cluster, applied: set[str]) -> bool | None:
         """Return whether an application deploys to a cluster. `applied`: the folders that are deployed there."""
         is_same = _compare_clusters(other, cluster)
-        if is_same is False or cluster.destination or not self._is_aside(other):
+        folders = [str(folder) for folder in PurePosixPath(other.by.document.uri).parents]
+        if is_same is False or cluster.destination or not applied.isdisjoint(folders):
             return is_same
-        if not applied.isdisjoint(map(str, PurePosixPath(other.by.document.uri).parents)):
-            return is_same
-        return False if other.tool == "Flux" or other.namespace in self._own_namespaces else None
+        is_copy = other.namespace in self._own_namespaces  # in the same cluster, it would replace production
+        if self._is_aside(other):
+            return False if other.tool == "Flux" or is_copy else None
+        is_apart = other.tool == "Flux" and not find_cluster(other).folder and folders[0] not in self._folders
+        return None if is_copy or is_apart else is_same
 
     def _is_permitted(self, other: Application) -> bool | None:
         """Return whether the project or service account of an application can change a production namespace."""
