@@ -333,3 +333,7 @@ def test_an_application_for_another_namespace_counts_for_each_service_in_the_clu
 
 def test_the_publishers_of_a_commit_tag_are_not_evaluated(tmp_path):
     assert PUBLISHERS in audit(tmp_path, deployment(f"{IMAGE}:{COMMIT}")).service[PAY].not_evaluated
+
+
+def test_the_fix_for_an_updated_image_changes_its_controller(tmp_path):
+    assert "commit to another branch" in audit(tmp_path, updater()).service[PAY].fixes[0].text
