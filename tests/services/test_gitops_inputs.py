@@ -154,7 +154,7 @@ CASES = {
     "nothing else": ({}, TWO),
     "values from an open repository": (application(OWN, {"repoURL": OPEN_URL, "ref": "values"}), ONE),
     "values from a commit": (application(OWN, {"repoURL": OPEN_URL, "ref": "values", "targetRevision": COMMIT}), TWO),
-    "values from a tag": (application(OWN, {"repoURL": OPEN_URL, "ref": "values", "targetRevision": "v1.0.0"}), OPEN),
+    "values from a tag": (application(OWN, {"repoURL": OPEN_URL, "ref": "values", "targetRevision": "v1.0.0"}), ONE),
     "values from an unread repository": (application(OWN, {"repoURL": f"{OPEN_URL}2", "ref": "values"}), OPEN),
     "values from an address": (local_chart({}, valueFiles=["https://example.com/values.yaml"]), OPEN),
     "base from a branch": (base(f"{OPEN_URL}//base?ref=main"), ONE),
