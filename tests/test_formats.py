@@ -84,6 +84,7 @@ def test_stored_answers_are_replayed(version):
         configuration, auditing.library(), as_of=auditing.AS_OF, answers=ResponseStore(folder / "answers", replay=True)
     )
     later = {"change.keys", "deployment", "repository_access", "team"}  # requests that were added since
+    later |= {"environment_refs.refs", "ref_rules.complete"}
     assert {gap.kind for gap in found.gaps} <= {"scope.builders", "scope.images", "scope.signers"} | later
     assert (len(found.branch), len(found.change)) == (3, 4)
 

@@ -77,5 +77,7 @@ def test_a_dispatch_starts_the_receiver(tmp_path, required, status):
 )
 def test_people_are_counted_with_the_gates_of_both_systems(tmp_path, script, later):
     found = audit(tmp_path, script, required=2, files=receiver(job="environment: production"), answers=reviews(2))
-    path = next(path for path in found.evidence.service["my-org/pay"].paths if path.name == "p/deploy")
+    path = next(
+        path for path in found.evidence.service["my-org/pay"].paths if (path.type, path.name) == ("job", "p/deploy")
+    )
     assert path.summary.endswith(f"runs after 2 approvals in `approve` and {later}.")

@@ -92,7 +92,7 @@ def _classify_job(job: JobSigns, scope: Scope) -> Iterator[_Change]:
     is named after production, one of its deployments goes there."""
     touches = job.context.actions.touches
     statuses = {number: _classify(touch, job, scope) for number, touch in enumerate(touches)}
-    stages = {statuses[number] for number, touch in enumerate(touches) if _deploys(touch, job)}
+    stages = {statuses[number] for number, touch in enumerate(touches) if _deploys(touch, job) and not touch.commits}
     if stages & {"declared", "named"} and "other" not in stages:  # the job has only one target
         for number, touch in enumerate(touches):
             if statuses[number] == "unnamed" and not (list_targets(touch) or touch.commits):

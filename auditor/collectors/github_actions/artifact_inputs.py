@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
@@ -13,14 +12,12 @@ from auditor.analysis.steps.inputs.fetched import RunArtifact
 from auditor.analysis.steps.inputs.images import Run
 from auditor.analysis.steps.inputs.sources import RUN_COMMIT, describe_job_result
 from auditor.analysis.steps.path_patterns import matches
+from auditor.collectors.github_actions.analyzed import AnalyzedJob
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.outcomes import JobGraph
 from auditor.collectors.github_actions.pipelines import running_jobs
 from auditor.model.facts.inputs import Input
 from auditor.readers.text.regex import compile_lazily
-
-if TYPE_CHECKING:
-    from auditor.collectors.github_actions.jobs import AnalyzedJob
 
 _THIS_RUN = compile_lazily(r"|\$\{\{ ?github\.run_id ?\}\}|\$\{GITHUB_RUN_ID\}")
 _UPSTREAM_RUN = compile_lazily(r"\$\{\{ ?github\.event\.workflow_run\.id ?\}\}")

@@ -12,9 +12,10 @@ from auditor.analysis.production.decision import decide
 from auditor.analysis.steps.commands import helm_settings
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions import KINDS, PRODUCT, Config, known_actions
+from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.job_files import JobFiles
-from auditor.collectors.github_actions.jobs import AnalyzedJob, Repository, analyze_jobs, job_facts
+from auditor.collectors.github_actions.jobs import analyze_jobs, job_facts
 from auditor.collectors.github_actions.other_repositories import OtherRepositories
 from auditor.collectors.github_actions.parsing.actions import read_action
 from auditor.collectors.github_actions.parsing.check_calls import check_other_calls

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from functools import partial
-from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
 from auditor.analysis.steps.inputs.images import Run, list_image_inputs
 from auditor.analysis.steps.inputs.sources import describe_code, describe_job_result
 from auditor.analysis.steps.traced_values import ValueOrigin
+from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.artifact_inputs import list_artifact_inputs
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.images import referenced_code
@@ -23,9 +23,6 @@ from auditor.model.facts.inputs import Input
 from auditor.model.place import At
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
-
-if TYPE_CHECKING:
-    from auditor.collectors.github_actions.jobs import AnalyzedJob, Repository
 
 _NEEDS = compile_lazily(r"(?i)(?<![\w.-])(?:needs|jobs)(?:\.([\w*-]+)|\['([\w-]+)'\]|(?=\s*[\[)]))(\.result)?")
 _EVENT_FIELD = compile_lazily(r"\$\(.*?((?:\.[A-Za-z_]\w*)+)")

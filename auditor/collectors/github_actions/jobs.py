@@ -2,21 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 import msgspec
-from msgspec import Struct
 
 from auditor.analysis.production.declared import matches_any, on_production
-from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_steps import find_unread_steps, record_unread_steps
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.job_fields import action_fields, job_gap, remove_duplicates
-from auditor.analysis.steps.workspace import Workspace
-from auditor.collectors.github_actions import PRODUCT, DeclaredAction
+from auditor.collectors.github_actions import PRODUCT
+from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.authentication import (
     add_access,
     describe_runner,
@@ -42,7 +40,6 @@ from auditor.collectors.github_actions.job_signs import describe_job
 from auditor.collectors.github_actions.leg_effects import LegEffects, restore_effects, take_effects
 from auditor.collectors.github_actions.legs import EnvironmentLegs, divide_by_environment, is_free_text
 from auditor.collectors.github_actions.lookup import Lookup
-from auditor.collectors.github_actions.other_repositories import OtherRepositories
 from auditor.collectors.github_actions.permissions import list_token_writes, permissions_of
 from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_branches, running_jobs
 from auditor.collectors.github_actions.references import TAG_VARIABLES, reference_finder
@@ -55,53 +52,10 @@ from auditor.collectors.github_actions.unread_calls import apply_call_declaratio
 from auditor.collectors.github_actions.upstream_runs import list_run_checks
 from auditor.collectors.github_actions.value_inputs import ValueInputs, keep_call_outputs, uses_request
 from auditor.collectors.github_actions.weakening import count_actions
-from auditor.collectors.github_actions.workflow import Action, Workflow
-from auditor.model.configuration import Scope
 from auditor.model.facts import pipelines as facts
-from auditor.model.facts.actions import IdentityToken, Secret
+from auditor.model.facts.actions import IdentityToken
 from auditor.model.gap import Gap, gap_at
 from auditor.model.record import Fact
-
-
-class Repository(Struct, frozen=True, kw_only=True):
-    """What all jobs of a repository share."""
-
-    name: str
-    scope: Scope
-    workspace: Workspace
-    find_action: Callable[[str], Action | None]
-    read_values: Callable[[str], dict[str, str] | None]
-    locked: Callable[[str], Mapping[str, str]]
-    """Returns, for the path of a workflow, the commits of its actions in the lockfile."""
-    others: OtherRepositories
-    declared_actions: Mapping[str, DeclaredAction]
-    finished: dict[str, list[Actions]] = {}
-    """Path of an evaluated workflow -> the outputs and artifacts of its jobs, for workflows that run after it."""
-    analyzed: dict[str, list[AnalyzedJob]] = {}
-    """Path of an evaluated workflow -> its jobs in all pipelines."""
-
-    def locked_actions(self, workflow: Workflow) -> Mapping[str, str]:
-        """Return the commits of a workflow's actions, from the lockfile of the repository that contains it."""
-        origin = workflow.origin
-        return self.locked(workflow.path) if origin is None else self.others.locked_actions(origin, workflow.path)
-
-
-class AnalyzedJob(Struct, kw_only=True):
-    """A job in one environment, with its effects."""
-
-    id: str
-    node: JobNode
-    environment: str | None
-    lookup: Lookup
-    actions: Actions
-    variants: list[Variant]
-    reader: StepReader
-    signs: JobSigns
-    secrets: list[Secret]
-    has_identity: bool
-    """Whether the job can request OIDC tokens."""
-    runners: list[tuple[str, ...]]
-    """The labels of each runner that it can select."""
 
 
 def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> list[AnalyzedJob]:

@@ -82,6 +82,7 @@ def _count_service(audit: Audit, people: People, paths: ServicePaths) -> Iterato
     # A workflow that was not read can approve, merge or deploy bot updates.
     gaps = audit.gaps(paths.repository, "pipeline", "job") if paths.at or paths.unread else ()
     workflows = tuple(gap for gap in gaps if FOLDER in audit.repositories.uri(gap.source))
+    workflows += tuple(gap for gap in paths.unread if gap.kind == "deployed_branch" and paths.at is None)
     yield from _copy_gaps(workflows, "bot_updates", paths.repository, lacks_github=lacks_github)
     if paths.at is None:
         yield from _copy_gaps(paths.unread, "service", paths.repository, lacks_github=lacks_github)

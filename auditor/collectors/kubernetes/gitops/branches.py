@@ -25,12 +25,13 @@ from auditor.collectors.kubernetes.ownership import Ownership
 from auditor.collectors.kubernetes.workloads import is_own_image
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.kubernetes import DeployedBranch, DeployedInput, Workload
+from auditor.model.gap import Gap
 
 
 def deployed_branch_facts(
     cluster: str, manifests: Manifests, workloads: Sequence[Workload], ownership: Ownership, context: CollectContext
-) -> Iterator[tuple[str, DeployedBranch]]:
-    """Yield one fact for each deployed branch."""
+) -> Iterator[tuple[str, DeployedBranch] | Gap]:
+    """Yield one fact for each deployed branch, and a gap if only unread workloads can show that it is production."""
     production = context.scope.production.namespaces
     in_use = sorted({workload.namespace for workload in workloads if matches_any(production, workload.namespace)})
     owner = ownership.owner or context.scope.organization
@@ -42,7 +43,7 @@ def deployed_branch_facts(
     previews = (found for obj in filter(deploys_previews, manifests.other_environments) for found in reader.read(obj))
     applications += [found for found in previews if matches_any(production, found.namespace)]
     applications = [found for found in applications if not _is_other(found, cluster, context)]
-    branches = _Branches(cluster, applications, contents, origins)
+    branches, is_undecided = _Branches(cluster, applications, contents, origins), False
     for found in applications:
         namespaces = {name for uri in contents.list_files(found) for name in images.namespaces.get(uri, ())}
         if not found.namespace or is_open(found.namespace):
@@ -51,6 +52,10 @@ def deployed_branch_facts(
             namespaces.add(found.namespace)
         if namespaces or _is_other(found, cluster, context) is False:
             branches.add(found, namespaces)
+        elif not found.namespace:
+            is_undecided = True
+    hiding = [trouble for trouble in manifests.unread if "workload" in (trouble.hides or ())] if is_undecided else []
+    yield from (trouble.gap("deployed_branch", cluster) for trouble in hiding[:1])
     for found in applications:
         if found.tool == "Argo CD" and found.namespace == (found.by.namespace or "argocd"):
             branches.add_root(found)

@@ -1,0 +1,63 @@
+"""A job whose steps were evaluated, and what the jobs of a repository share."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+
+from msgspec import Struct
+
+from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.steps.context import Actions
+from auditor.analysis.steps.workspace import Workspace
+from auditor.collectors.github_actions import DeclaredAction
+from auditor.collectors.github_actions.expand import JobNode
+from auditor.collectors.github_actions.job_outputs import (
+    Variant,
+)
+from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.other_repositories import OtherRepositories
+from auditor.collectors.github_actions.steps import StepReader
+from auditor.collectors.github_actions.workflow import Action, Workflow
+from auditor.model.configuration import Scope
+from auditor.model.facts.actions import Secret
+
+
+class Repository(Struct, frozen=True, kw_only=True):
+    """What all jobs of a repository share."""
+
+    name: str
+    scope: Scope
+    workspace: Workspace
+    find_action: Callable[[str], Action | None]
+    read_values: Callable[[str], dict[str, str] | None]
+    locked: Callable[[str], Mapping[str, str]]
+    """Returns, for the path of a workflow, the commits of its actions in the lockfile."""
+    others: OtherRepositories
+    declared_actions: Mapping[str, DeclaredAction]
+    finished: dict[str, list[Actions]] = {}
+    """Path of an evaluated workflow -> the outputs and artifacts of its jobs, for workflows that run after it."""
+    analyzed: dict[str, list[AnalyzedJob]] = {}
+    """Path of an evaluated workflow -> its jobs in all pipelines."""
+
+    def locked_actions(self, workflow: Workflow) -> Mapping[str, str]:
+        """Return the commits of a workflow's actions, from the lockfile of the repository that contains it."""
+        origin = workflow.origin
+        return self.locked(workflow.path) if origin is None else self.others.locked_actions(origin, workflow.path)
+
+
+class AnalyzedJob(Struct, kw_only=True):
+    """A job in one environment, with its effects."""
+
+    id: str
+    node: JobNode
+    environment: str | None
+    lookup: Lookup
+    actions: Actions
+    variants: list[Variant]
+    reader: StepReader
+    signs: JobSigns
+    secrets: list[Secret]
+    has_identity: bool
+    """Whether the job can request OIDC tokens."""
+    runners: list[tuple[str, ...]]
+    """The labels of each runner that it can select."""
