@@ -168,7 +168,7 @@ def load(path: Path, *, alone: bool = False) -> Configuration:
         return _create_configuration(path, data, documents[0], alone=alone)
 
 
-def _redact(text: str, scope: CommonScope) -> str:
+def redact_configuration(text: str, scope: CommonScope) -> str:
     """Return the file without secrets. The values of `scope.credentials` follow the names of secrets, but are accounts."""
     accounts = {name for name in (scope.credentials or {}).values() if redact.remove_secrets(name) == name}
     return redact.replace_spans(
@@ -190,7 +190,7 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
     uri = path.name
     identity = source_id("configuration:" + uri)
     digest = hashlib.sha256(data).hexdigest()
-    redacted = split_lines(_redact(decode(data), root.scope))
+    redacted = split_lines(redact_configuration(decode(data), root.scope))
     source = Source(
         uri=uri,
         kind="configuration",

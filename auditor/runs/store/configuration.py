@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterator
 
-from auditor.config import NAME, Configuration
+from auditor.config import NAME, Configuration, redact_configuration
 from auditor.readers.text import files, redact
 from auditor.readers.text.files import Unreadable
 
@@ -24,7 +24,7 @@ def configuration_files(configuration: Configuration) -> dict[str, str]:
         data = files.read(configuration.path, limit=MAX_FILE_SIZE)
         if hashlib.sha256(data).hexdigest() != configuration.resolved.sha256:
             return {}
-        saved = {NAME: redact.remove_secrets(data.decode())}
+        saved = {NAME: redact_configuration(data.decode(), configuration.scope)}
     except (Unreadable, UnicodeDecodeError):
         return {}
     for name in dict.fromkeys(referenced_files(configuration)):

@@ -10,6 +10,7 @@ from functools import cache
 import msgspec
 from msgspec import Struct
 
+from auditor.config import redact_configuration
 from auditor.evidence.redaction import without_secrets
 from auditor.model.evidence import KINDS, Evidence
 from auditor.model.run import Run
@@ -34,10 +35,14 @@ def find_recognized(store: Store, progress: Callable[[str], None]) -> list[Secre
     runs: dict[str, list[int]] = defaultdict(list)
     has_secret = cache(lambda text: bool(redact.find_secrets(text)))
     for run in _remaining_runs(store, progress):
-        texts = store.configuration(run) | {
-            answer.request: answer.body.decode(errors="replace") for answer in store.answers(run)
-        }
-        found = [*_find_in_evidence(store.evidence(run)), *(name for name, text in texts.items() if has_secret(text))]
+        evidence = store.evidence(run)
+        found = [*_find_in_evidence(evidence)]
+        found += (
+            name
+            for name, text in store.configuration(run).items()
+            if redact_configuration(text, evidence.scope) != text
+        )
+        found += (answer.request for answer in store.answers(run) if has_secret(answer.body.decode(errors="replace")))
         for location in dict.fromkeys(map(redact.remove_secrets, found)):
             runs[location].append(run.number)
     return [SecretLocation(location, numbers) for location, numbers in sorted(runs.items(), key=_by_line)]
@@ -52,7 +57,11 @@ def _find_in_evidence(evidence: Evidence) -> Iterator[str]:
     for source in evidence.sources.values():
         numbers = sorted(source.lines, key=int)
         lines = [source.lines[number].replace("\n", " ") for number in numbers]
-        redacted = redact.remove_secrets("\n".join(lines)).split("\n")
+        text = "\n".join(lines)
+        is_configuration = source.kind == "configuration"
+        redacted = (
+            redact_configuration(text, evidence.scope) if is_configuration else redact.remove_secrets(text)
+        ).split("\n")
         yield from (f"{source.uri}:{n}" for n, old, new in zip(numbers, lines, redacted, strict=False) if old != new)
     for kind in KINDS:
         for facts in (getattr(evidence, kind), getattr(evidence.live, kind)):

@@ -88,7 +88,7 @@ WRITERS: dict[InputOrigin, Callable[[Use], Iterable[Write]]] = {
     "secret": members.list_secret_writers,
     "event": members.list_authors,
     "cache": _follow_cache,
-    "runner": runners.list_runner_users,
+    "runner": lambda use: runners.list_runner_users(use, list_writes),
     "unknown": lambda use: members.list_unknown(use, use.input.source),
 }
 

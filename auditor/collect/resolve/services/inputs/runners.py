@@ -3,7 +3,7 @@ for later jobs."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
 
 from msgspec.structs import replace
 
@@ -15,6 +15,7 @@ from auditor.model.facts.settings import Runner, RunnerGroup
 from auditor.readers.text.regex import compile_lazily
 
 RUNNERS = "who can use the self-hosted runners of production jobs"
+_ListWrites = Callable[[Iterable[Use]], Iterator[Write]]
 _GROUP = "group:"
 _FIX = (
     "Use a runner that GitHub hosts, or move the runner to a group that only this workflow on a protected branch can use "
@@ -25,7 +26,7 @@ _PROVIDER = compile_lazily(r"(blacksmith|buildjet|depot|namespace(?=-profile)|ub
 _COMMIT = compile_lazily(r"[0-9a-f]{40}")
 
 
-def list_runner_users(use: Use) -> Iterator[Write]:
+def list_runner_users(use: Use, list_writes: _ListWrites) -> Iterator[Write]:
     """Yield the people who can run a job on a runner that `runs-on` selects."""
     written = use.input.name.lower().split(", ")
     labels = {label for label in written if not label.startswith(_GROUP)}
@@ -35,7 +36,11 @@ def list_runner_users(use: Use) -> Iterator[Write]:
     matching = [(group, runners) for group in groups if (runners := _match(group, labels, is_named=bool(named)))]
     for group, runners in matching:
         if own := [runner for runner in runners if not runner.hosted]:
-            yield from _list_workflow_writers(use, group) if group.restricted else [_by_writer(use, _doubt(use, own))]
+            yield from (
+                _list_workflow_writers(use, group, list_writes)
+                if group.restricted
+                else [_by_writer(use, _doubt(use, own))]
+            )
     if unread:
         yield _by_writer(use, unread)
     elif not is_recorded:
@@ -80,7 +85,7 @@ def _list_unregistered(use: Use, groups: list[RunnerGroup], labels: set[str]) ->
         yield _by_writer(use, doubt(reason, hint, use.input.at))
 
 
-def _list_workflow_writers(use: Use, group: RunnerGroup) -> Iterator[Write]:
+def _list_workflow_writers(use: Use, group: RunnerGroup, list_writes: _ListWrites) -> Iterator[Write]:
     """Yield the people who can change a workflow that a group admits, or what its jobs run."""
     for workflow in group.workflows:
         path, _, ref = workflow.partition("@")
@@ -98,7 +103,7 @@ def _list_workflow_writers(use: Use, group: RunnerGroup) -> Iterator[Write]:
             if pipeline.file.endswith(f"/{file}") and all(start.cause != "call" for start in pipeline.starts or ())
         }
         if pipelines:
-            yield from _follow_jobs(use, repository.name, pipelines)
+            yield from _follow_jobs(use, repository.name, pipelines, list_writes)
         elif not _is_guarded_call(use, path):
             reason = f"Runner group `{group.name}` admits `{path}`, which a workflow on any branch may be able to call."
             yield _by_writer(use, doubt(reason, "Admit only workflows that cannot be called.", group.at))
@@ -113,10 +118,8 @@ def _is_guarded_call(use: Use, path: str) -> bool:
     return job.isolated.lower().startswith(f"{path.lower()}@") or uri.endswith(path[path.find(".github/workflows/") :])
 
 
-def _follow_jobs(use: Use, repository: str, pipelines: set[str]) -> Iterator[Write]:
+def _follow_jobs(use: Use, repository: str, pipelines: set[str], list_writes: _ListWrites) -> Iterator[Write]:
     """Yield the members who can change an input of another job on the runner."""
-    from auditor.collect.resolve.services.inputs import list_writes
-
     for identity, job in use.repository.audit.select("job", f"{repository}#"):
         is_on_runner = any(each.origin == "runner" for each in job.inputs or ())
         if job.pipeline in pipelines and is_on_runner and job != use.job and f"runner {identity}" not in use.followed:
