@@ -77,7 +77,8 @@ class CloudRoles:
         if accepts_anyone:
             return
         for (environment, ref), is_certain in list_accepted_runs(role, token).items():
-            yield Entrance(ref, environment, () if is_certain else unread, fix=None if environment else fix)
+            is_own = bool(environment) and environment.lower() == item.job.environment.lower()
+            yield Entrance(ref, environment, () if is_certain else unread, fix=None if is_own else fix)
             if is_certain and (environment, ref) == ("", ANY_REF):
                 return
         for identity, trust in role.trusts.items():
