@@ -50,7 +50,7 @@ def list_holdings(
         return
     secret, writers = f"the secret `{use.secret}` of {repository.name}", repository.branches.writers
     action = f"can read {secret} and act as {{}}"
-    fix = f"Store {secret} only in an environment that only production branches can use."
+    fix = f"Store {secret} only in an environment that only production branches can use, and set `environment` in its jobs."
     if stored.place in {"repository", "organization"} or (job and not environment and not job.unknown_environment):
         yield Holding(writers, action, fix, use.at)
     elif job is not None:
@@ -126,4 +126,4 @@ def _list_single_writers(branch: Branch) -> Iterator[tuple[Group, Unread]]:
         yield branch.pushers or branch.writers, branch.unread or branch.reviews_unread or by_owners
     for bypass in branch.bypasses:
         if not bypass.requirements.isdisjoint({"pull request", "approvals"}):
-            yield bypass.group, branch.unread
+            yield bypass.group, branch.unread or bypass.unread
