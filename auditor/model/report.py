@@ -39,6 +39,14 @@ DRIFT_PREFIX = "Manifests: "
 """The start of the description of a resource whose manifests and cluster have different results."""
 
 
+class FindingStep(Record, frozen=True, kw_only=True):
+    """A location that a value passes on its way into a job."""
+
+    text: str
+    """What happens there."""
+    at: At
+
+
 class Finding(Record, frozen=True, kw_only=True):
     """One message of a result."""
 
@@ -62,6 +70,8 @@ class Finding(Record, frozen=True, kw_only=True):
     """Number of the first line in `excerpt`."""
     people: int | UnsetType = UNSET
     """Number of people who are enough to change production. Only findings of `duties.two_people_at_least` have it."""
+    steps: list[FindingStep] | UnsetType = UNSET
+    """Where the value of an outsider enters, and where it becomes code. Missing for other findings."""
 
     @property
     def whole_fix(self) -> str:

@@ -40,6 +40,7 @@ from auditor.policy import (
     selection,
     verdict,
 )
+from auditor.policy.entry_steps import with_steps
 from auditor.policy.fold import Failure, SubjectResult
 from auditor.policy.overview import Overview, overview_of
 from auditor.policy.parameters import insert
@@ -81,7 +82,8 @@ def report(
         results = drift.with_drift(results, evidence, controls)
     services = _services(evidence, results)
     results = _sort_results(
-        [_with_standard_changes(_with_number(result, services), evidence) for result in results], reported_controls
+        [with_steps(_with_standard_changes(_with_number(result, services), evidence), evidence) for result in results],
+        reported_controls,
     )
     summary: dict[str, int] = verdict.counts(results)
     summary["assessed"] = sum(bool(control.assessed) for control in reported_controls.values())

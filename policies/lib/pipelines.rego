@@ -149,6 +149,31 @@ by_strangers(job) if {
 	object.get(job, "fetches_request_code", true) == true
 }
 
+# Workflows with secrets that a person without write access can start.
+open_to_outsiders contains id if {
+	some id, pipeline in judged
+	is_array(pipeline.starts)
+	some start in pipeline.starts
+	start.event in {
+		"discussion", "discussion_comment", "fork", "issue_comment", "issues", "pull_request_target",
+		"workflow_run",
+	}
+}
+
+# The inputs of a job that people without write access choose and that no reviewer sees: one for each line.
+entries(job) := {min({item | some item in found; item.at == first.at}) | some first in found} if {
+	found := {object.union({"fixed": false}, item) |
+		some item in object.get(job, "inputs", [])
+		item.outsiders == true
+		not _reviewed(job, item)
+	}
+}
+
+_reviewed(job, item) if {
+	item.fixed == true
+	data.lib.gates.approved(job)
+}
+
 # A pipeline that tests, builds or publishes something, also in its production jobs.
 has_other_purposes(id) if {
 	some job in jobs(id)

@@ -6,11 +6,25 @@ import posixpath
 from collections.abc import Iterable, Iterator, Sequence
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.steps import options
+from auditor.analysis.steps.code_arguments import list_used_files
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployment_repository import repository_name
-from auditor.analysis.steps.traced_values import CHOSEN, EMPTY, OWN, Traced, either, join, own_ref, plain
+from auditor.analysis.steps.traced_values import (
+    CHOSEN,
+    EMPTY,
+    FORK_ONLY,
+    OWN,
+    Traced,
+    ValueOrigin,
+    chosen,
+    either,
+    join,
+    own_ref,
+    plain,
+)
 from auditor.model.facts.inputs import Input, InputOrigin
 from auditor.model.place import At
 from auditor.readers.text.files import Unreadable
@@ -28,6 +42,10 @@ _VALUED = frozenset(
      "--origin", "--orphan", "--reference", "-R", "--repo", "-s", "--source", "--strategy", "-X"}
 )  # fmt: skip
 _CREATING = ("-b", "-B", "-c", "--create", "--orphan")
+Audience = dict[int, str]
+"""Number of each kind of run in which an outsider takes part -> why it may end earlier, "" if it does not."""
+ANY_RUN = -1
+"""The number for runs that no outsider starts. They can still search for the artifact of a fork."""
 
 
 class _Code(Struct):
@@ -41,12 +59,25 @@ class _Code(Struct):
     """Whether a later command can read it."""
     is_used: bool = False
     """Whether a later command runs in its folder or names it."""
+    is_artifact: bool = False
+    is_replaced: bool = False
+    audience: Audience = {}
+    """The runs in which an outsider can choose the files."""
+    run_by: set[tuple[int, str]] = set()
+    """The part of the audience for which a later command runs them."""
+    named_by: set[tuple[int, str]] = set()
+    """The part of the audience for which a later command receives them."""
 
 
 class CheckedOutCode(Struct):
     """The checkouts of one variant of a job. Folders are relative to the workspace."""
 
     context: JobContext
+    audience: Audience = {}
+    """The runs in which the current step runs."""
+    archive: At | None = None
+    """The step that has downloaded an artifact of another run as an archive."""
+    _artifacts: list[_Code] = []
     _code: list[_Code] = []
     _repositories: dict[str, Traced] = {}
     """Folder or name of a remote -> its repository."""
@@ -62,6 +93,59 @@ class CheckedOutCode(Struct):
             is_target = code.folder in self._committed and not (code.is_used or code.is_merged)
             if code.is_available or code.is_merged:
                 yield from (each for each in code.inputs if not is_target or each.origin not in {"ref", "unknown"})
+        yield from (each for artifact in self._artifacts for each in artifact.inputs if each.outsiders)
+
+    @property
+    def last_checkout(self) -> _Code:
+        return self._code[-1]
+
+    def list_foreign(self) -> Iterator[_Code]:
+        """Yield the checkouts and artifacts that an outsider can choose."""
+        return (code for code in (*self._code, *self._artifacts) if code.audience)
+
+    def add_artifact(self, name: str, folder: str, at: At, audience: Audience, *, fixed: bool = False) -> None:
+        """Record that an artifact is extracted to a folder."""
+        item = Input(type="file", name=f"artifact {name}", origin="run", ref="*", fixed=fixed, entered=at, at=at)
+        self._artifacts.append(_Code(folder, [item], is_artifact=True, audience=audience))
+
+    def note_run(self, program: str, arguments: Sequence[str], folder: str, at: At) -> None:
+        """Record which files of outsiders a command runs or receives. `program` is "" for an action."""
+        if program == "unzip" and self.archive is not None:
+            target = self.resolve_path(folder, options.parse(arguments, frozenset({"-d"})).last("-d") or ".")
+            self.add_artifact("*", target, self.archive, self._list_visits())
+        for code in self.list_foreign():
+            runs, names = list_used_files(program, arguments, is_project=not code.is_artifact)
+            uses = {(key, why or self.audience[key]) for key, why in code.audience.items() if key in self.audience}
+            is_run = any(self._contains(code, self.resolve_path(folder, path)) for path in runs)
+            if uses and (is_run or any(self._contains(code, self.resolve_path(folder, path)) for path in names)):
+                if code.is_artifact and not code.run_by:
+                    code.inputs = [replace(each, at=at) for each in code.inputs]
+                (code.run_by if is_run else code.named_by).update(uses)
+
+    def read_foreign(self, path: str) -> Traced | None:
+        """Return the content of a file if an outsider can choose it."""
+        for code in self.list_foreign():
+            if code.inputs and self._contains(code, path) and "$" not in path and ANY_RUN not in code.audience:
+                first = code.inputs[0]
+                name, at = f"file {posixpath.basename(path)}", first.entered or first.at
+                return chosen(ValueOrigin(name, "event", "", at, fixed=first.fixed, ref=FORK_ONLY))
+        return None
+
+    def _contains(self, code: _Code, path: str) -> bool:
+        is_below = f"{path}/".startswith(f"{code.folder}/") or (code.folder == "." and not path.startswith(("/", "..")))
+        return is_below and not code.is_replaced and self.find_root(path) == self.find_root(code.folder)
+
+    def _list_visits(self) -> Audience:
+        return {key: why for key, why in self.audience.items() if key != ANY_RUN}
+
+    def _add(self, folder: str, repository: Traced, ref: Traced, at: At, *, is_certain: bool, is_merged: bool) -> None:
+        """Add a checkout. The number of a pull request selects its code only in `refs/pull`."""
+        for code in (*self._code, *self._artifacts) if is_certain else ():
+            code.is_replaced |= code.folder == folder
+        origins = [each for each in (*repository.origins, *ref.origins) if each.origin in {"event", "unknown"}]
+        is_foreign = any("pull/" in "".join(ref.texts) or not each.name.endswith(".number") for each in origins)
+        inputs = list(self._describe(repository, ref, at))
+        self._code.append(_Code(folder, inputs, is_merged, audience=self._list_visits() if is_foreign else {}))
 
     def check_out(self, folder: str, repository: Traced, ref: Traced, at: At, *, is_certain: bool = True) -> None:
         """Record that a folder gets the files of a ref. `is_certain`: whether they always replace the earlier files."""
@@ -69,7 +153,7 @@ class CheckedOutCode(Struct):
             code for code in self._code if code.folder != folder or code.is_available or not is_certain
         ]  # fmt: skip
         self._repositories[folder], self._heads[folder] = repository, ref
-        self._code.append(_Code(folder, list(self._describe(repository, ref, at))))
+        self._add(folder, repository, ref, at, is_certain=is_certain, is_merged=False)
 
     def note_command(self, folder: str | None, paths: Iterable[str] = ()) -> None:
         """Record a later command. `folder`: where it runs, None if it only edits files. `paths`: those that it names."""
@@ -143,6 +227,12 @@ class CheckedOutCode(Struct):
         elif verb == "push":
             self.note_command(None if arguments.verb in {"", "origin"} or root in self._committed else folder)
 
+    def download_run(self, arguments: Sequence[str], folder: str, at: At) -> None:
+        """Record `gh run download`."""
+        parsed = options.parse(arguments, frozenset({"-D", "--dir", "-n", "--name"}))
+        target = self.resolve_path(folder, parsed.last("-D", "--dir") or ".")
+        self.add_artifact(parsed.last("-n", "--name") or "*", target, at, self._list_visits())
+
     def _is_path(self, name: str, folder: str) -> bool:
         path = None if "$" in name else self.context.find_own_path(self.resolve_path(folder, name))
         return bool(_FILE.search(name)) or (
@@ -173,7 +263,7 @@ class CheckedOutCode(Struct):
         if is_certain:
             self._code = [code for code in self._code if code.folder != root or code.is_available]
         self._heads |= {} if is_merged else {root: found[1] if is_certain else either([self.find_head(root), found[1]])}
-        self._code.append(_Code(root, list(self._describe(*found, at)), is_merged))
+        self._add(root, *found, at, is_certain=is_certain, is_merged=is_merged)
 
     def _list_submodules(self, root: str, at: At) -> Iterator[Input]:
         try:

@@ -12,6 +12,10 @@ from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "script_inputs.yaml")
 _EVALUATING, _INTERPRETERS = _LISTS.words("evaluating"), _LISTS.words("interpreters")
+_BUILDING, _READING = (
+    _LISTS.words("building"),
+    _LISTS.words("reading") | _LISTS.words("editing") | _LISTS.words("filters"),
+)
 _CODE_OPTIONS = {name: names.split() for name, names in _LISTS.mapping("code_options").items()}
 _CONTAINERS = frozenset({"docker", "kubectl", "oc", "podman"})
 _SSH_OPTIONS = frozenset(f"-{letter}" for letter in "BDEFIJLORSWbceilmopw")
@@ -39,6 +43,23 @@ def list_code(name: str, arguments: Sequence[Traced], stdin: Traced) -> Iterator
             yield from (word for word in arguments if word.text.startswith(f"{option}="))
         elif option in texts:
             yield from arguments[texts.index(option) + 1 :]
+
+
+def list_used_files(program: str, arguments: Sequence[str], *, is_project: bool) -> tuple[list[str], list[str]]:
+    """Return the paths that a command runs, and those that it only receives. `is_project`: whether unknown programs
+    load configuration from the current folder, as in a checkout."""
+    name = program.rpartition("/")[2]
+    paths = [text.rpartition("=")[2] for text in arguments if text[:1] != "-" or "=" in text]
+    if "/" in program and not program.startswith("/usr/"):
+        return [program], paths
+    if name in _READING:
+        return [], paths[:-1] if name in {"cp", "mv"} else []
+    if name in _BUILDING or (name in _INTERPRETERS and "-m" in arguments):
+        return [".", *paths], []
+    if name in _INTERPRETERS or name in SHELLS:
+        is_inline = not {"-", *_CODE_OPTIONS.get(name, ())}.isdisjoint(arguments)
+        return ([], []) if is_inline else (paths[:1], paths[1:])
+    return ["."] if is_project else [], [".", *paths]
 
 
 def find_inner_command(name: str, arguments: Sequence[Traced]) -> Sequence[Traced]:

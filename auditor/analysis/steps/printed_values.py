@@ -33,6 +33,7 @@ _FORMAT = compile_lazily(r"(%[-\d.]*[a-z])")
 _FREE_FIELD = compile_lazily(r"(?i)\b(?:body|comments(?!\W*\.)|commits(?!\W*\.)|message\w*|reviews(?!\W*\.))\b")
 _LINE_FIELD = compile_lazily(r"(?i)\b(?:title|files|filename|labels|name)\b")
 _BRANCH_FIELD = compile_lazily(r"(?i)\bhead[._]?(?:ref|refName|branch)\b")
+_BASE_FIELD = compile_lazily(r"\.?(?:base(?:Ref\w+|\.ref|\.sha)|mergeCommit(?:\.oid)?)")
 _SELECTED = compile_lazily(r"select\((?:[^()]|\([^()]*\))*\)")
 _OF_REQUESTS = compile_lazily(r"^gh (?:pr|issue) (?:view|list|diff)|^(?:gh api|curl) .*/(?:pulls|issues)\b")
 _OF_RELEASES = compile_lazily(r"^gh release (?:view|list)|^(?:gh api|curl) .*/releases\b")
@@ -84,7 +85,8 @@ def trace_output(name: str, arguments: Sequence[Traced], stdin: Traced, head: Tr
         form = find_form(filters[0]) if filters else "lines"
         if _OF_RELEASES.search(line) and (form == "word" or not filters):
             return NEWEST_TAG
-        return look_up(" ".join(line.split()[: 3 if texts[0] != "api" and name == "gh" else 2]).split(" -")[0], form)
+        command = " ".join(line.split()[: 3 if texts[0] != "api" and name == "gh" else 2]).split(" -")[0]
+        return look_up(f"{command} (base)" if filters and _BASE_FIELD.fullmatch(filters[0]) else command, form)
     if name == "git":
         if {"log", "show"} & set(texts) and (fields := _MESSAGE.findall(line)):
             return look_up("git log", "lines" if {"%B", "%b"} & set(fields) else "line")

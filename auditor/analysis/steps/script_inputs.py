@@ -91,6 +91,7 @@ class ScriptInputs(Struct, kw_only=True):
         except (tree.ShellError, RecursionError):
             self.record_unknown(map(self.read_variable, set(_NAME.findall(text))), "The script was not evaluated.")
             self.code.note_command(self.folder)
+            self.code.note_run("", [], self.folder, self.locate(0))
             return []
         names = () if self._may_end_early else sorted(self._tested - self._assigned)
         values = [self.read_variable(name) for name in names if not self._read(name).free_texts]
@@ -186,6 +187,8 @@ class ScriptInputs(Struct, kw_only=True):
             return path
         if path.text in self.files:
             return join(self.files[path.text], "\n")
+        if (foreign := self.code.read_foreign(self.code.resolve_path(self.folder, path.text))) is not None:
+            return foreign
         name = (
             None
             if "$" in path.text
@@ -341,6 +344,8 @@ class ScriptInputs(Struct, kw_only=True):
             return self._call_function(self._functions[program.text], arguments, stdin)
         if self._run_builtin(name, arguments, stdin, at):
             return []
+        if name not in {"echo", "git", "printf"}:
+            self.code.note_run("sh" if name in {".", "source"} else program.text, texts, self.folder, at)
         if name in SHELLS or name in {".", "source"}:
             return self._run_shell(arguments, stdin, at)
         if "/" in program.text and (output := self._run_file(words, stdin, at)) is not None:
@@ -355,7 +360,10 @@ class ScriptInputs(Struct, kw_only=True):
         elif name == "gh" and texts[:2] == ["pr", "checkout"]:
             request = self.look_up("gh pr checkout", "word", at)
             selected = derive(arguments)
-            self.code.check_out(self.folder, EMPTY, selected if selected.origins else request, at, is_certain=False)
+            ref = join([plain("pull/"), selected]) if selected.origins else request
+            self.code.check_out(self.folder, EMPTY, ref, at, is_certain=False)
+        elif name == "gh" and texts[:2] == ["run", "download"]:
+            self.code.download_run(texts[2:], self.folder, at)
         elif name == "gh" and texts[:2] == ["repo", "clone"]:
             words = [plain("clone"), *(word for word in arguments[2:] if word.text != "--")]
             self.code.run_git(words, self.folder, at, is_certain=self.is_certain)
@@ -386,6 +394,8 @@ class ScriptInputs(Struct, kw_only=True):
             )
         if name in FILTERS:
             contents = [self._read_file(word) for word in arguments if word.text in self.files or name == "cat"]
+            if not contents and stdin == EMPTY and texts and name not in {"basename", "dirname"}:
+                contents = list(filter(None, [self.code.read_foreign(self.code.resolve_path(self.folder, texts[-1]))]))
             contents = [] if name == "tee" else contents
             stdin = join(contents, "\n") if contents else stdin
             if "$GITHUB_EVENT_PATH" in texts or stdin.text == "$GITHUB_EVENT_PATH":

@@ -35,6 +35,13 @@ filters: [awk, base64, basename, cat, cut, dirname, envsubst, grep, head, jq, re
 editing: [
   ":", "[", "[[", chmod, cp, curl, date, diff, exit, "false", find, gh, ls, mkdir, mv, rm, sleep, test, touch, "true", wc,
 ]
+# Further commands that only read or report files.
+reading: [cmp, column, comm, du, file, md5sum, pwd, realpath, sha256sum, shasum, stat, tar, tree, unzip, which, zip]
+# Programs that run the scripts, plugins or configuration in the current folder and in their arguments.
+building: [
+  bazel, bun, bundle, cargo, cmake, composer, deno, dotnet, go, gradle, just, make, mvn, nix, nox, npm, npx, pip, pip3, pnpm,
+  poetry, pre-commit, pytest, rake, task, terraform, tofu, tox, uv, yarn,
+]
 # Variables with which programs load code or get further options.
 loading: [
   BASH_ENV, GIT_SSH_COMMAND, JAVA_TOOL_OPTIONS, LD_PRELOAD, NODE_OPTIONS, PERL5OPT, RUBYOPT, TF_CLI_ARGS,

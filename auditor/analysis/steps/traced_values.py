@@ -19,6 +19,8 @@ CHOSEN = "${{ ?"
 """Starts the mark of an origin in a text."""
 OWN = "${{ own:"
 """Starts the mark of the run's own commit or ref. The name of the ref follows if it is known."""
+FORK_ONLY = "fork"
+"""`ValueOrigin.ref` of a value that is an input only if an outsider can choose it."""
 Form = Literal["lines", "line", "name", "word"]
 _FORMS: tuple[Form, ...] = ("lines", "line", "name", "word")
 

@@ -14,6 +14,7 @@
    - `step_values` for the variables and outputs that scripts write, `output_expressions` for expressions that select them
    - `step_credentials` for the secrets and logins that reach each step
    - `value_inputs` for texts that become commands and for checked-out code, with `value_origins` and `event_origins`
+   - `outsider_inputs` for those that outsiders choose, in the runs that `guards` finds with `outsider_context`
    - `request_code` to detect steps that replace the files of the job
 5. `jobs` builds the facts of jobs. Each of the other modules determines one aspect:
    - what the job receives: `images`, `secrets`, `permissions`, `authentication`

@@ -91,22 +91,3 @@ def _event_value(event: Event, path: tuple[str, ...], repository: str, default_b
         case ("workflow_run", "name"):
             return known(*(name for names in event.upstream_names.values() for name in names.options))
     return UNKNOWN
-
-
-_OWN = frozenset({"base", "organization", "repository"})
-"""Objects that describe the repository itself."""
-
-
-def outsider_value(path: tuple[str, ...]) -> Values | None:
-    """Return a value of the context `github` that shows that a person without write access opened the pull request or
-    wrote the comment. None for values that do not depend on it."""
-    names = tuple(part.lower() for part in path)
-    if names in {("actor",), ("triggering_actor",)} or (names[-1:] == ("login",) and not _OWN & set(names)):
-        return known("an-outsider")
-    if names[-1:] == ("author_association",):
-        return known("NONE")
-    if names[-2:] in {("repo", "fork"), ("head_repository", "fork")}:
-        return known(True)
-    if names[-3:] == ("head", "repo", "full_name") or names[-2:] == ("head_repository", "full_name"):
-        return known("an-outsider/fork")
-    return None

@@ -4,7 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from auditor.analysis.steps.traced_values import EMPTY, OTHER, Form, Traced, ValueOrigin, chosen, either, own_ref
+from auditor.analysis.steps.traced_values import (
+    EMPTY,
+    FORK_ONLY,
+    OTHER,
+    Form,
+    Traced,
+    ValueOrigin,
+    chosen,
+    either,
+    own_ref,
+)
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.lookup import Lookup, Path
@@ -59,6 +69,12 @@ def is_about_request(event: Event) -> bool:
     return (event.name in _REQUESTS or event.follows_request) and not has_own_code(event)
 
 
+def lacks_request_runs(event: Event) -> bool:
+    """Return whether `workflow_run` follows workflows that no pull request starts. A fork can add one with such a name."""
+    triggers = (trigger.event for workflow in event.earlier for trigger in workflow.triggers)
+    return event.name == "workflow_run" and not (event.follows_request or "pull_request" in triggers)
+
+
 def trace_field(path: Path, lookup: Lookup, at: At) -> Traced:
     """Return a field of the context `github`. `lookup` has one event.
 
@@ -96,10 +112,16 @@ def trace_field(path: Path, lookup: Lookup, at: At) -> Traced:
         return own_ref() if is_head or _SELECTING.fullmatch(field) or _LINE.fullmatch(field) else OTHER
     if event.name == "workflow_run" and (is_head or "head_repository" in field):
         branches = _list_head_branches(event, lookup)
+        named = [] if is_commit or not is_head else _list_named_branches(event, lookup)
+        if named and not any("*" in name for name in named):
+            return _of_branches(named, field, lookup, at)
+        form: Form = "name" if field.endswith("branch") else "line" if _LINE.fullmatch(field) else "word"
+        fork = ValueOrigin(f"github.{field}", "event", event.name, at, form, is_commit=is_commit, ref=FORK_ONLY)
+        forks = [chosen(fork)] if lacks_request_runs(event) else []
         if "head_repository" in field and not event.follows_request:
-            return Traced((lookup.run.repository,))
+            return either([Traced((lookup.run.repository,)), *forks])
         if is_head and branches and (is_commit or not any("*" in name for name in branches)):
-            return _of_branches(branches, field, lookup, at)
+            return either([_of_branches(branches, field, lookup, at), *forks])
     if is_commit or _SELECTING.fullmatch(field):
         return create("word", is_commit=is_commit)
     if _LINES.fullmatch(field) or (_OBJECT.fullmatch(field) and event.name not in {"schedule", "workflow_dispatch"}):
@@ -130,6 +152,14 @@ def _list_head_branches(event: Event, lookup: Lookup) -> list[str]:
     fork |= dict.fromkeys(_OWN_NAMES, known(lookup.run.repository or "an/owner"))
     if event.follows_request and _can_run(lookup, fork):  # a fork can give its branch any name
         return []
+    names = _list_named_branches(event, lookup)
+    if not names and event.upstream and not event.follows_request:
+        names = list(dict.fromkeys(_list_first_refs(event, lookup)))
+    return [] if {"*", "**"} & set(names) else names
+
+
+def _list_named_branches(event: Event, lookup: Lookup) -> list[str]:
+    """Return the names of head branches that the conditions or the filter of `workflow_run` allow, [] for any name."""
     if not _can_run(lookup, {f"{_RUN}head_branch": known("\0")}):
         written = [
             name for condition, _ in _list_conditions(lookup.node, lookup) for name in _STRING.findall(condition)
@@ -141,10 +171,7 @@ def _list_head_branches(event: Event, lookup: Lookup) -> list[str]:
         ]
         if names and not any(_can_run(lookup, {f"{_RUN}head_branch": known(f"{name}\0")}) for name in names):
             return names
-    names = _include(event.trigger.branches)
-    if not names and event.upstream and not event.follows_request:
-        names = list(dict.fromkeys(_list_first_refs(event, lookup)))
-    return [] if {"*", "**"} & set(names) else names
+    return _include(event.trigger.branches)
 
 
 def _list_first_refs(event: Event, lookup: Lookup) -> Iterator[str]:

@@ -35,6 +35,11 @@ def record_fetched_files(step: ActionStep, lookup: Lookup) -> None:
         remote_manifests.record_manifests(step.items("manifests"), [], step.command([step.tool]), step.context)
 
 
+def searches_forks(step: ActionStep) -> bool:
+    """Return whether an action that searches for an artifact accepts the runs of forks."""
+    return step.may_be_enabled("allow_forks", default=(step.version or 5) < 5) and step.value("event") != "push"
+
+
 def _describe_artifact(step: ActionStep, repository: str) -> RunArtifact:
     """Return the download of an action. Only `actions/download-artifact` and actions without inputs for a search use
     their own run by default."""
@@ -43,6 +48,5 @@ def _describe_artifact(step: ActionStep, repository: str) -> RunArtifact:
     if step.name == "actions/download-artifact":
         return RunArtifact(pattern, step.at, run if step.value("github-token") else "", repository)
     searches = step.name.startswith("dawidd6/") or not step.inputs.keys().isdisjoint({"workflow", "branch", "repo"})
-    has_forks = step.may_be_enabled("allow_forks", default=(step.version or 5) < 5) and step.value("event") != "push"
-    branch = "" if has_forks or run else step.value("branch") or step.value("commit")
+    branch = "" if searches_forks(step) or run else step.value("branch") or step.value("commit")
     return RunArtifact(pattern, step.at, run or ("*" if searches else ""), repository, step.value("workflow"), branch)

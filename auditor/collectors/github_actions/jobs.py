@@ -27,6 +27,7 @@ from auditor.collectors.github_actions.caches import writes_cache
 from auditor.collectors.github_actions.calls import call_facts, find_other_workflow
 from auditor.collectors.github_actions.cancellation import mark_cancelled_waiting
 from auditor.collectors.github_actions.expand import JobNode
+from auditor.collectors.github_actions.guards import Guards, Visit, list_visits
 from auditor.collectors.github_actions.images import list_job_images
 from auditor.collectors.github_actions.job_files import JobFiles
 from auditor.collectors.github_actions.job_inputs import list_job_inputs
@@ -43,6 +44,8 @@ from auditor.collectors.github_actions.leg_effects import LegEffects, restore_ef
 from auditor.collectors.github_actions.legs import EnvironmentLegs, divide_by_environment, is_free_text
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.other_repositories import OtherRepositories
+from auditor.collectors.github_actions.outsider_context import Outsider
+from auditor.collectors.github_actions.outsider_inputs import OutsiderInputs
 from auditor.collectors.github_actions.permissions import list_token_writes, permissions_of
 from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_branches, running_jobs
 from auditor.collectors.github_actions.references import TAG_VARIABLES, reference_finder
@@ -109,6 +112,7 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
     done: dict[str, Actions] = {}  # by job ID
     jobs: list[AnalyzedJob] = []
     nodes, traced = pipeline.graph.nodes, dict[str, Any]()
+    visits = list_visits(pipeline.graph)
     for name in _sort(pipeline):
         node = nodes[name]
         lookup = Lookup(run=pipeline.graph.run, node=node, env=(node.job.env, node.workflow.env), traced=traced)
@@ -124,7 +128,7 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
         }
         earlier |= upstream_artifacts(pipeline.events, repository.finished)
         for legs in groups:
-            job = _analyze(legs, lookup, pipeline, identity, repository, earlier)
+            job = _analyze(legs, lookup, pipeline, identity, repository, earlier, visits)
             if len(groups) > 1:
                 job.id = job.signs.identity = f"{job.id} ({legs.environment or 'no environment'})"
             _complete_changes(job, repository)
@@ -161,6 +165,7 @@ def _analyze(
     identity: str,
     repository: Repository,
     done: Mapping[str, Actions],
+    visits: list[Visit],
 ) -> AnalyzedJob:
     """Return a job with the effects of all its variants."""
     node, scope = lookup.node, repository.scope
@@ -185,6 +190,7 @@ def _analyze(
         context=context,
         values=StepValues(context),
         value_inputs=ValueInputs(CheckedOutCode(context)),
+        outsiders=OutsiderInputs(Guards(visits, legs.environment)),
         files=files,
         declared=repository.declared_actions,
         locked=repository.locked_actions(node.workflow),
@@ -298,6 +304,11 @@ def _build_job(
     runner = describe_runner(job.lookup, has_identity=job.has_identity)
     actions.touches = [add_access(touch, job.reader.credentials, runner) for touch in actions.touches]
     actions.inputs += list_job_inputs(job, by_node, pipeline, repository)
+    releases = any(on_production(touch, repository.scope) for touch in actions.touches)
+    releases |= any(upload.what != "layers" for upload in actions.uploads)
+    actions.inputs = job.reader.outsiders.complete(actions.inputs, changes_production=releases)
+    if job.secrets or node.job.inherits_secrets or list_token_writes(node) or releases:
+        yield from (job_gap(job.id, "inputs.outsiders", *doubt) for doubt in job.reader.outsiders.doubts[:1])
     lists, gaps = action_fields(actions, job.id, at, [secret.name for secret in job.secrets])
     yield from gaps
     if job.signs.question is not None and lists["touches"] is not None:
@@ -355,7 +366,7 @@ def _build_job(
             fetches_request_code=fetches_request,
             has_upstream_files=job.reader.has_upstream_files or msgspec.UNSET,
             excludes_forks=node.id
-            not in running_jobs(pipeline.graph.nodes, msgspec.structs.replace(pipeline.graph.run, by_outsider=True)),
+            not in running_jobs(pipeline.graph.nodes, msgspec.structs.replace(pipeline.graph.run, outsider=Outsider())),
             excluded_branches=list_excluded_branches(pipeline, node.id),
             token_writes=list_token_writes(node),
             stage="",

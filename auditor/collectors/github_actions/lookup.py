@@ -10,10 +10,11 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.steps.traced_values import Traced
-from auditor.collectors.github_actions.event_context import github_context, outsider_value
+from auditor.collectors.github_actions.event_context import github_context
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.output_expressions import rewrite_outputs
+from auditor.collectors.github_actions.outsider_context import Outsider
 from auditor.collectors.github_actions.workflow import Input, Revision
 from auditor.readers.github_expressions import (
     ANY_TEXT,
@@ -47,13 +48,17 @@ class RunContext(Struct, frozen=True):
     default_branch: str = ""
     host: str = ""
     """The host of the remote, "" if it is unknown."""
-    by_outsider: bool = False
-    """Whether a person without write access starts the runs, from a fork."""
+    outsider: Outsider | None = None
+    """The part of a person without write access, if only such runs are evaluated."""
 
     def github(self, path: Path) -> Values:
         """Return a value of the context `github`."""
-        if self.by_outsider and (value := outsider_value(path)) is not None:
-            return value
+        if self.outsider is not None:
+            is_push = any(
+                event.name == "workflow_run" or "synchronize" in event.actions.options for event in self.events
+            )
+            if (value := self.outsider.look_up(path, is_push=is_push)) is not None:
+                return value
         return unite(
             github_context(event, self.repository, self.default_branch, self.host)(path) for event in self.events
         )

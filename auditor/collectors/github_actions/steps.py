@@ -32,6 +32,7 @@ from auditor.collectors.github_actions.known_actions.image_tags import (
 from auditor.collectors.github_actions.known_actions.notifications import is_notification
 from auditor.collectors.github_actions.known_actions.step import ActionStep, Start
 from auditor.collectors.github_actions.lookup import ActionCall, Lookup
+from auditor.collectors.github_actions.outsider_inputs import OutsiderInputs
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
 from auditor.collectors.github_actions.references import step_key
 from auditor.collectors.github_actions.step_credentials import StepCredentials, count_effects
@@ -70,6 +71,7 @@ class StepReader(Struct, kw_only=True):
     notifications: list[Notification] = []
     values: StepValues
     value_inputs: ValueInputs
+    outsiders: OutsiderInputs
     credentials: StepCredentials = msgspec.field(default_factory=StepCredentials)
     accounts: AccountUses = msgspec.field(default_factory=AccountUses)
     unread_action: Text | None = None
@@ -107,7 +109,9 @@ class StepReader(Struct, kw_only=True):
         actions.fetched.verifications = []
         self.value_inputs = ValueInputs(CheckedOutCode(self.context))
         self.value_inputs.start_job(lookup)
+        self.outsiders.start_job(lookup, self.value_inputs.code)
         self._run_steps(lookup.node.job.steps, lookup, 0)
+        self.outsiders.finish_job(lookup, self.value_inputs.code)
         self.value_inputs.finish_job(lookup)
         finish_downloads(self.context)
 
@@ -120,7 +124,9 @@ class StepReader(Struct, kw_only=True):
             inner = replace(lookup, env=(step.env, *outer))
             if may_run(step, inner):
                 before = count_effects(self.context.actions)
+                audience = self.outsiders.enter_step(step, inner, self.value_inputs.code)
                 self._run_step(step, inner, level, ordered[position + 1 :])
+                self.outsiders.leave_step(step, inner, self.value_inputs.code, audience)
                 self.credentials.add(step, inner, self.context.actions, before)
                 self.accounts.add(step, inner, self.context)
 
@@ -277,6 +283,9 @@ class StepReader(Struct, kw_only=True):
             self._run_composite_action(step, definition, lookup, level)
             return ""
         self.value_inputs.run_action(step, uses, lookup)
+        is_declared = find_declaration(action.name, self.declared) is not None
+        locked = replace(action, reference=reference.partition("@")[2])
+        self.outsiders.add_action(step, locked, lookup, self.value_inputs.code, is_declared=is_declared)
         if not known_actions.run_action(action):
             self.context.add_unknown_command(uses.text[:120], uses.at, "action")
             self._note_scan(uses)
@@ -323,6 +332,8 @@ class StepReader(Struct, kw_only=True):
         elif action.image is not None and action.image.text.startswith("docker://"):
             self.context.actions.fetched.containers.append((action.image.text, action.image.at))
         self.value_inputs.code.note_command(None, [folder])
+        if not uses.text.startswith("$/"):
+            self.value_inputs.code.note_run(f"./{folder}", [], ".", uses.at)
         if action is None or action.using != "composite":
             self.value_inputs.run_action(step, uses, lookup)
             self._set_outputs(step, lookup, {}, has_unknown_outputs=True)

@@ -25,7 +25,7 @@ from auditor.analysis.steps.traced_values import (
 from auditor.collectors.github_actions.event_origins import has_own_code, ignores_results, is_about_request
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.lookup import Lookup
-from auditor.collectors.github_actions.value_origins import ANY_NAME, trace
+from auditor.collectors.github_actions.value_origins import ANY_NAME, TEMPORARY, trace
 from auditor.collectors.github_actions.workflow import Script, Step
 from auditor.model.facts.inputs import Input, InputType
 from auditor.model.place import At
@@ -40,13 +40,15 @@ _CODE_INPUT = compile_lazily(
 _EVALUATES = compile_lazily(r"(?i)\b(?:eval|exec|execSync|iex|Invoke-Expression|system|shell\s*=\s*True)\b")
 _COMMITS = compile_lazily(r"commit|create-pull-request|push-action$(?<!build-push-action)|yaml-update")
 _RUNS_NO_FILES = compile_lazily(r"checkout|setup|install|login|auth|token|credentials|slack|/yq")
+_READS_FILES = compile_lazily(r"artifact|cache|comment|label|changed-files|paths-filter|report|status|metadata|harden")
+_LOADED = compile_lazily(r"""\b(?:require|import)\(\s*['"`](?:\$\{[^}]*WORKSPACE\}|\.|/workspace)/([^'"`]+)""")
 _RELEASES = compile_lazily(r"release|tag|commit|changesets|version")
 _CLEANS_OUTPUTS = ("actions/", "aws-actions/", "azure/", "docker/", "google-github-actions/")
 _FIELD = compile_lazily(r"(?:\.\w+)+")
 _SET_OUTPUT = compile_lazily(r"""setOutput\(\s*['"]([\w-]+)['"],\s*(\w+(?:\.\w+)+)\s*\)""")
 _RETURN = compile_lazily(r"(?m)return (\w+(?:\.\w+)+);?$")
 _WORDS = compile_lazily(r"\w+")
-_OF_MEMBERS = compile_lazily(r"\blabels?\b|milestone|release")
+_OF_MEMBERS = compile_lazily(r"(?<!head\.)\blabels?\b|milestone|release")
 _CONTEXT_VARIABLES = {
     f"GITHUB_{name.upper()}": name
     for name in ("base_ref", "head_ref", "ref", "ref_name", "repository", "repository_owner", "server_url", "sha",
@@ -85,7 +87,7 @@ class ValueInputs(Struct):
         reader = self._start_script(lookup, script.at)
         reader.locate, reader.is_certain = script.locate, not is_optional
         reader.folder = self.code.resolve_path(".", trace(folder, lookup).text) if folder is not None else "."
-        if not _RELEVANT.search(script.text) and is_shell:
+        if not _RELEVANT.search(script.text) and is_shell and not (self.code.archive or any(self.code.list_foreign())):
             self.code.note_command(
                 reader.folder, [self.code.resolve_path(reader.folder, w) for w in script.text.split()]
             )
@@ -101,6 +103,7 @@ class ValueInputs(Struct):
             values.append(value)
             position = end
         if not is_shell:
+            self.code.note_run("", [], reader.folder, script.at)
             self._run_other_language(step, script.text, reader, lookup)
             return
         reader.expressions = values
@@ -133,6 +136,11 @@ class ValueInputs(Struct):
         is_passive = _COMMITS.search(name) or (_RUNS_NO_FILES.search(name) and not name.startswith("."))
         paths = () if is_passive else [self.code.resolve_path(".", word) for word in words]
         self.code.note_command(None if is_passive else ".", paths)
+        if name == "actions/github-script":
+            for path in _LOADED.findall(values.get("script", EMPTY).text):
+                self.code.note_run("node", [path], ".", uses.at)
+        elif not (is_passive or _READS_FILES.search(name)):
+            self.code.note_run("", words[1:], values.get("working-directory", plain(".")).text, uses.at)
         if name == "actions/github-script" and "script" in inputs:
             self._run_other_language(step, inputs["script"].text, self._start_script(lookup, uses.at), lookup)
         elif step.id and not name.startswith(_CLEANS_OUTPUTS):
@@ -170,8 +178,8 @@ class ValueInputs(Struct):
         variables: dict[str, Traced] = {}
 
         def read_variable(name: str) -> Traced:
-            if name in _FILES:
-                return plain(f"${name}")
+            if name in _FILES or name == "RUNNER_TEMP":
+                return plain(f"${name}" if name in _FILES else TEMPORARY)
             is_set = name in _CONTEXT_VARIABLES or any(name in layer for layer in lookup.env)
             if not (is_set or lookup.traced.get(f"{lookup.node.id}#env")):
                 return OTHER

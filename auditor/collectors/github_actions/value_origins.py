@@ -34,6 +34,8 @@ MAX_STEPS = 2000
 """Expressions that are followed for one text. Inputs that repeat each other multiply them."""
 ANY_NAME = "*"
 """Stands for the outputs or variables whose names a step does not show."""
+TEMPORARY = "/runner/temp"
+"""Stands for the temporary folder of the runner."""
 _PLACEHOLDER = compile_lazily(r"\{(\d{1,3})\}")
 _WORD = compile_lazily(r"(?i)(?:^|[._-])(?:digest|id|imageid|number|sha|count|token|login|url|outcome|conclusion)$")
 _OF_REQUEST = compile_lazily(r"(?i)(?:head|pr)[_-]?(?:ref|sha|branch)|(?:comment[_-])?body|title|\w+_files")
@@ -138,6 +140,8 @@ class _Tracer:
             return self._trace_matrix(path, lookup)
         elif context in {"steps", "needs", "jobs"} and path[1:2] in {(), ("outputs",)}:
             return _trace_output(context, name, "".join(path[2:3]) or ANY_NAME, lookup, at)
+        elif (context, name) == ("runner", "temp"):
+            return plain(TEMPORARY)
         elif context == "job" and name in {"workflow_sha", "workflow_ref", "workflow_repository"}:
             return EMPTY  # the called workflow is an input of its own
         return Traced(tuple(lookup((context, *path)).texts or OTHER.texts))

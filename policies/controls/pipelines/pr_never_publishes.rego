@@ -12,13 +12,14 @@
 #     forks get no secrets, but other branches of the repository do.
 #   - A job that uses secrets in a production environment fails, whatever their names are. Environments
 #     whose names indicate read access, such as `production-plan`, pass.
-#   - With `pull_request_target`, `issue_comment` and `workflow_run`, a job that runs code from the pull
-#     request fails for every secret, and for a `GITHUB_TOKEN` with write access.
-#   - A title, comment or branch name that `${{ }}` inserts into a script is code from the pull request too.
+#   - People without write access can cause `pull_request_target`, `workflow_run`, and the events of issues,
+#     discussions and comments. A job fails if it runs their code, text or artifact, and has a secret, a token
+#     with write access, or write access to a cache that a job with credentials restores.
+#   - The result is unknown if an action that was not read receives a secret on such an event.
 #   - With `workflow_run`, a job with a production credential fails if it extracts an artifact of the pull
 #     request into its workspace, because the artifact can replace scripts and configuration files.
 #   - A job passes if it runs no code from the pull request, or if it waits for an environment with required
-#     reviewers.
+#     reviewers. An approval does not count for a branch of a fork, which can move afterward.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -33,7 +34,7 @@
 #   step: 1
 #   aspects: [design]
 #   subjects: [pipeline.starts, pipeline.product, job.pipeline]
-#   subjects_description: pipelines that run for pull requests, and in GitHub Actions their jobs
+#   subjects_description: pipelines that run for pull requests, and GitHub Actions jobs that outsiders start
 #   reads:
 #     - job.pipeline
 #     - job.publishes
@@ -43,6 +44,7 @@
 #     - job.touches
 #     - job.secrets
 #     - job.environment
+#     - job.inputs.outsiders
 #     - absent job.production_credentials.same
 #     - absent job.gates
 #     - absent job.approved
@@ -93,6 +95,17 @@ subjects contains id if {
 	some id, job in input.job
 	data.lib.pipelines.requests[job.pipeline]
 	data.lib.ci.is_github(job)
+}
+
+subjects contains id if {
+	some id, job in input.job
+	data.lib.pipelines.open_to_outsiders[job.pipeline]
+}
+
+subjects contains id if {
+	some id, job in input.job
+	some _ in data.lib.pipelines.entries(job)
+	data.lib.pipelines.judged[job.pipeline]
 }
 
 failures contains {
@@ -208,6 +221,7 @@ failures contains {
 	job.has_upstream_files == true
 	"workflow_run" in data.lib.pipelines.requests[job.pipeline]
 	not data.lib.pipelines.unreviewed[id]
+	count(data.lib.pipelines.entries(job)) == 0
 	not data.lib.gates.approved(job)
 	some credential in data.lib.credentials.of(job)
 	credential.used_by != id
@@ -248,50 +262,95 @@ _reads_only(name) if {
 	regex.match(`(^|[^a-z])(plan|read|reader|readonly|ro|view|viewer|audit|drift)($|[^a-z])`, lower(name))
 }
 
-# With other events than `pull_request`, GitHub also gives the secrets to code from forks.
+# With other events than `pull_request`, GitHub also gives the secrets and the token to runs for outsiders.
 failures contains {
-	"subject": id, "message": message, "at": secret.at, "absent": absent,
-	"risk": _fork_risk, "fix": _untrusted, "example": "on: pull_request",
+	"subject": id, "message": message, "at": entry.at, "absent": absent,
+	"risk": "People without write access can use the secrets or token of a workflow",
+	"fix": _advice[kind].fix, "example": _advice[kind].example,
 } if {
-	some id, job in data.lib.pipelines.unreviewed
-	job.secrets != []
-	data.lib.pipelines.by_strangers(job)
-	is_array(job.secrets)
-	some secret in job.secrets
-	not data.lib.scope.production_secret(secret.name)
-	upper(secret.name) != "GITHUB_TOKEN"
-	absent := data.lib.pipelines.unreviewed_unless(job)
-	message := sprintf("%v runs code from pull requests, also from forks, with the secret `%v`.", [
-		_title(id, job), secret.name,
+	some id, job in input.job
+	some entry in data.lib.pipelines.entries(job)
+	data.lib.pipelines.judged[job.pipeline]
+	kind := _kind(entry)
+	absent := [field | entry.fixed == true; some field in data.lib.gates.undecided(job)]
+	message := sprintf("Job `%v` %v, with %v.", [
+		data.lib.fixes.name(id), sprintf(_advice[kind].text, [trim_prefix(entry.name, _advice[kind].prefix)]),
+		_held(id, job),
 	])
 }
 
-failures contains {
-	"subject": id, "message": message, "at": job.at, "absent": absent,
-	"risk": _fork_risk, "fix": _untrusted, "example": "on: pull_request",
-} if {
-	some id, job in data.lib.pipelines.unreviewed
-	data.lib.pipelines.by_strangers(job)
-	writes := {permission | some permission in object.get(job, "token_writes", [])}
-	count(writes & _powerful) > 0
-	absent := data.lib.pipelines.unreviewed_unless(job)
-	message := sprintf("%v runs code from pull requests, also from forks, with a token that has %v.", [
-		_title(id, job), _access(writes & _powerful),
-	])
+_kind(entry) := entry.type if {
+	entry.type in {"code", "file"}
+} else := "prompt" if {
+	startswith(entry.name, "prompt of ")
+} else := "content" if {
+	startswith(entry.name, "file ")
+} else := "text"
+
+_advice := {
+	"code": {
+		"text": "runs code from pull requests, also from forks (`%v`)", "prefix": "",
+		"fix": concat(" ", [
+			"Run this code in a workflow that `pull_request` starts. If it needs secrets, require reviewers in an",
+			"environment, and check out `github.event.pull_request.head.sha`, which cannot move after the approval.",
+		]),
+		"example": "on: pull_request",
+	},
+	"file": {
+		"text": "runs or deploys the artifact `%v`, which a fork can produce", "prefix": "artifact ",
+		"fix": concat(" ", [
+			"Extract the artifact to `runner.temp` and only read it, or accept only the runs of pushes.",
+			"After `workflow_run`, add this condition to the job.",
+		]),
+		"example": "if: github.event.workflow_run.event == 'push'",
+	},
+	"content": {
+		"text": "runs the content of the file `%v`, which a fork can write, as code", "prefix": "file ",
+		"fix": "Check the content before you use it, as in this example for a number.",
+		"example": "NUMBER=$(cat number)\n[[ \"$NUMBER\" =~ ^[0-9]+$ ]] || exit 1",
+	},
+	"prompt": {
+		"text": "lets people without write access instruct the agent `%v`", "prefix": "prompt of ",
+		"fix": "Start the agent only for members: check `author_association` in the `if` of the job.",
+		"example": "",
+	},
+	"text": {
+		"text": "runs `%v`, which people without write access choose, as code", "prefix": "",
+		"fix": concat(" ", [
+			"Pass the text in `env`, and use it only as a quoted argument, such as `\"$TEXT\"`, or as",
+			"`process.env.TEXT`. Do not pass it to `eval` or write it to `GITHUB_ENV`.",
+		]),
+		"example": "",
+	},
 }
 
-_fork_risk := "Anyone who can open a pull request can use the secrets or token of a workflow"
+# The most valuable thing that code in a job can use.
+_held(id, job) := data.lib.credentials.title(data.lib.credentials.of(job)[0]) if {
+	data.lib.credentials.of(job)[0].same == true
+} else := sprintf("the secret `%v`", [min(names)]) if {
+	names := {secret.name | some secret in job.secrets; upper(secret.name) != "GITHUB_TOKEN"}
+	count(names) > 0
+} else := "every secret" if {
+	job.all_secrets
+} else := sprintf("a token that has %v", [_access({scope | some scope in job.token_writes})]) if {
+	count(job.token_writes) > 0
+} else := "access to production" if {
+	data.lib.jobs.production[id]
+} else := sprintf("write access to the caches that `%v` restores", [min(readers)]) if {
+	job.writes_cache == true
+	readers := {regex.replace(other, `^[^#]*#`, "") |
+		some other in _cache_readers
+		data.lib.scope.repository_of(other) == data.lib.scope.repository_of(id)
+	}
+	count(readers) > 0
+}
 
-_untrusted := concat(" ", [
-	"Start the workflow with `pull_request`. If it must have secrets or write access, do not check out or run",
-	"code from the pull request in this job. Pass its title, branch name and other texts to scripts in `env`,",
-	"not with `${{ }}`.",
-])
-
-# Permissions with which a job can change code, artifacts, checks or deployments.
-_powerful := {
-	"*", "default", "actions", "attestations", "checks", "contents", "deployments", "id-token", "packages",
-	"pages", "statuses",
+# Jobs that restore a cache and have credentials.
+_cache_readers contains id if {
+	some id, job in input.job
+	some item in job.inputs
+	item.origin == "cache"
+	count(job.secrets) + count(job.token_writes) > 0
 }
 
 _access(writes) := "write access to everything" if "*" in writes

@@ -217,23 +217,55 @@ test_fail_image_is_pushed if {
 	contains(failure.example, "push: ${{ github.event_name != 'pull_request' }}")
 }
 
-test_fail_code_from_forks_with_a_secret_or_token if {
-	some secret in _github(_secret("NPM_TOKEN"), _target)
-	contains(secret.message, "also from forks, with the secret `NPM_TOKEN`.")
-	count(_github(_secret("GITHUB_TOKEN"), _target)) == 0
-	some all in _github({"token_writes": ["*"]}, _target)
-	contains(all.message, "write access to everything")
-	some unset in _github({"token_writes": ["default"]}, _target)
-	contains(unset.message, "does not define `permissions`")
-	comment := [data.lib.github_sample_test.start("comment", "issue_comment")]
-	some commented in _github({"token_writes": ["contents"]}, comment)
-	contains(commented.message, "write access (`contents`)")
+_entry(type, name, fields) := object.union(fields, {"inputs": [{
+	"type": type, "name": name, "origin": "event", "outsiders": true, "fixed": type == "text", "at": _at,
+}]})
+
+_issues := [data.lib.github_sample_test.start("event", "issues")]
+
+_entered(type, name, fields) := concat("|", [failure.message |
+	some failure in _github(_entry(type, name, fields), _issues)
+])
+
+test_fail_entry_with_a_secret_or_token if {
+	endswith(_entered("code", "head", _secret("NPM_TOKEN")), "forks (`head`), with the secret `NPM_TOKEN`.")
+	contains(_entered("file", "artifact site", {"token_writes": ["*"]}), "write access to everything")
+	contains(_entered("text", "title", {"token_writes": ["default"]}), "does not define `permissions`")
+	contains(_entered("text", "file a", {"token_writes": ["contents"]}), "write access (`contents`)")
+	contains(_entered("text", "prompt of a/b", {"all_secrets": {}}), "agent `a/b`, with every secret")
+	contains(_entered("text", "title", _shared("deploy", {"kind": "role"})), "with the role `deploy`")
 }
 
-test_pass_comments_do_not_run_the_code_that_reviews_run if {
-	events := ["issue_comment", "pull_request_review"]
-	starts := [data.lib.github_sample_test.start("comment", event) | some event in events]
-	count(_github(object.union(_secret("NPM_TOKEN"), {"fetches_request_code": false}), starts)) == 0
+test_pass_entry_that_reaches_nothing if {
+	_entered("code", "head", _secret("GITHUB_TOKEN")) == ""
+	_entered("code", "head", {"writes_cache": true}) == ""
+}
+
+test_fail_entry_in_a_production_job if {
+	job := _entry("text", "title", {"gates": [], "secrets": [], "token_writes": []})
+	doc := object.union(data.lib.github_sample_test.started_by(_issues), {"job": {"o/r#deploy.yml/deploy": job}})
+	some failure in data.controls.pipelines.pr_never_publishes.failures with input as doc
+	endswith(failure.message, "with access to production.")
+	"o/r#deploy.yml/deploy" in data.controls.pipelines.pr_never_publishes.subjects with input as doc
+}
+
+test_fail_entry_writes_a_cache if {
+	reader := {"inputs": [{"origin": "cache"}], "token_writes": ["packages"], "secrets": []}
+	writer := data.lib.github_sample_test.testing(_entry("code", "head", {"writes_cache": true}))
+	doc := object.union(writer, {"job": {"o/r#deploy.yml/deploy": reader}})
+	some failure in data.controls.pipelines.pr_never_publishes.failures with input as doc
+	endswith(failure.message, "the caches that `deploy.yml/deploy` restores.")
+}
+
+test_fail_approval_of_a_branch_that_can_move if {
+	gated := object.union(_secret("NPM_TOKEN"), {"gates": ["o/r#environments/forks"]})
+	_entered("code", "head.ref", gated) != ""
+	_entered("text", "title", gated) == ""
+}
+
+test_unknown_whether_a_reviewer_sees_the_entry if {
+	fields := _entry("text", "title", object.union(_secret("NPM_TOKEN"), {"gates": null}))
+	[failure.absent | some failure in _github(fields, _issues)] == [["job.gates"]]
 }
 
 test_fail_workflow_after_that_of_the_request if {

@@ -157,7 +157,8 @@ def test_permissions_of_the_token(collect_jobs, workflow, job_permissions, expec
         ("github.event.action != 'closed'", False),
         ("github.event.pull_request.head.repo.fork == false", True),
         ("github.event.pull_request.head.repo.full_name == github.event.pull_request.base.repo.full_name", False),
-        ("github.actor == 'dependabot[bot]'", True),
+        ("github.actor == 'dependabot[bot]'", False),
+        ("github.event.pull_request.user.login == 'dependabot[bot]'", True),
         ("github.event.repository.owner.login == 'my-org'", False),
     ],
 )

@@ -128,13 +128,26 @@ def _result(
     path = proof(report, result)
     for number, step in enumerate(path.steps if path is not None else (), 1):
         relate(Finding(message=f"Step {number}: {step.text}", at=step.at))
+    flows = [_code_flow(finding, physical, limit) for finding in result.findings[:MOST_LOCATIONS] if finding.steps]
     return sarif_om.Result(
+        code_flows=list(filter(None, flows)) or None,
         rule_id=result.control,
         rule_index=indices[result.control],
         message=sarif_om.Message(text=messages.text(report, result, further, real_location, limit=limit)),
         partial_fingerprints=fingerprints(result),
         related_locations=related or None,
     )
+
+
+def _code_flow(finding: Finding, physical: Physical, limit: int) -> sarif_om.CodeFlow | None:
+    """Return the steps of a finding, None if none of them has a file."""
+    steps = [
+        sarif_om.Location(physical_location=where, message=sarif_om.Message(text=messages.plain_text(step.text, limit)))
+        for step in finding.steps or ()
+        if (where := physical(Finding(message=step.text, at=step.at)))
+    ]
+    thread = sarif_om.ThreadFlow(locations=[sarif_om.ThreadFlowLocation(location=step) for step in steps])
+    return sarif_om.CodeFlow(thread_flows=[thread]) if steps else None
 
 
 def _location(report: Report, result: Result) -> sarif_om.Location:

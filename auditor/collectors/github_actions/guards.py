@@ -1,0 +1,160 @@
+"""Determine which jobs and steps run for a person without write access, by evaluating their conditions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor.analysis.steps.checked_out_code import Audience
+from auditor.collectors.github_actions.conditions import FAILED, can_be_skipped, is_possible, may_run
+from auditor.collectors.github_actions.event_origins import lacks_request_runs
+from auditor.collectors.github_actions.events import Event
+from auditor.collectors.github_actions.expand import JobNode
+from auditor.collectors.github_actions.legs import environment_names
+from auditor.collectors.github_actions.lookup import Lookup, RunContext
+from auditor.collectors.github_actions.outcomes import JobGraph, Result
+from auditor.collectors.github_actions.outsider_context import Outsider
+from auditor.collectors.github_actions.pipelines import running_jobs
+from auditor.collectors.github_actions.workflow import Step
+from auditor.readers.github_expressions import known
+from auditor.readers.text.regex import compile_lazily
+
+_ACTIVITIES = frozenset(
+    {"closed", "converted_to_draft", "created", "edited", "opened", "ready_for_review", "reopened", "synchronize"}
+)
+"""The activity types that the author of a pull request, issue or discussion can cause."""
+_LOGIN_PART = compile_lazily(r"(?i)(?:contains|sWith)\(\s*[\w.]*(?:actor|login)\s*,\s*'([\w-]+)'")
+_LOGIN_LIST = compile_lazily(r"(?i)contains\(\s*'\W*\w([\w-]+)[^']*'\s*,\s*[\w.]*(?:actor|login)\s*\)")
+_FAILS = compile_lazily(r"""(?:\s*(?:echo|gh|printf|#).*\n)*\s*(?:exit [1-9]\d*|core\.setFailed\(.*\);?)\s*""")
+_DECIDES = compile_lazily(r"\bexit\b|setFailed|\bthrow\b|GITHUB_ENV")
+_CHECKS_PERSON = compile_lazily(
+    r"(?i)author_?association|collaborator|membership|/members\b|(?:actor|login)\W{0,6}[!=]="
+)
+_CHECKS_CODE = compile_lazily(
+    r"(?i)repo\.fork|isCrossRepository|full_name\W{0,6}[!=]=|(?:pushed|committed|updated)_?(?:at|date)|committer\.date"
+)
+_CHECKING_ACTION = compile_lazily(r"(?i)permission|member|authoriz|access|-teams?\b|command|branch-deploy")
+
+
+class Visit(Struct):
+    """One kind of run in which an outsider takes part."""
+
+    outsider: Outsider
+    graph: JobGraph
+    """The jobs, with the values that their conditions have in this run."""
+    results: dict[str, Result]
+    """The jobs that do not succeed."""
+    doubts: dict[str, str] = {}
+    """ID of a job -> why it may stop the run."""
+
+    @property
+    def event(self) -> Event:
+        return self.graph.run.events[0]
+
+
+def list_visits(graph: JobGraph) -> list[Visit]:
+    """Return the runs of a pipeline that use reviewed workflow files for the texts or code of an outsider."""
+    visits = []
+    for event in graph.run.events:
+        for single, outsider in _list_parts(event):
+            outsider = replace(outsider, logins=_list_logins(graph.nodes.values()))  # noqa: PLW2901
+            run = replace(graph.run, events=(single,), outsider=outsider)
+            skipped = graph.nodes.keys() - running_jobs(graph.nodes, run).keys()
+            visits.append(Visit(outsider, JobGraph(graph.nodes, run), dict.fromkeys(skipped, "skipped")))
+    return visits
+
+
+def _list_parts(event: Event) -> Iterator[tuple[Event, Outsider]]:
+    if event.name in {"discussion_comment", "issue_comment"}:
+        yield from ((event, each) for each in (Outsider(), Outsider(is_actor=False), Outsider(is_author=False)))
+    elif event.name in {"discussion", "issues", "pull_request_target"}:
+        types = event.actions.texts or (*sorted(_ACTIVITIES), "assigned", "labeled")
+        own = [name for name in types if name in _ACTIVITIES and not event.merged]
+        for is_actor, names in ((True, own), (False, [name for name in types if name not in own])):
+            if names:
+                yield replace(event, actions=known(*names)), Outsider(is_actor=is_actor)
+    elif event.name == "fork" or event.follows_request:
+        yield event, Outsider()
+    elif lacks_request_runs(event):
+        yield replace(event, upstream=("pull_request",)), Outsider()
+
+
+def _list_logins(nodes: Iterable[JobNode]) -> tuple[str, ...]:
+    """Return logins that satisfy the conditions which compare only a part of a login."""
+    conditions = [each.condition for node in nodes for each in (node.job, *node.job.steps)]
+    text = " ".join(condition.text for condition in conditions if condition is not None)
+    return (*(f"{part}-and-{part}" for part in _LOGIN_PART.findall(text)), *_LOGIN_LIST.findall(text))[:4]
+
+
+class Guards(Struct):
+    """Follows the visits through the steps of a job."""
+
+    visits: list[Visit]
+    environment: str | None = ""
+    _started: Audience = {}
+    _failed: set[int] = set()
+
+    def start_job(self, lookup: Lookup) -> Audience:
+        """Return the visits in which a variant of the job starts."""
+        self._started, self._failed = {}, set()
+        node = lookup.node
+        for index, visit in enumerate(self.visits):
+            if visit.results.get(node.id) == "skipped" or not visit.graph.can_start(node.id, visit.results):
+                continue
+            setting = node.job.environment
+            names = environment_names(_enter(lookup, visit.graph.run).value_of(setting.name)) if setting else ()
+            if names and self.environment is not None and self.environment.lower() not in map(str.lower, names):
+                continue
+            earlier = sorted(visit.graph.preceding_jobs(node.id) & visit.doubts.keys())
+            self._started[index] = visit.doubts[earlier[0]] if earlier else ""
+            if setting is not None and names != environment_names(lookup.value_of(setting.name)):
+                visit.doubts[node.id] = f"the environment of job `{node.id}` depends on the author"
+            elif _checks(" ".join(text.text for text in node.job.outputs.values()), visit):
+                visit.doubts[node.id] = f"an output of job `{node.id}` depends on the author"
+        return dict(self._started)
+
+    def enter_step(self, step: Step, lookup: Lookup, outer: Audience) -> Audience:
+        """Return the visits in which a step runs. `outer`: those of its job or composite action."""
+        audience = {}
+        for index in outer:
+            inner = _enter(lookup, self.visits[index].graph.run)
+            after_failure = step.condition is not None and is_possible(step.condition, inner, FAILED)
+            if after_failure if index in self._failed else may_run(step, inner):
+                audience[index] = self._started[index]
+        return audience
+
+    def leave_step(self, step: Step, lookup: Lookup, audience: Audience) -> None:
+        """Record that a step ends the job, or that it may do so after a check that is not evaluated."""
+        code = step.run or step.inputs.get("script")
+        script, name = code.text if code is not None else "", step.uses.text if step.uses is not None else ""
+        if _FAILS.fullmatch(script):
+            self.fail(step, lookup, audience)
+            return
+        text = " ".join([script, *(value.text for value in step.env.values())])
+        for index in audience:
+            visit = self.visits[index]
+            is_check = bool(step.id or _DECIDES.search(script)) and _checks(text, visit)
+            if is_check or (visit.outsider.is_actor and _CHECKING_ACTION.search(name.partition("@")[0])):
+                self._started[index] = f"the check in line {step.at.line} is not evaluated"
+                visit.doubts[lookup.node.id] = self._started[index]
+
+    def fail(self, step: Step, lookup: Lookup, audience: Iterable[int]) -> None:
+        """Record that a step fails in these visits whenever it runs."""
+        for index in audience if step.continue_on_error is None and lookup.call is None else ():
+            visit = self.visits[index]
+            if not can_be_skipped(step, _enter(lookup, visit.graph.run)):
+                self._failed.add(index)
+                visit.results |= {lookup.node.id: "failure"} if lookup.node.job.continue_on_error is None else {}
+
+
+def _checks(text: str, visit: Visit) -> bool:
+    """Return whether a script or expression reads what tells this visit from the runs of members."""
+    return bool(_CHECKS_CODE.search(text) or (visit.outsider.is_actor and _CHECKS_PERSON.search(text)))
+
+
+def _enter(lookup: Lookup, run: RunContext) -> Lookup:
+    """Return the same position in another run."""
+    call = lookup.call and replace(lookup.call, outer=_enter(lookup.call.outer, run))
+    return replace(lookup, run=run, call=call)

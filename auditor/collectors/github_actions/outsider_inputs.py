@@ -1,0 +1,204 @@
+"""Mark the inputs of a job that a person without write access can choose: texts, code, artifacts and prompts."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from msgspec import UNSET, Struct
+from msgspec.structs import replace
+
+from auditor.analysis.steps.checked_out_code import ANY_RUN, Audience, CheckedOutCode
+from auditor.analysis.steps.traced_values import FORK_ONLY
+from auditor.collectors.github_actions import known_actions
+from auditor.collectors.github_actions.event_origins import lacks_request_runs
+from auditor.collectors.github_actions.fetching_actions import searches_forks
+from auditor.collectors.github_actions.guards import Guards, Visit
+from auditor.collectors.github_actions.job_signs import available_secrets
+from auditor.collectors.github_actions.known_actions.step import ActionStep
+from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.secrets import AUTOMATIC
+from auditor.collectors.github_actions.value_origins import trace
+from auditor.collectors.github_actions.workflow import Step
+from auditor.model.facts.inputs import Input
+from auditor.model.place import At
+from auditor.readers.text.located import Text
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
+
+_LISTS = WordLists(__file__, "outsider_inputs.yaml")
+_AGENTS = WordLists(__file__, "account_actions.yaml").words("agents")
+_OF_MEMBERS = compile_lazily(
+    r"^(?:inputs|vars)\.|^gh release|(?<!head)\.labels?\b|\.milestone|\.category|\bbase|\.issue\.pull_request$"
+)
+_VERSION = compile_lazily(r"v?(\d{1,3})(?:\.(\d{1,3})[.\d]*)?")
+_READ_HINT = "Make the called workflow readable, or do not pass secrets to it for this event."
+_GUARD_HINT = "Pass the text in `env`, or exclude forks and outsiders in the `if` of the job."
+
+
+class OutsiderInputs(Struct):
+    """The state of one job."""
+
+    guards: Guards
+    doubts: list[tuple[str, str, At]] = []
+    """Reason, hint and location for each input that an outsider may choose."""
+    _deployed: list[Input] = []
+    """Files of outsiders that a program only receives. They count if the job changes production."""
+    _marked: int = 0
+
+    def start_job(self, lookup: Lookup, code: CheckedOutCode) -> None:
+        """Start a variant of the job."""
+        code.audience = self.guards.start_job(lookup) | {ANY_RUN: ""}
+        self._mark_texts(code)
+        job = lookup.node.job
+        if lookup.node.problem and job.uses is not None and (job.secrets or job.inherits_secrets):
+            self._note_unread(job.uses.text, job.at, _READ_HINT, code.audience)
+
+    def enter_step(self, step: Step, lookup: Lookup, code: CheckedOutCode) -> Audience:
+        """Limit the audience to that of a step. Return the previous one."""
+        outer = code.audience
+        code.audience = self.guards.enter_step(step, lookup, _without_searches(outer)) | {ANY_RUN: ""}
+        return outer
+
+    def leave_step(self, step: Step, lookup: Lookup, code: CheckedOutCode, outer: Audience) -> None:
+        """Mark the texts that a step has recorded."""
+        self._mark_texts(code)
+        if audience := _without_searches(code.audience):
+            self.guards.leave_step(step, lookup, audience)
+        code.audience = outer
+
+    def add_action(
+        self, step: Step, action: ActionStep, lookup: Lookup, code: CheckedOutCode, *, is_declared: bool
+    ) -> None:
+        """Record an action whose steps are not evaluated."""
+        audience = _without_searches(code.audience)
+        if "download" in action.name and "artifact" in action.name:
+            self._add_artifact(step, action, lookup, code)
+        elif not audience:
+            return
+        elif action.name == "actions/checkout":
+            self._limit_checkout(step, action, lookup, code)
+        elif action.name == "actions/github-script" and "downloadArtifact" in action.value("script"):
+            code.archive = step.at
+        elif action.name in _AGENTS:
+            key = _LISTS.mapping("admitting_inputs").get(action.name)
+            if key is None or any(word in action.value(key) for word in ("*", ".login", "actor")):
+                at = action.input_location(key or "prompt")
+                events = {self.guards.visits[index].event.name for index in audience}
+                prompt = Input(type="text", name=f"prompt of {action.name}", origin="event", fixed=True, at=at)
+                marked = (self._mark(replace(prompt, source=name), audience.items()) for name in sorted(events))
+                code.context.actions.inputs += [each for each in marked if each.outsiders]
+        elif not (is_declared or known_actions.is_known(action.name)) and available_secrets(step, lookup) - {AUTOMATIC}:
+            hint = "Review what the action does with the event, and declare it under `actions` in auditor.yaml."
+            self._note_unread(action.name, step.at, hint, audience)
+
+    def finish_job(self, lookup: Lookup, code: CheckedOutCode) -> None:
+        """Mark the checkouts and artifacts that a step has run."""
+        for files in code.list_foreign():
+            for each in files.inputs if files.named_by else ():
+                if (marked := self._mark(each, files.named_by, is_certain=False)).outsiders:
+                    self._deployed.append(marked)
+            files.inputs = [self._mark(each, files.run_by) for each in files.inputs]
+        inputs = [*code.context.actions.inputs, *(each for files in code.list_foreign() for each in files.inputs)]
+        if any(each.outsiders for each in inputs):
+            lookup.traced[f"{lookup.node.id}#outsiders"] = {}
+
+    def complete(self, inputs: list[Input], *, changes_production: bool) -> list[Input]:
+        """Return the inputs of the job, without those that exist only for forks which cannot reach it."""
+        inputs = [*inputs, *(self._deployed if changes_production else ())]
+        marked = {replace(each, outsiders=UNSET) for each in inputs if each.outsiders}
+        kept = (each for each in inputs if each.outsiders or (each.ref != FORK_ONLY and each not in marked))
+        return [replace(each, ref="") if each.ref == FORK_ONLY else each for each in kept]
+
+    def _mark_texts(self, code: CheckedOutCode) -> None:
+        inputs = code.context.actions.inputs
+        for position in range(self._marked, len(inputs)) if self.guards.visits else ():
+            each = inputs[position]
+            if each.type != "code" and (each.name != "git log" or any(code.list_foreign())):
+                inputs[position] = self._mark(each, _without_searches(code.audience).items())
+        self._marked = len(inputs)
+
+    def _mark(self, item: Input, audience: Collection[tuple[int, str]], *, is_certain: bool = True) -> Input:
+        """Return an input with `outsiders` if one of the visits chooses it. `is_certain`: whether it becomes code."""
+        if item.origin not in {"event", "run", "unknown"} or item.outsiders or _OF_MEMBERS.search(item.name):
+            return item
+        doubts = [doubt for index, doubt in audience if index == ANY_RUN or _chooses(self.guards.visits[index], item)]
+        if "" in doubts and item.origin != "unknown":
+            events = [self.guards.visits[index].event.name for index, _ in audience if item.origin == "event"]
+            return replace(item, outsiders=True, source=item.source or min(events, default=""))
+        if doubts and is_certain:
+            cause = item.source if item.origin == "unknown" else f"The job may exclude them, but {min(doubts)}."
+            reason = f"People without write access may run code through `{item.name[:120]}`. {cause}"
+            self.doubts.append((reason, _GUARD_HINT, item.at))
+        return item
+
+    def _note_unread(self, name: str, at: At, hint: str, audience: Audience) -> None:
+        visits = [self.guards.visits[index] for index in _without_searches(audience)]
+        if events := [v.event.name for v in visits if v.outsider.is_actor and not lacks_request_runs(v.event)]:
+            reason = f"`{name[:120]}` was not read. It receives a secret on `{events[0]}`, which outsiders can cause."
+            self.doubts.append((reason, hint, at))
+
+    def _add_artifact(self, step: Step, action: ActionStep, lookup: Lookup, code: CheckedOutCode) -> None:
+        """Record an artifact of another run, or of a job of this run in which an outsider runs code."""
+        has_run = bool(action.value("run-id") or action.value("run_id"))
+        audience, is_own = _without_searches(code.audience), action.name == "actions/download-artifact" and not has_run
+        if is_own:
+            graphs = [visit.graph for visit in self.guards.visits[:1]]
+            earlier = [name for graph in graphs for name in graph.preceding_jobs(lookup.node.id)]
+            audience = audience if any(f"{name}#outsiders" in lookup.traced for name in earlier) else {}
+        elif not has_run and action.name.startswith("dawidd6/"):
+            audience = {ANY_RUN: ""} if searches_forks(action) and not action.value("commit") else {}
+        else:
+            audience = {index: why for index, why in audience.items() if self.guards.visits[index].event.upstream}
+        folder = trace(step.inputs["path"], lookup).text if "path" in step.inputs else "."
+        code.add_artifact(action.value("name", "*"), code.resolve_path(".", folder), step.at, audience, fixed=is_own)
+
+    def _limit_checkout(self, step: Step, action: ActionStep, lookup: Lookup, code: CheckedOutCode) -> None:
+        """Remove the visits in which `actions/checkout` cannot get the code of a fork."""
+        files = code.last_checkout
+        ref, repository = (trace(step.inputs.get(key, Text("", step.at)), lookup) for key in ("ref", "repository"))
+        if not repository.origins and all(origin.form == "name" for origin in ref.origins):
+            files.audience = {}  # a branch with this name in the repository itself
+            return
+        is_named = "refs/pull/" in "".join(ref.texts) or any(o.is_commit for o in ref.origins)
+        is_named |= any(origin.name.endswith(".full_name") for origin in repository.origins)
+        if not is_named or action.may_be_enabled("allow-unsafe-pr-checkout"):
+            return
+        events = {"pull_request_target", "workflow_run"}
+        checked = [index for index in files.audience if self.guards.visits[index].event.name in events]
+        refuses = _refuses_forks(action.reference, lookup.run.host)
+        if refuses is None:
+            files.audience |= dict.fromkeys(checked, "it is unknown whether this `actions/checkout` refuses forks")
+        elif refuses:
+            files.audience = {index: why for index, why in files.audience.items() if index not in checked}
+            self.guards.fail(step, lookup, checked if len(ref.texts) == 1 else ())
+
+
+def _without_searches(audience: Audience) -> Audience:
+    return {index: doubt for index, doubt in audience.items() if index != ANY_RUN}
+
+
+def _chooses(visit: Visit, item: Input) -> bool:
+    """Return whether the outsider of a visit chooses an input. A member who labels or merges a pull request approves
+    its state at that time."""
+    if item.origin == "event" and item.source not in {visit.event.name, ""}:
+        return False
+    if item.name.startswith("github.event.comment"):
+        return visit.outsider.is_actor
+    if item.name.startswith("prompt of ") or item.name in {"github", "github.event"}:
+        return visit.outsider.is_actor
+    is_approved = item.fixed and visit.event.name == "pull_request_target" and not visit.outsider.is_actor
+    return visit.outsider.is_author and not is_approved
+
+
+def _refuses_forks(reference: str, host: str) -> bool | None:
+    """Return whether a version of `actions/checkout` refuses forks, None if it is unknown. GitHub Enterprise Server has
+    its own copy of the action, whose tags can be older."""
+    if reference[:8] in _LISTS.words("refusing_commits") | _LISTS.words("accepting_commits"):
+        return reference[:8] in _LISTS.words("refusing_commits")
+    is_current = host in {"", "github.com"} or None
+    if (version := _VERSION.fullmatch(reference)) is None:
+        return is_current if reference == "main" else None
+    first = int(_LISTS.mapping("refusing_versions").get(version[1], "0"))
+    if version[2] is None and first:
+        return version[1] != "1" and is_current
+    return int(version[2] or 0) >= first

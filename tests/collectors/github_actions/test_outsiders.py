@@ -1,0 +1,125 @@
+"""Which inputs a person without write access can choose. Most entries have a repaired twin."""
+
+import pytest
+import yaml
+
+OLD = "actions/checkout@v4.2.2"
+HEAD = "${{ github.event.pull_request.head.sha }}"
+TARGET, COMMENT = "pull_request_target", "issue_comment"
+LABELED = {TARGET: {"types": ["labeled"]}}
+AFTER = {"workflow_run": {"workflows": ["build"]}}
+MEMBERS = """contains(fromJSON('["OWNER", "MEMBER"]'), github.event.comment.author_association)"""
+FORK = "github.event.pull_request.head.repo.fork"
+BRANCH = {"ref": "${{ github.head_ref }}", "repository": "${{ github.event.pull_request.head.repo.full_name }}"}
+
+
+def run(script, **keys):
+    return {"run": script, **keys}
+
+
+def uses(action, **inputs):
+    return {"uses": action, "with": inputs}
+
+
+def download(path):
+    return uses(
+        "actions/download-artifact@v4", path=path, name="out", **{"run-id": "${{ github.event.workflow_run.id }}"}
+    )
+
+
+def script(text):
+    return uses("actions/github-script@v8", script=text)
+
+
+TEST = run("npm ci && npm test")
+BUILD = [uses(OLD, ref=HEAD), TEST]
+BODY = [run('echo "${{ github.event.comment.body }}"')]
+TITLE = [run('echo "${{ github.event.pull_request.title }}"')]
+TEMP = download("${{ runner.temp }}/out")
+READ = 'N=$(cat "$RUNNER_TEMP/out/number")\n'
+ARCHIVE = script("await github.rest.actions.downloadArtifact({run_id: context.payload.workflow_run.id})")
+AGENT = "anthropics/claude-code-action@v1"
+SECRET = {"token": "${{ secrets.BOT }}"}
+CASES = {
+    "discussion": ("open", "discussion", "", [run('echo "${{ github.event.discussion.body }}"')]),
+    "label of a discussion": ("closed", "discussion", "", [run('echo "${{ github.event.label.name }}"')]),
+    "comment": ("open", "discussion_comment", "", BODY),
+    "comment of a member": ("closed", "discussion_comment", MEMBERS, BODY),
+    "comment on the issue of a member": ("open", COMMENT, MEMBERS.replace("comment", "issue"), BODY),
+    "member starts a pull request": ("open", COMMENT, MEMBERS, [run("gh pr checkout 1 && make")]),
+    "contributors": ("open", COMMENT, "github.event.comment.author_association != 'NONE'", BODY),
+    "part of a login": ("open", COMMENT, "startsWith(github.actor, 'release')", BODY),
+    "whole login": ("closed", COMMENT, "github.actor == 'release'", BODY),
+    "bot as actor": ("open", TARGET, "github.actor == 'dependabot[bot]'", BUILD),
+    "bot as author": ("closed", TARGET, "github.event.pull_request.user.login == 'dependabot[bot]'", BUILD),
+    "same ID": ("closed", TARGET, "github.event.pull_request.head.repo.id == github.event.repository.id", BUILD),
+    "label, then branch": ("open", LABELED, "", [uses(OLD, **BRANCH), TEST]),
+    "label, then commit": ("closed", LABELED, "", BUILD),
+    "branch of the own repository": ("closed", TARGET, "", [uses(OLD, ref=BRANCH["ref"]), TEST]),
+    "old checkout": ("open", TARGET, "", BUILD),
+    "current checkout": ("closed", TARGET, "", [uses("actions/checkout@v4", ref=HEAD), TEST, *TITLE]),
+    "unknown checkout": ("unknown", TARGET, "", [uses(f"actions/checkout@{'a' * 40}", ref=HEAD), TEST]),
+    "current checkout for a comment": (
+        "open", COMMENT, "", [uses("actions/checkout@v7", ref="refs/pull/${{ github.event.issue.number }}/head"), TEST],
+    ),
+    "step ends forks": ("closed", TARGET, "", [run("echo no\nexit 1", **{"if": FORK}), *BUILD]),
+    "step ends members": ("open", TARGET, "", [run("exit 1", **{"if": f"{FORK} == false"}), *BUILD]),
+    "script checks": ("unknown", COMMENT, "", [run('gh api "repos/a/b/collaborators/$A" || exit 1'), *BODY]),
+    "folder is built": ("open", TARGET, "", [uses(OLD, ref=HEAD, path="pr"), run("cd pr && make")]),
+    "folder is data": ("closed", TARGET, "", [uses(OLD, ref=HEAD, path="pr"), run("python3 check.py pr")]),
+    "local action": ("open", TARGET, "", [uses(OLD, ref=HEAD), uses("./.github/actions/a")]),
+    "only labels": ("closed", TARGET, "", [uses(OLD, ref=HEAD), uses("actions/labeler@v5"), run("git diff HEAD~")]),
+    "module of the fork": ("open", TARGET, "", [uses(OLD, ref=HEAD), script("require('./a.js')")]),
+    "artifact is run": ("open", AFTER, "", [TEMP, run('bash "$RUNNER_TEMP/out/a.sh"')]),
+    "artifact of a push": ("closed", AFTER, "github.event.workflow_run.event == 'push'", [download("."), TEST]),
+    "artifact in the workspace": ("open", AFTER, "", [download("."), TEST]),
+    "artifact elsewhere": ("closed", AFTER, "", [TEMP, TEST]),
+    "artifact for a preview": ("closed", AFTER, "", [download("site"), run("aws s3 sync site s3://preview")]),
+    "artifact in a variable": ("open", AFTER, "", [TEMP, run(READ + 'echo "N=$N" >> "$GITHUB_ENV"')]),
+    "checked artifact": (
+        "closed", AFTER, "", [TEMP, run(READ + '[[ "$N" =~ ^[0-9]+$ ]] || exit 1\necho "N=$N" >> "$GITHUB_ENV"')],
+    ),
+    "artifact from gh": ("open", AFTER, "", [run("gh run download 1 -D out && ./out/tool")]),
+    "archive is run": ("open", AFTER, "", [ARCHIVE, run("unzip a.zip"), run("python3 report.py")]),
+    "archive elsewhere": ("closed", AFTER, "", [ARCHIVE, run("unzip a.zip -d out"), run("python3 report.py")]),
+    "agent for anyone": ("open", "issues", "", [uses(AGENT, allowed_non_write_users="*")]),
+    "agent for writers": ("closed", "issues", "", [uses(AGENT, **SECRET)]),
+    "unread action": ("unknown", "issues", "", [uses("a/b@v1", **SECRET)]),
+    "unread action for members": ("closed", COMMENT, MEMBERS, [uses("a/b@v1", **SECRET)]),
+}  # fmt: skip
+
+
+def evaluate(collect_jobs, on, jobs):
+    jobs = {name: {"runs-on": "ubuntu-24.04", **job} for name, job in jobs.items()}
+    build = "name: build\non: [push, pull_request]\njobs: {a: {runs-on: ubuntu-24.04, steps: [{run: make}]}}"
+    found = collect_jobs(yaml.safe_dump({"on": on, "jobs": jobs}, width=1000), build=build)
+    if any(item.outsiders for job in found if job.name == "work" for item in job.inputs or ()):
+        return "open"
+    return "unknown" if any(gap.kind == "job.inputs.outsiders" for gap in collect_jobs.gaps) else "closed"
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_an_entry(collect_jobs, name):
+    expected, on, condition, steps = CASES[name]
+    job = {"steps": steps, "if": condition} if condition else {"steps": steps}
+    assert evaluate(collect_jobs, on, {"work": job}) == expected
+
+
+@pytest.mark.parametrize(
+    ("guard", "condition", "expected"),
+    [
+        ({"if": f"{FORK} == false", "steps": [TEST]}, "success()", "closed"),
+        ({"if": f"{FORK} == false", "steps": [TEST]}, "always()", "open"),
+        ({"steps": [run("exit 1", **{"if": FORK})]}, "success()", "closed"),
+        ({"environment": f"${{{{ {FORK} && 'forks' || 'own' }}}}", "steps": [TEST]}, "success()", "unknown"),
+    ],
+)
+def test_a_needed_job_guards(collect_jobs, guard, condition, expected):
+    jobs = {"guard": guard, "work": {"needs": "guard", "if": condition, "steps": BUILD}}
+    assert evaluate(collect_jobs, TARGET, jobs) == expected
+
+
+@pytest.mark.parametrize(("first", "expected"), [(BUILD, "open"), ([TEST], "closed")])
+def test_an_artifact_of_the_same_run(collect_jobs, first, expected):
+    steps = [uses("actions/download-artifact@v4", name="out"), TEST]
+    assert evaluate(collect_jobs, TARGET, {"a": {"steps": first}, "work": {"needs": "a", "steps": steps}}) == expected
