@@ -254,7 +254,6 @@ job.releases:
   fails: [rollouts.deploy_uses_rollout]
 job.run_checks:
   fails: [pipelines.main_green_before_tag]
-job.inputs.outsiders: {silent: 'it counts only beside another form or field than the service has; traps show it', survives: 'it counts only beside another form or field than the service has; traps show it'}
 job.runs_request_code: {silent: 'it counts only beside another form or field than the service has; traps show it', survives: 'it counts only beside another form or field than the service has; traps show it'}
 job.scans:
   fails: [attestations.promotion_waits, pipelines.scan_before_publish, pipelines.scan_blocks]

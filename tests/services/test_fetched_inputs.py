@@ -35,6 +35,7 @@ SIGNER = "https://github.com/my-org/pay/.github/workflows/build.yml@refs/heads/"
 UPLOAD = {"uses": "actions/upload-artifact@v4", "with": {"name": "out", "path": "out"}}
 DOWNLOAD = {"uses": "actions/download-artifact@v5", "with": {"name": "out"}}
 UPSTREAM = {"run-id": "${{ github.event.workflow_run.id }}", "github-token": "${{ github.token }}", "name": "out"}
+PUSHED = "github.event.workflow_run.event == 'push'"
 CACHE = {"uses": "actions/cache@v4", "with": {"key": "tools", "path": "bin"}}
 Files = dict[str, Any]
 
@@ -169,9 +170,13 @@ CASES: dict[str, tuple[Files, tuple[int, int]]] = {
         TWO,
     ),
     "run of any branch": (upstream(), ONE),
-    "run of main": (upstream(branches=["main"]), TWO),
-    "run of main in a condition": (upstream(job={"if": "github.event.workflow_run.head_branch == 'main'"}), TWO),
-    "run of main with a weak action": (upstream(WEAK, branches=["main"]), ONE),
+    "run of main": (upstream(branches=["main"], job={"if": PUSHED}), TWO),
+    "run of a fork with the same name": (upstream(branches=["main"]), ONE),
+    "run of main in a condition": (
+        upstream(job={"if": f"{PUSHED} && github.event.workflow_run.head_branch == 'main'"}),
+        TWO,
+    ),
+    "run of main with a weak action": (upstream(WEAK, branches=["main"], job={"if": PUSHED}), ONE),
     "run of a pull request": (upstream(on=["push", "pull_request"], branches=["main"]), ONE),
     "run of a push": (
         upstream(

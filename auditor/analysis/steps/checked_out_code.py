@@ -110,9 +110,8 @@ class CheckedOutCode(Struct):
 
     def note_run(self, program: str, arguments: Sequence[str], folder: str, at: At) -> None:
         """Record which files of outsiders a command runs or receives. `program` is "" for an action."""
-        if program == "unzip" and self.archive is not None:
-            target = self.resolve_path(folder, options.parse(arguments, frozenset({"-d"})).last("-d") or ".")
-            self.add_artifact("*", target, self.archive, self._list_visits())
+        if program in {"cp", "mv", "tar", "unzip"} and (self._artifacts or self.archive):
+            self._move_artifacts(program, options.parse(arguments, frozenset({"-C", "-d"})), folder)
         for code in self.list_foreign():
             runs, names = list_used_files(program, arguments, is_project=not code.is_artifact)
             uses = {(key, why or self.audience[key]) for key, why in code.audience.items() if key in self.audience}
@@ -121,6 +120,23 @@ class CheckedOutCode(Struct):
                 if code.is_artifact and not code.run_by:
                     code.inputs = [replace(each, at=at) for each in code.inputs]
                 (code.run_by if is_run else code.named_by).update(uses)
+
+    def _move_artifacts(self, program: str, arguments: options.Options, folder: str) -> None:
+        """Record where a command copies or extracts the files of artifacts."""
+        paths = [self.resolve_path(folder, path) for path in arguments.positional]
+        is_copy, written = program in {"cp", "mv"}, arguments.positional
+        target = paths.pop() if is_copy and paths else self.resolve_path(folder, arguments.last("-C", "-d") or ".")
+        if program == "unzip" and self.archive is not None:
+            self.add_artifact("*", target, self.archive, self._list_visits())
+        for code in self._artifacts[:50]:
+            for path, text in zip(paths, written, strict=False):
+                if self._contains(code, path):
+                    is_named = is_copy and target == "." and not text.endswith(("*", "."))
+                    self._artifacts.append(
+                        replace(
+                            code, folder=posixpath.basename(path) if is_named else target, run_by=set(), named_by=set()
+                        )
+                    )
 
     def read_foreign(self, path: str) -> Traced | None:
         """Return the content of a file if an outsider can choose it."""

@@ -36,7 +36,7 @@ editing: [
   ":", "[", "[[", chmod, cp, curl, date, diff, exit, "false", find, gh, ls, mkdir, mv, rm, sleep, test, touch, "true", wc,
 ]
 # Further commands that only read or report files.
-reading: [cmp, column, comm, du, file, md5sum, pwd, realpath, sha256sum, shasum, stat, tar, tree, unzip, which, zip]
+reading: [apt, apt-get, cmp, column, comm, du, file, md5sum, pwd, realpath, sha256sum, shasum, stat, tar, tree, unzip, which, zip]
 # Programs that run the scripts, plugins or configuration in the current folder and in their arguments.
 building: [
   bazel, bun, bundle, cargo, cmake, composer, deno, dotnet, go, gradle, just, make, mvn, nix, nox, npm, npx, pip, pip3, pnpm,

@@ -46,8 +46,8 @@ _BY_API: list[tuple[frozenset[str], AccountAction]] = [
     (_LISTS.words("opening"), "open"),
 ]
 _UPDATING, _PUSHING = _LISTS.words("updating"), _LISTS.words("pushing")
-_RELEASING, _AGENTS = _LISTS.words("releasing"), _LISTS.words("agents")
-_KNOWN = _PUSHING.union(_RELEASING, _AGENTS, *(names for names, _ in _BY_API))
+_RELEASING, AGENTS = _LISTS.words("releasing"), _LISTS.words("agents")
+_KNOWN = _PUSHING.union(_RELEASING, AGENTS, *(names for names, _ in _BY_API))
 
 
 class AccountUses(Struct):
@@ -184,8 +184,8 @@ def _list_action_writes(
     checkout = repositories.find_checkout(context, inputs.get("path") or inputs.get("cwd") or named or ".")
     target = repositories.repository_name(named, context) if is_name else checkout.repository
     yield from (GithubWrite(action, "api", target, "", step.at) for names, action in _BY_API if name in names)
-    if name in _AGENTS or name in _RELEASING:
-        yield GithubWrite("push", "any", target, AGENT if name in _AGENTS else OTHER_REF, step.at)
+    if name in AGENTS or name in _RELEASING:
+        yield GithubWrite("push", "any", target, AGENT if name in AGENTS else OTHER_REF, step.at)
     elif (
         name in _PUSHING and inputs.get("push", "").lower() != "false" and inputs.get("skippush", "").lower() != "true"
     ):

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps.checked_out_code import ANY_RUN, Audience, CheckedOutCode
 from auditor.analysis.steps.traced_values import FORK_ONLY
 from auditor.collectors.github_actions import known_actions
+from auditor.collectors.github_actions.account_uses import AGENTS
 from auditor.collectors.github_actions.event_origins import lacks_request_runs
 from auditor.collectors.github_actions.fetching_actions import searches_forks
 from auditor.collectors.github_actions.guards import Guards, Visit
@@ -26,7 +27,6 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "outsider_inputs.yaml")
-_AGENTS = WordLists(__file__, "account_actions.yaml").words("agents")
 _OF_MEMBERS = compile_lazily(
     r"^(?:inputs|vars)\.|^gh release|(?<!head)\.labels?\b|\.milestone|\.category|\bbase|\.issue\.pull_request$"
 )
@@ -79,7 +79,7 @@ class OutsiderInputs(Struct):
             self._limit_checkout(step, action, lookup, code)
         elif action.name == "actions/github-script" and "downloadArtifact" in action.value("script"):
             code.archive = step.at
-        elif action.name in _AGENTS:
+        elif action.name in AGENTS:
             key = _LISTS.mapping("admitting_inputs").get(action.name)
             if key is None or any(word in action.value(key) for word in ("*", ".login", "actor")):
                 at = action.input_location(key or "prompt")
@@ -97,6 +97,11 @@ class OutsiderInputs(Struct):
             for each in files.inputs if files.named_by else ():
                 if (marked := self._mark(each, files.named_by, is_certain=False)).outsiders:
                     self._deployed.append(marked)
+                    if not (files.is_artifact or files.run_by):
+                        reason = "A program receives the code of a fork, and it is unknown whether it runs this code."
+                        self.doubts.append(
+                            (reason, "Read the files in a workflow that `pull_request` starts.", each.at)
+                        )
             files.inputs = [self._mark(each, files.run_by) for each in files.inputs]
         inputs = [*code.context.actions.inputs, *(each for files in code.list_foreign() for each in files.inputs)]
         if any(each.outsiders for each in inputs):
@@ -139,16 +144,15 @@ class OutsiderInputs(Struct):
 
     def _add_artifact(self, step: Step, action: ActionStep, lookup: Lookup, code: CheckedOutCode) -> None:
         """Record an artifact of another run, or of a job of this run in which an outsider runs code."""
-        has_run = bool(action.value("run-id") or action.value("run_id"))
+        run = action.value("run-id") or action.value("run_id")
+        has_run = bool(run) and "github.run_id" not in run
         audience, is_own = _without_searches(code.audience), action.name == "actions/download-artifact" and not has_run
         if is_own:
             graphs = [visit.graph for visit in self.guards.visits[:1]]
             earlier = [name for graph in graphs for name in graph.preceding_jobs(lookup.node.id)]
             audience = audience if any(f"{name}#outsiders" in lookup.traced for name in earlier) else {}
         elif not has_run and action.name.startswith("dawidd6/"):
-            audience = {ANY_RUN: ""} if searches_forks(action) and not action.value("commit") else {}
-        else:
-            audience = {index: why for index, why in audience.items() if self.guards.visits[index].event.upstream}
+            audience = (audience if action.value("commit") else {ANY_RUN: ""}) if searches_forks(action) else {}
         folder = trace(step.inputs["path"], lookup).text if "path" in step.inputs else "."
         code.add_artifact(action.value("name", "*"), code.resolve_path(".", folder), step.at, audience, fixed=is_own)
 

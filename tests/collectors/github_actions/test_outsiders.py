@@ -1,5 +1,9 @@
 """Which inputs a person without write access can choose. Most entries have a repaired twin."""
 
+import json
+import subprocess
+import sys
+
 import pytest
 import yaml
 
@@ -66,7 +70,8 @@ CASES = {
     "step ends members": ("open", TARGET, "", [run("exit 1", **{"if": f"{FORK} == false"}), *BUILD]),
     "script checks": ("unknown", COMMENT, "", [run('gh api "repos/a/b/collaborators/$A" || exit 1'), *BODY]),
     "folder is built": ("open", TARGET, "", [uses(OLD, ref=HEAD, path="pr"), run("cd pr && make")]),
-    "folder is data": ("closed", TARGET, "", [uses(OLD, ref=HEAD, path="pr"), run("python3 check.py pr")]),
+    "folder is data": ("closed", TARGET, "", [uses(OLD, ref=HEAD, path="pr"), run("diff -r docs pr/docs"), TEST]),
+    "folder is an argument": ("unknown", TARGET, "", [uses(OLD, ref=HEAD, path="pr"), run("hugo -s pr")]),
     "local action": ("open", TARGET, "", [uses(OLD, ref=HEAD), uses("./.github/actions/a")]),
     "only labels": ("closed", TARGET, "", [uses(OLD, ref=HEAD), uses("actions/labeler@v5"), run("git diff HEAD~")]),
     "module of the fork": ("open", TARGET, "", [uses(OLD, ref=HEAD), script("require('./a.js')")]),
@@ -74,6 +79,8 @@ CASES = {
     "artifact of a push": ("closed", AFTER, "github.event.workflow_run.event == 'push'", [download("."), TEST]),
     "artifact in the workspace": ("open", AFTER, "", [download("."), TEST]),
     "artifact elsewhere": ("closed", AFTER, "", [TEMP, TEST]),
+    "artifact is copied": ("open", AFTER, "", [TEMP, run('cp -r "$RUNNER_TEMP"/out/* .'), TEST]),
+    "one file is copied": ("closed", AFTER, "", [TEMP, run('cp "$RUNNER_TEMP/out/number" .'), TEST]),
     "artifact for a preview": ("closed", AFTER, "", [download("site"), run("aws s3 sync site s3://preview")]),
     "artifact in a variable": ("open", AFTER, "", [TEMP, run(READ + 'echo "N=$N" >> "$GITHUB_ENV"')]),
     "checked artifact": (
@@ -123,3 +130,17 @@ def test_a_needed_job_guards(collect_jobs, guard, condition, expected):
 def test_an_artifact_of_the_same_run(collect_jobs, first, expected):
     steps = [uses("actions/download-artifact@v4", name="out"), TEST]
     assert evaluate(collect_jobs, TARGET, {"a": {"steps": first}, "work": {"needs": "a", "steps": steps}}) == expected
+
+
+def test_sarif_shows_the_steps_of_an_entry(tmp_path):
+    path = tmp_path / ".github" / "workflows" / "greet.yml"
+    path.parent.mkdir(parents=True)
+    path.write_text(
+        "on: issues\njobs:\n  greet:\n    runs-on: ubuntu-24.04\n    env:\n      TITLE: ${{ github.event.issue.title }}\n"
+        "    steps:\n      - run: echo ${{ env.TITLE }}\n"
+    )
+    command = [sys.executable, "-m", "auditor", "audit", "--format", "sarif"]
+    log = json.loads(subprocess.run(command, cwd=tmp_path, capture_output=True, check=False).stdout)
+    (flow,) = [flow for result in log["runs"][0]["results"] for flow in result.get("codeFlows", ())]
+    steps = [step["location"]["physicalLocation"] for step in flow["threadFlows"][0]["locations"]]
+    assert [step["region"]["startLine"] for step in steps] == [1, 6, 8]
