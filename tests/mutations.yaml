@@ -241,6 +241,7 @@ job.gates:
 job.ignored_failures: {survives: 'it counts only beside another form or field than the service has; traps show it'}
 job.images:
   fails: [digests.plugins_pinned]
+job.inputs: {survives: 'it counts only for events that the service does not have; traps show it'}
 job.isolated:
   fails: [attestations.isolated_builder]
 job.pipeline:
