@@ -163,11 +163,20 @@ open_to_outsiders contains id if {
 # The inputs of a job that people without write access choose and that no reviewer sees: one for each line.
 entries(job) := {min({item | some item in found; item.at == first.at}) | some first in found} if {
 	found := {object.union({"fixed": false}, item) |
-		some item in object.get(job, "inputs", [])
+		some item in _inputs(job)
 		item.outsiders == true
 		not _reviewed(job, item)
 	}
 }
+
+# Evidence of earlier versions has neither runners nor inputs.
+_inputs(job) := job.inputs if {
+	job.inputs
+} else := [{"type": "code", "name": "checkout", "outsiders": true, "fixed": true, "at": job.at}] if {
+	not job.runner
+	job.runs_request_code == true
+	by_strangers(job)
+} else := []
 
 _reviewed(job, item) if {
 	item.fixed == true

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
@@ -11,16 +10,14 @@ from auditor.analysis.steps.context import remove_marks
 from auditor.analysis.steps.inputs.downloads import find_searched_runs
 from auditor.analysis.steps.inputs.fetched import RunArtifact
 from auditor.analysis.steps.inputs.images import Run
-from auditor.analysis.steps.inputs.sources import RUN_COMMIT, TYPED, describe_job_result
+from auditor.analysis.steps.inputs.sources import RUN_COMMIT, describe_job_result
 from auditor.analysis.steps.path_patterns import matches
+from auditor.collectors.github_actions.analyzed import AnalyzedJob
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.outcomes import JobGraph
 from auditor.collectors.github_actions.pipelines import running_jobs
 from auditor.model.facts.inputs import Input
 from auditor.readers.text.regex import compile_lazily
-
-if TYPE_CHECKING:
-    from auditor.collectors.github_actions.jobs import AnalyzedJob
 
 _THIS_RUN = compile_lazily(r"|\$\{\{ ?github\.run_id ?\}\}|\$\{GITHUB_RUN_ID\}")
 _UPSTREAM_RUN = compile_lazily(r"\$\{\{ ?github\.event\.workflow_run\.id ?\}\}")
@@ -46,7 +43,9 @@ def list_artifact_inputs(job: AnalyzedJob, run: Run, by_node: Jobs, graph: JobGr
             branch = find_searched_runs(download, identifier).branch
             if not RUN_COMMIT.fullmatch(branch):
                 refs = [f"branch {branch}" if branch and "$" not in branch else "*"]
-                yield from _describe_runs(download, download.workflow, refs, fixed=bool(TYPED.search(identifier)))
+                yield from _describe_runs(
+                    download, download.workflow, refs, fixed=run.find_choice(identifier) is not None
+                )
             is_own = download.repository.lower() in {"", graph.run.repository.lower(), job.id.partition("#")[0].lower()}
             jobs = [other for path in by_path if is_own for other in by_path[path] if other is not job]
             producers = [other for other in jobs if _runs_for(other, {"push", "schedule", "workflow_dispatch"})]

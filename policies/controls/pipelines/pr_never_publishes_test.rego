@@ -202,7 +202,10 @@ test_pass_a_reviewer_looks_first if {
 	count(_github(object.union(fields, _secret("PROD_TOKEN")), _target)) == 0
 }
 
-test_pass_token_for_comments if count(_github({"token_writes": ["pull-requests"]}, _target)) == 0
+test_fail_evidence_without_inputs if {
+	count(_github(_secret("NPM_TOKEN"), _target)) == 1
+	count(_github(object.union(_secret("NPM_TOKEN"), {"runner": ["ubuntu-24.04"]}), _target)) == 0
+}
 
 test_fail_branch_of_a_colleague if {
 	some failure in _github(_secret("PROD_REPLICA_URL"), _request)
@@ -243,7 +246,8 @@ test_pass_entry_that_reaches_nothing if {
 
 test_fail_entry_in_a_production_job if {
 	job := _entry("text", "title", {"gates": [], "secrets": [], "token_writes": []})
-	doc := object.union(data.lib.github_sample_test.started_by(_issues), {"job": {"o/r#deploy.yml/deploy": job}})
+	jobs := {"job": {"o/r#deploy.yml/deploy": job}}
+	doc := object.union(data.lib.github_sample_test.started_by(_issues), jobs)
 	some failure in data.controls.pipelines.pr_never_publishes.failures with input as doc
 	endswith(failure.message, "with access to production.")
 	"o/r#deploy.yml/deploy" in data.controls.pipelines.pr_never_publishes.subjects with input as doc

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Gate, Job, JobInput
+from auditor.analysis.people.permissions import Fix, Gate, Job, JobInput
 from auditor.collect.resolve.services.inputs import members, refs, registries, runners, third_parties
 from auditor.collect.resolve.services.inputs.writes import Use, Write, describe
 from auditor.collect.resolve.services.service_paths import ServicePaths
@@ -21,6 +21,7 @@ MAX_JOBS = 500
 """Jobs that are followed from one production job."""
 _HIDDEN = frozenset({"cache", "runner", "unknown"})
 """Origins whose content no reviewer of a later job sees."""
+_OF_VALUES = frozenset({"event", "starter", "variable"})
 
 
 def _follow_job(use: Use) -> Iterator[Write]:
@@ -67,8 +68,11 @@ def _follow_ref(use: Use) -> Iterator[Write]:
 
 
 def _list_code(use: Use, identity: str, job: pipelines.Job) -> Iterator[Use]:
-    """Yield the inputs of another job, except the images that it deploys: they do not run in this job."""
-    return (other for other in use.of_job(identity, job) if other.input.type != "image")
+    """Yield the inputs of another job, except its secrets, and the images and values that it deploys itself."""
+    for other in use.of_job(identity, job):
+        kind, origin = other.input.type, other.input.origin
+        if kind != "image" and origin != "secret" and (kind != "manifests" or origin not in _OF_VALUES):
+            yield other
 
 
 WRITERS: dict[InputOrigin, Callable[[Use], Iterable[Write]]] = {
@@ -81,9 +85,10 @@ WRITERS: dict[InputOrigin, Callable[[Use], Iterable[Write]]] = {
     "download": third_parties.list_hosts,
     "starter": members.list_starters,
     "variable": members.list_variable_writers,
+    "secret": members.list_secret_writers,
     "event": members.list_authors,
     "cache": _follow_cache,
-    "runner": runners.list_runner_users,
+    "runner": lambda use: runners.list_runner_users(use, list_writes),
     "unknown": lambda use: members.list_unknown(use, use.input.source),
 }
 
@@ -95,17 +100,24 @@ def list_writes(uses: Iterable[Use]) -> Iterator[Write]:
 
 
 def add_input_paths(
-    paths: ServicePaths, uses: Iterable[Use], runs: Sequence[Job], later: tuple[Gate, ...] = ()
+    paths: ServicePaths,
+    uses: Iterable[Use],
+    runs: Sequence[Job],
+    later: tuple[Gate, ...] = (),
+    *,
+    detail: str = "",
+    fix: Fix | None = None,
 ) -> None:
-    """Add the paths through inputs. `runs`: how the job runs; `later`: the gates in another repository that follow it."""
+    """Add the paths through inputs. `runs`: how the job runs; `later`: the gates in another repository that follow it.
+    `detail` follows the name of each input, and `fix` replaces its fix."""
     existing = [run for run in runs if not run.needs_edit]
     for own, write in ((each, found) for each in (uses if existing else ()) for found in list_writes([each])):
         use = write.through or write.use
         named = JobInput(
-            name=describe(write.use) + _describe_carrier(write, own),
+            name=describe(write.use) + _describe_carrier(write, own) + detail,
             action=write.action,
             actor=write.actor,
-            fix=write.fix,
+            fix=fix or write.fix,
             entered=write.use.input.entered or write.use.input.at,
             at=use.input.at,
         )
