@@ -83,7 +83,7 @@ def _list_parts(event: Event) -> Iterator[tuple[Event, Outsider]]:
 
 def _list_logins(nodes: Iterable[JobNode]) -> tuple[str, ...]:
     """Return logins that satisfy the conditions which compare only a part of a login."""
-    conditions = [each.condition for node in nodes for each in (node.job, *node.job.steps)]
+    conditions = [each for node in nodes for each in (node.job.condition, *(step.condition for step in node.job.steps))]
     text = " ".join(condition.text for condition in conditions if condition is not None)
     return (*(f"{part}-and-{part}" for part in _LOGIN_PART.findall(text)), *_LOGIN_LIST.findall(text))[:4]
 
