@@ -20,6 +20,8 @@ CHOSEN = "${{ ?"
 """Starts the mark of an origin in a text."""
 OWN = "${{ own:"
 """Starts the mark of the run's own commit or ref. The name of the ref follows if it is known."""
+FORK_ONLY = "fork"
+"""`ValueOrigin.ref` of a value that is an input only if an outsider can choose it."""
 STORED = compile_lazily(r"\$\{(SECRET|FILE)__(\w+)\}")
 """The mark of a secret, or of a file of another ref. They have no origin, because most commands only pass them on."""
 Form = Literal["lines", "line", "name", "word"]
