@@ -66,6 +66,7 @@ def _failures(report: Report, place: RepositoryRoot) -> Iterator[Known]:
                 since=report.as_of[:10],
                 findings=sorted(finding.message for finding in result.findings),
                 people=next((finding.people for finding in result.findings), UNSET),
+                outsider_paths=next((finding.outsider_paths for finding in result.findings), UNSET),
             )
 
 

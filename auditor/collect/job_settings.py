@@ -21,7 +21,7 @@ from auditor.model.facts.settings import apps_id, names_id
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, prefixes
 
-KINDS = ("stored_names", "installed_apps", "deploy_keys", "available_runners")
+KINDS = ("stored_names", "installed_apps", "deploy_keys", "available_runners", "actions_setting")
 _GITHUB = "GitHub Actions"
 
 
@@ -79,7 +79,10 @@ def _select(jobs: list[Job], scope: Scope, name_environments: partial[tuple[str,
     ]
     holders = [*with_keys, *(job for job in jobs if deploying and _has_key(job))]
     inputs = [
-        (job, each) for job in jobs for each in job.inputs or () if deploying or job.publishes or job in with_keys
+        (job, each)
+        for job in jobs
+        for each in job.inputs or ()
+        if deploying or job.publishes or job in with_keys or each.outsiders
     ]
     return WantedSettings(
         secrets=name_environments(holders) or (("",) if with_keys else ()),
@@ -88,6 +91,11 @@ def _select(jobs: list[Job], scope: Scope, name_environments: partial[tuple[str,
         or any(name.endswith("[bot]") for name in accounts),
         deploy_keys=any(use.type == "deploy key" and not use.repository for use in uses),
         runners=any(each.origin == "runner" for _, each in inputs),
+        forks=any(
+            each.origin == "runner" or (each.outsiders and (each.origin == "run" or each.source == "workflow_run"))
+            for _, each in inputs
+        ),
+        token=any(each.outsiders for _, each in inputs) and any("default" in job.token_writes for job in jobs),
     )
 
 
@@ -125,6 +133,7 @@ def _explain_new_needs(wanted: Mapping[str, WantedSettings], plan: Plan, gathere
         lists += [("installed_apps", apps_id(name))] if settings.apps > old.apps else []
         lists += [("deploy_keys", f"{name}#deploy-keys")] if settings.deploy_keys > old.deploy_keys else []
         lists += [("available_runners", f"{name}#runners")] if settings.runners > old.runners else []
+        lists += [("actions_setting", f"{name}#actions/forks")] if settings.forks > old.forks else []
         for kind, path in lists:
             if path not in gathered.facts[kind]:
                 yield Gap(kind=kind, path=path, reason=reason, hint=hint, origin="live")

@@ -17,17 +17,24 @@ from auditor.words import plural
 def find_fewer_people(
     old: Report, new: Report, renamed: Mapping[str, str], differences: Iterable[Difference]
 ) -> list[FewerPeople]:
-    """Return the services with a lower number, the regressions first."""
+    """Return the services with a lower number or another path for outsiders, the regressions first."""
     before = {rename_id(name, renamed): service for name, service in old.services.items()}
     failing = {entry.subject for entry in differences if entry.control == PEOPLE_CONTROL and entry.change in FAILING}
     required = services.minimum(new)
     entries = []
     for name, now in new.services.items():
         was = before.get(name)
-        if was is None or not now.paths or not _is_lower(was, now, required):
+        if was is None or not now.paths:
             continue
-        reason, at = _explain(was, now)
-        text = f"from {_describe_before(was)} to {_describe_after(now)}: {reason}"
+        if len(now.open_paths) > len(was.open_paths):
+            known = {path.summary for path in was.open_paths}
+            path = min(now.open_paths, key=lambda path: path.summary in known)
+            text, at = f"open to outsiders: {path.summary.removesuffix('.')}", path.steps[0].at
+        elif _is_lower(was, now, required):
+            reason, at = _explain(was, now)
+            text = f"from {_describe_before(was)} to {_describe_after(now)}: {reason}"
+        else:
+            continue
         entries.append(
             FewerPeople(service=name, before=was.most, after=now.most, text=text, at=at, regression=name in failing)
         )

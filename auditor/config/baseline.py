@@ -102,6 +102,8 @@ def _render_entry(entry: Known) -> Iterator[str]:
     yield f"    since: {entry.since}"
     if entry.people:
         yield f"    people: {entry.people}"
+    if entry.outsider_paths:
+        yield f"    outsider_paths: {entry.outsider_paths}"
     yield "    findings:"
     yield from (f"      - {quote(message)}" for message in entry.findings)
 

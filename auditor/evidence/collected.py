@@ -70,6 +70,10 @@ class WantedSettings(Struct, frozen=True):
     apps: bool = False
     deploy_keys: bool = False
     runners: bool = False
+    forks: bool = False
+    """Whether the settings for the runs of forks are read."""
+    token: bool = False
+    """Whether the default permissions of `GITHUB_TOKEN` are read."""
     branches: tuple[str, ...] = ()
     """Names and patterns of the branches whose rules are read."""
 

@@ -244,6 +244,8 @@ class KnownFailure(Record, frozen=True, kw_only=True):
     """Messages of the finding. If there are more of them, the finding is a regression."""
     people: int | msgspec.UnsetType = msgspec.UNSET
     """For `duties.two_people_at_least`, the number of people who are enough. Only a lower number is a regression."""
+    outsider_paths: int | msgspec.UnsetType = msgspec.UNSET
+    """For this control, the number of paths that need no person with write access. A higher number is a regression."""
 
     @property
     def key(self) -> Key:

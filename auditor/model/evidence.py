@@ -114,6 +114,7 @@ class Facts(Record, frozen=True, kw_only=True):
     installed_apps: Mapping[str, settings.InstalledApps] = {}
     deploy_keys: Mapping[str, settings.DeployKeys] = {}
     available_runners: Mapping[str, settings.AvailableRunners] = {}
+    actions_setting: Mapping[str, settings.ActionsSetting] = {}
     hosted_code_owners: Mapping[str, hosting.HostedCodeOwners] = {}
     branch: Mapping[str, hosting.Branch] = {}
     branch_rule: Mapping[str, hosting.BranchRule] = {}

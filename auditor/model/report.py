@@ -62,6 +62,8 @@ class Finding(Record, frozen=True, kw_only=True):
     """Number of the first line in `excerpt`."""
     people: int | UnsetType = UNSET
     """Number of people who are enough to change production. Only findings of `duties.two_people_at_least` have it."""
+    outsider_paths: int | UnsetType = UNSET
+    """Number of proven paths of such a finding that need no person with write access. Missing if there are none."""
 
     @property
     def whole_fix(self) -> str:

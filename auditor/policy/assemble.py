@@ -138,7 +138,10 @@ def _with_number(result: Result, services: Mapping[str, Service]) -> Result:
         return result
     service = services[result.subject]
     if result.status == "fail":
-        findings = [msgspec.structs.replace(finding, people=service.most) for finding in result.findings]
+        count = len(service.open_paths) or msgspec.UNSET
+        findings = [
+            msgspec.structs.replace(each, people=service.most, outsider_paths=count) for each in result.findings
+        ]
         return msgspec.structs.replace(result, findings=findings)
     about = f"A change needs at least {service.least} {inflect(service.least, 'person', 'people')}."
     limits = f" Not evaluated: {'; '.join(service.not_evaluated)}." if service.not_evaluated else ""

@@ -67,7 +67,8 @@ def _state(entry: Known, current: Result | None, report: Report) -> State:
         return "mended" if evaluated and not hidden else "open"
     if current.status != "fail":
         return "open" if current.status in {"unknown", "error"} else "mended"
-    findings = [Finding(message=message, at=At(source=""), people=entry.people) for message in entry.findings]
+    template = Finding(message="", at=At(source=""), people=entry.people, outsider_paths=entry.outsider_paths)
+    findings = [replace(template, message=message) for message in entry.findings]
     previous = replace(current, findings=findings)
     return "worse" if compare_failures(previous, current, *changed_findings(previous, current)) == "worse" else "known"
 

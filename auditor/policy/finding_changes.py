@@ -31,12 +31,13 @@ def compare_failures(
     if nothing got worse. `new` and `fixed` come from `changed_findings`.
 
     A finding that replaces another is worse if it contains all words of the other message and more. For the number
-    of people, only a lower number is worse: many paths can prove the same number.
+    of people, only a lower number or another path for outsiders is worse: many paths can prove the same number.
     """
     if current.control == PEOPLE_CONTROL and len(previous.findings) == len(current.findings) == 1:
         now, before = count_people(current.findings[0]), count_people(previous.findings[0])
+        is_opened = (current.findings[0].outsider_paths or 0) > (previous.findings[0].outsider_paths or 0)
         if now and before:
-            return "worse" if now < before else None
+            return "worse" if now < before or is_opened else None
     if len(new) > len(fixed):
         return "worse"
     new_messages = [set(current.findings[number].message.split()) for number in new]

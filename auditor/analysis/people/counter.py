@@ -70,6 +70,8 @@ class Counter:
         """Return whether any number of people can take a route in the open run."""
         if (route, frozenset()) in self._solutions:
             return True
+        if route.outsiders:  # it is no way to deploy that a fix must keep
+            return False
         # The closed run is tried first only because it is faster.
         runs = (Run(self.directory, frozenset(self._list_unread(route) if opens else ())) for opens in (False, True))
         return any(can_cast(plan.roles, run.opens(UNDECLARED)) for run in runs for plan in list_plans(route, run))

@@ -9,7 +9,7 @@ from auditor.analysis.people.counter import Counter, Solution
 from auditor.analysis.people.edits import Edit
 from auditor.analysis.people.permissions import Fix, Job, Permissions
 from auditor.analysis.people.remedies import Remedy, list_remedies
-from auditor.analysis.people.routes import Path, list_paths, list_routes, paths_through
+from auditor.analysis.people.routes import Path, find_outsiders, list_paths, list_routes, paths_through
 from auditor.analysis.people.staffing import list_staffing
 
 MOST_REMEDIES = 40
@@ -72,8 +72,8 @@ def _without_overwritten(steps: list[_Step], before: Permissions) -> list[_Step]
 
 
 def _find_cheap_path(permissions: Permissions, most: int, counter: Counter) -> tuple[Path, Solution] | None:
-    """Return a path for which `most` people are proven to be enough."""
-    for path in list_paths(permissions):
+    """Return a path for which `most` people are proven to be enough, preferably one of outsiders."""
+    for path in sorted(list_paths(permissions), key=lambda path: not find_outsiders(path)):
         if solution := counter.proven(path.route, most):
             return path, solution
     return None
@@ -88,7 +88,8 @@ def _apply(remedy: Remedy, before: Permissions, counter: Counter) -> list[_Step]
         return []
     if len(after.jobs) < len(before.jobs):  # it removes an input, which no regular deployment needs
         return steps
-    changed = [index for index, job in enumerate(before.jobs) if job != after.jobs[index] and not job.input]
+    regular_jobs = [(index, job) for index, job in enumerate(before.jobs) if not (job.input or job.outsiders)]
+    changed = [index for index, job in regular_jobs if job != after.jobs[index]]
     staffing: list[Edit] = []
     for index in changed:
         for edit in list_staffing(after.jobs[index], counter.directory):

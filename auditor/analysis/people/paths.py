@@ -10,7 +10,7 @@ from auditor.analysis.people import controls
 from auditor.analysis.people.counter import TOO_MANY, Counter, Solution, size_of
 from auditor.analysis.people.permissions import DirectAccess, Job, JobInput, Permissions
 from auditor.analysis.people.plans import Plan
-from auditor.analysis.people.routes import Change, Path, list_paths
+from auditor.analysis.people.routes import Change, Path, find_outsiders, list_paths
 from auditor.analysis.people.steps import list_actors, list_machines, list_steps, name_target
 from auditor.analysis.people.words import conjugate, quote
 from auditor.model.facts.services import UNREAD_FILES, ProductionPath
@@ -19,7 +19,7 @@ from auditor.words import capitalize, join_words, plural
 
 def describe_paths(permissions: Permissions, counter: Counter) -> list[ProductionPath]:
     """Return the paths that can exist: the proven ones by `most`, then the others by `least`. Among equals, a
-    bypass is first, because it is the shorter proof."""
+    path of outsiders is first, then a bypass, because it is the shorter proof."""
     alike: dict[object, list[Path]] = {}
     for path in list_paths(permissions):
         target = path.target
@@ -27,18 +27,27 @@ def describe_paths(permissions: Permissions, counter: Counter) -> list[Productio
             (path.type, path.route, target.at.source, _trigger(path), target.input) if isinstance(target, Job) else path
         )
         alike.setdefault(key, []).append(path)
-    described = []
+    described, entries = [], dict[int, object]()
     for path, *others in alike.values():
         if possible := counter.possible(path.route):
             proven = counter.proven(path.route)
             names = {other.target.name for other in others} - {path.target.name}
             least = counter.least(path.route)
             described.append(_describe(path, len(names), least, proven or possible, bool(proven)))
+            if path.route.outsiders:
+                entries[id(described[-1])] = path.route.machines[0].entry
+            elif find_outsiders(path):
+                entries[id(described[-1])] = _input_of(path)
     distinct: dict[object, ProductionPath] = {}
-    for entry in sorted(described, key=lambda path: (path.most or TOO_MANY, path.least, path.entry != "bypass")):
+    for entry in sorted(described, key=_rank):
         # Paths that are not proven can differ only in the evidence that they depend on.
-        distinct.setdefault(id(entry) if entry.most else (entry.summary, entry.trigger, entry.at), entry)
+        identity = id(entry) if entry.most else (entry.summary, entry.trigger, entry.at)
+        distinct.setdefault(entries.get(id(entry), identity), entry)  # one path for each entry of outsiders
     return list(distinct.values())
+
+
+def _rank(path: ProductionPath) -> tuple[int, int, bool, bool]:
+    return path.most or TOO_MANY, path.least, path.actor != "outsider", path.entry != "bypass"
 
 
 def _input_of(path: Path) -> JobInput | None:
@@ -56,14 +65,18 @@ def _describe(path: Path, other_jobs: int, least: int, solution: Solution, prove
     summary, used = _summarize(path, plan, other_jobs), _input_of(path)
     machines = list_machines(solution)
     actor = used.actor if used and used.actor != "person" else "machine" if machines else "person"
-    if machines:
+    outsiders = find_outsiders(path)
+    if path.route.outsiders and machines:
+        summary = _summarize_entry(path, solution)
+    elif machines:
         causes = join_words([f"{machine.holders.name} {machine.action}" for machine in machines])
         summary = f"{summary.removesuffix('.')}, because {causes}."
     elif _uses_second_account(solution):
         summary = f"{summary.removesuffix('.')} (one person uses two accounts)."
     return ProductionPath(
         type=path.type,
-        actor=UNSET if actor == "person" else actor,
+        actor="outsider" if outsiders else UNSET if actor == "person" else actor,
+        outsider=capitalize(outsiders.name) if outsiders else UNSET,
         input=UNSET if used is None else used.name,
         entry=change.entry if change and not (used and used.action) else "",
         name=target.name,
@@ -75,6 +88,18 @@ def _describe(path: Path, other_jobs: int, least: int, solution: Solution, prove
         steps=list_steps(path, solution),
         closed_by=list(dict.fromkeys(filter(None, _list_controls(path, plan)))),
         at=target.at if isinstance(target, Job) else target.group.at,
+    )
+
+
+def _summarize_entry(path: Path, solution: Solution) -> str:
+    """Return how an outsider gets machine accounts, and what these reach."""
+    machines = list(list_machines(solution))
+    first, name, used = machines[0], quote(path.target.name), _input_of(path)
+    assert first.entry and path.route.change
+    reached = used.name if used else name_target(path.route.change.branch)
+    return (
+        f"{first.holders.name} {conjugate(first.entry.action)}, and {first.entry.name}. This person "
+        f"{join_words([machine.action for machine in machines])}, and so reach {name} through {reached}."
     )
 
 
@@ -149,6 +174,8 @@ def _list_controls(path: Path, plan: Plan) -> Iterator[str]:
         return
     assert change
     branch = change.branch
+    if target.outsiders or (target.input and target.input.actor == "outsider" and target.input.origin != "runner"):
+        yield controls.OUTSIDERS
     if target.input:
         yield target.input.fix.control
         if target.input.action or not controls.is_single_branch(branch):

@@ -25,6 +25,8 @@ Right = Literal["push", "approve", "merge", "start", "account", "any account"]
 """What a person can do as a machine account. `push`: to a pull request; `approve`: also open one; `merge`: unless pushes
 are restricted; `start`: the job; `account`: everything that its groups permit; `any account`: the same for all groups
 of its system, because the account is unknown."""
+OUTSIDER: Account = "github:?outsider"
+"""The account of a person without write access."""
 
 
 class People(Struct, frozen=True, eq=False):
@@ -81,6 +83,8 @@ class Machine(Struct, frozen=True, kw_only=True, cache_hash=True):
     """If not empty, the account acts for the holders only in the open run."""
     fix: Fix
     """How to take the account from the holders."""
+    entry: JobInput | None = None
+    """If the holders are outsiders, the input with which they control the job that has the key."""
     at: At
 
 
@@ -159,6 +163,8 @@ class JobInput(Struct, frozen=True, kw_only=True):
     """What the person does, with `{s}` and `{es}` for the endings of verbs in the singular. For a third party, a clause
     with its subject. Empty if the input is a branch or tag."""
     actor: PathActor = "person"
+    origin: str = ""
+    """`Input.origin`. Empty for a secret."""
     fix: Fix
     """How to remove the input."""
     entered: At
@@ -197,6 +203,8 @@ class Job(Struct, frozen=True, kw_only=True, cache_hash=True):
     """The input that `source` determines. None if this is the commit of the run."""
     machines: tuple[Machine, ...] = ()
     """Machine accounts with rights in the repository of `source`."""
+    outsiders: Group | None = None
+    """If set, only these people act: with a fork, and as `machines`, which they hold."""
     unread: Unread = ()
     """If not empty, the job exists only in the open run."""
     at: At

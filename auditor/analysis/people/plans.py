@@ -67,6 +67,10 @@ def _change_roles(change: Change, review: Review, excludes_author: bool, run: Ru
     branch = change.branch
     excluded: tuple[str, ...] = (EDIT,) if change.rules.last_push and review.fresh else ()
     roles = [Role(EDIT, _editors(branch, run))] if excluded or excludes_author else []
+    if run.outsiders and (change.rules.pull_request or all("push" not in each.rights for each in run.machines)):
+        roles = [Role(EDIT, run.own_accounts(run.outsiders))]
+    elif run.outsiders:
+        roles = [Role(EDIT, _mergers(change, run))] if excludes_author else []
     if review.owner and review.owner_is_fresh:
         roles.append(Role(OWNER, eligible_owners(review.owner, branch.writers, run), 1, excluded))
         excluded += (OWNER,)

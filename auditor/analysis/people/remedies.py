@@ -37,10 +37,10 @@ def list_remedies(path: Path, solution: Solution, permissions: Permissions) -> I
         return
     assert change
     branch = change.branch
-    if target.input:
+    if target.input and not target.outsiders:
         yield (_remove_input(target.input.fix),)
     for machine in solution.run.machines:
-        yield (_remove_machine(machine.fix),)
+        yield (_remove_input(machine.fix),)
     for bypass in change.bypasses:
         yield (_remove_bypass(branch, bypass),)
     if branch.restriction and any(not _uses_ref(job, branch.restriction) for job in permissions.jobs):
@@ -113,16 +113,14 @@ def _remove_access(fix: Fix) -> Edit:
 
 
 def _remove_input(fix: Fix) -> Edit:
+    """Return an edit that removes the inputs and machine accounts that a fix takes away. One fix can do both."""
+
     def apply(permissions: Permissions) -> Permissions:
-        return replace(
-            permissions, jobs=tuple(job for job in permissions.jobs if not job.input or job.input.fix != fix)
-        )
+        kept = (job for job in permissions.jobs if not job.input or job.input.fix != fix)
+        jobs = (replace(job, machines=tuple(each for each in job.machines if each.fix != fix)) for job in kept)
+        return replace(permissions, jobs=tuple(jobs))
 
     return Edit(fix, apply)
-
-
-def _remove_machine(fix: Fix) -> Edit:
-    return edit_jobs(fix, lambda job: replace(job, machines=tuple(m for m in job.machines if m.fix != fix)))
 
 
 def _uses_ref(job: Job, restriction: Fix) -> bool:

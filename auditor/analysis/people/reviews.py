@@ -8,7 +8,9 @@
 - A workflow can give one approval, but not as a code owner. It can open the pull request instead.
 - A machine account is one more account of each of its holders (`Run.members`).
 
-Not modeled: pull requests from forks, and a workflow that a writer adds in order to push to a pull request.
+- An outsider opens the pull request from a fork, so each of their machine accounts can approve its final state.
+
+Not modeled: members' pull requests from forks, and a workflow that a writer adds in order to push to a pull request.
 """
 
 from __future__ import annotations
@@ -45,12 +47,15 @@ def list_reviews(change: Change, run: Run) -> Iterator[Review]:
     writers = count_accounts(run.members(branch.writers, "approve"))
     has_workflow = branch.workflows_approve or run.opens(branch.workflows_unread)
     workflows: tuple[Workflow, ...] = ("", "approves", "opens") if has_workflow else ("",)
+    rules = change.rules
+    if run.outsiders:
+        rules, workflows, writers = rules._replace(dismisses_stale=True), ("",), writers + 1
     for group in change.owners or (None,):
         owner = group if group and _is_enforced(group, branch.writers, run) else None
         if owner and not eligible_owners(owner, branch.writers, run):
             continue
         for workflow in workflows:
-            if review := _plan_review(change.rules, owner, workflow, writers - (workflow != "opens")):
+            if review := _plan_review(rules, owner, workflow, writers - (workflow != "opens")):
                 yield review
 
 

@@ -7,6 +7,7 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import (
     Branch,
@@ -68,6 +69,7 @@ class Route(Struct, frozen=True, kw_only=True, cache_hash=True):
     """Alternatives for who starts the job or uses the direct access. None: the merge starts the job."""
     gates: tuple[Gate, ...] = ()
     machines: tuple[Machine, ...] = ()
+    outsiders: Group | None = None
     unread: Unread = ()
 
 
@@ -87,6 +89,14 @@ def list_paths(permissions: Permissions) -> Iterator[Path]:
         yield Path(access.type, Route(starters=(access.group,), gates=access.gates), access)
 
 
+def find_outsiders(path: Path) -> Group | None:
+    """Return the people without write access who make the change on a path, None if members do."""
+    job = path.target
+    if not isinstance(job, Job):
+        return None
+    return job.source.writers if job.input and job.input.actor == "outsider" else job.outsiders
+
+
 def list_routes(permissions: Permissions) -> list[Route]:
     """Return the different routes of all paths."""
     return list(dict.fromkeys(path.route for path in list_paths(permissions)))
@@ -95,8 +105,9 @@ def list_routes(permissions: Permissions) -> list[Route]:
 @lru_cache(maxsize=256)
 def paths_through(job: Job) -> tuple[Path, ...]:
     """Return the paths through a job. The first one is the regular deployment, if there is one."""
+    template = Route(gates=job.gates, machines=job.machines, outsiders=job.outsiders, unread=job.unread)
     routes = [
-        Route(change=change, starters=(job.starters,), gates=job.gates, machines=job.machines, unread=job.unread)
+        replace(template, change=change, starters=(job.starters,))
         for change in (() if job.needs_edit else _list_changes(job.source, job.owners))
     ]
     paths = [Path("input" if job.input else "job", route, job) for route in routes]
@@ -107,7 +118,7 @@ def paths_through(job: Job) -> tuple[Path, ...]:
         keeps_start = job.starters and any(gate.excludes == "starter" for gate in gates)
         starters = (None, job.starters) if keeps_start else (None,)
         for change in _list_changes(job.definition, job.definition_owners):
-            route = Route(change=change, starters=starters, gates=gates, machines=job.machines, unread=job.unread)
+            route = replace(template, change=change, starters=starters, gates=gates)
             if route not in routes:
                 paths.append(Path("job file", route, job))
     return tuple(paths)

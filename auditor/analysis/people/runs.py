@@ -24,7 +24,15 @@ UNDECLARED: Unread = (
 class Run:
     """Treats the given parts of the unread evidence as permitting everything, and all others as permitting nothing."""
 
-    def __init__(self, directory: Directory, opened: frozenset[Unread], machines: tuple[Machine, ...] = ()) -> None:
+    def __init__(
+        self,
+        directory: Directory,
+        opened: frozenset[Unread],
+        machines: tuple[Machine, ...] = (),
+        outsiders: Group | None = None,
+    ) -> None:
+        self.outsiders = outsiders
+        """If set, no member acts."""
         self.directory = directory
         self.opened = opened
         self.machines = machines
@@ -40,14 +48,14 @@ class Run:
 
     def members(self, group: Group, right: Right | None = None) -> Accounts:
         """Return the accounts of a group, and the machine accounts that have a right without being members."""
-        members = self._list_accounts(group)
+        members = () if self.outsiders else self.own_accounts(group)
         for machine in self.machines:
             # An account has the same layer in all roles, also for a holder in `scope.people`.
             own = frozenset([machine.account])
             declared = intersect(members, self.directory.known(own) if self.opened else self.directory.certain(own))
             members = unite(subtract(members, declared), share(machine.account, declared))
             if right in machine.rights or self._is_member(machine, group):
-                members = unite(members, share(machine.account, self._list_accounts(machine.holders)))
+                members = unite(members, share(machine.account, self.own_accounts(machine.holders)))
         return members
 
     def _is_member(self, machine: Machine, group: Group) -> bool:
@@ -56,7 +64,8 @@ class Run:
         is_listed = bool(group.accounts) if "any account" in machine.rights else machine.account in group.accounts
         return is_listed or self.opens(group.unread)
 
-    def _list_accounts(self, group: Group) -> Accounts:
+    def own_accounts(self, group: Group) -> Accounts:
+        """Return the accounts of a group, without the machine accounts that act for others."""
         if not self.opened:
             return self.directory.certain(group.accounts)
         return self.directory.possible(group) if self.opens(group.unread) else self.directory.known(group.accounts)
@@ -66,7 +75,7 @@ def list_runs(route: Route, directory: Directory, opened: frozenset[Unread]) -> 
     """Yield runs with none, one and all of the machine accounts, so that a path uses as few of them as possible."""
     machines = tuple(machine for machine in route.machines if not machine.unread or machine.unread in opened)
     for chosen in dict.fromkeys([(), *((machine,) for machine in machines), machines]):
-        yield Run(directory, opened, chosen)
+        yield Run(directory, opened, chosen, route.outsiders)
 
 
 def list_unread(route: Route, directory: Directory) -> list[Unread]:

@@ -7,7 +7,7 @@ from string import ascii_uppercase
 
 from auditor.analysis.people.accounts import ANYBODY, Accounts, Actor, unnamed
 from auditor.analysis.people.counter import Solution
-from auditor.analysis.people.permissions import Branch, DirectAccess, Group, Job, JobInput, Machine
+from auditor.analysis.people.permissions import OUTSIDER, Branch, DirectAccess, Group, Job, JobInput, Machine
 from auditor.analysis.people.plans import EDIT, MERGE, OWNER, REVIEW, START
 from auditor.analysis.people.reviews import eligible_owners
 from auditor.analysis.people.routes import Change, Path
@@ -15,6 +15,8 @@ from auditor.analysis.people.words import conjugate, quote
 from auditor.model.facts.services import UNREAD_FILES, PathStep, StepType
 from auditor.model.place import At
 from auditor.words import capitalize, join_words
+
+_OUTSIDER = "the outsider"
 
 
 def list_actors(solution: Solution) -> dict[str, list[Actor]]:
@@ -64,7 +66,8 @@ class _Steps:
 
     def all(self) -> Iterator[PathStep]:
         target, change = self.path.target, self.path.route.change
-        for machine, holder in self.machines.items():
+        yield from self.entries()
+        for machine, holder in self.machines.items() if not self.run.outsiders else ():
             name = self.name(holder.person)
             who = name if holder.person in self.letters else f"`{name}`"
             text = capitalize(f"{who} ({machine.holders.name}) {machine.action}.")
@@ -92,6 +95,18 @@ class _Steps:
             yield self.start(target)
             yield from self.gates()
 
+    def entries(self) -> Iterator[PathStep]:
+        """Yield how an outsider gets the machine accounts."""
+        entered = set[JobInput]()
+        for machine, holder in self.machines.items() if self.run.outsiders else ():
+            if (entry := machine.entry) is not None and entry not in entered:
+                entered.add(entry)
+                yield self.step(
+                    "earlier", [holder._replace(account=OUTSIDER)], entry.action, entry.entered, machine.holders
+                )
+                yield PathStep(type="earlier", text=f"{entry.name}.", at=entry.at)
+            yield PathStep(type="earlier", text=capitalize(f"{_OUTSIDER} {machine.action}."), at=machine.at)
+
     def write(self, used: JobInput, change: Change) -> PathStep:
         if used.actor == "third_party":
             return PathStep(type="edit", text=f"{used.action}.", at=used.entered)
@@ -100,7 +115,7 @@ class _Steps:
     def earlier(self, change: Change) -> Iterator[PathStep]:
         """Yield the steps before the last edit. They need accounts that give no approval after it."""
         review, branch = self.plan.review, change.branch
-        if not (review.fresh or review.earlier):
+        if self.run.outsiders or not (review.fresh or review.earlier):
             return
         writers = self.run.members(branch.writers, "approve")
         used = {actor.account for role in (OWNER, REVIEW) for actor in self.actors.get(role, ())}
@@ -184,7 +199,9 @@ class _Steps:
         one = len(actors) == 1
         action = conjugate(action, is_singular=one)
         who = join_words([self.introduce(actor) for actor in actors])
-        if group and not any(actor.account == machine.account for actor in actors for machine in self.machines):
+        if group and group.accounts == {OUTSIDER}:
+            who = group.name
+        elif group and not any(actor.account == machine.account for actor in actors for machine in self.machines):
             is_known = all(actor.account in group.accounts for actor in actors)
             if not (is_known and all(_is_obvious(actor, group) for actor in actors)):
                 who += f" ({'' if one else 'each '}{'' if is_known else 'possibly '}{group.name})"
@@ -192,6 +209,8 @@ class _Steps:
         return PathStep(type=kind, text=capitalize(f"{who} {action}."), people=people, at=at)
 
     def name(self, person: str) -> str:
+        if person == OUTSIDER:
+            return _OUTSIDER
         if ":?" not in person:
             return person.partition(":")[2] or person
         letter = ascii_uppercase[len(self.letters) % len(ascii_uppercase)]
@@ -200,7 +219,7 @@ class _Steps:
     def introduce(self, actor: Actor) -> str:
         """Return the name of a person, and the account if it is not obvious."""
         name = self.name(actor.person)
-        text = name if actor.person in self.letters else f"`{name}`"
+        text = name if actor.person in {OUTSIDER, *self.letters} else f"`{name}`"
         system, _, login = actor.account.partition(":")
         if system != "key" and any(machine.account == actor.account for machine in self.machines):
             return f"{text} with this account" if login.startswith("?") else f"{text} with the account `{login}`"

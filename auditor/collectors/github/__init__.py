@@ -46,7 +46,7 @@ REPOSITORY_KINDS = (
     "deployment",
 )
 """Fact types that are read for each repository."""
-KINDS = (*REPOSITORY_KINDS, "stored_names", "installed_apps", "deploy_keys", "available_runners")
+KINDS = (*REPOSITORY_KINDS, "stored_names", "installed_apps", "deploy_keys", "available_runners", "actions_setting")
 ASPECTS = ("implementation", "operation")
 HOST = "https://api.github.com"
 MAX_DAYS = 365

@@ -14,6 +14,7 @@ from auditor.collectors.github.api import Api, encode_path
 from auditor.collectors.github.granting import is_missing_in_plan
 from auditor.collectors.github.permissions import list_keys
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
+from auditor.collectors.github.settings import find_visibility
 from auditor.collectors.github.steps import Content, check_format
 from auditor.evidence.collected import Output, WantedSettings
 from auditor.model.facts import settings as facts
@@ -84,6 +85,35 @@ class _Lists:
         if wanted.runners:
             yield "available_runners", f"{name}#runners/repository", self._read_own_runners
             yield "available_runners", f"{name}#runners/organization", self._read_groups
+        if wanted.forks:
+            yield "actions_setting", f"{name}#actions/forks", self._read_forks
+        if wanted.token:
+            yield "actions_setting", f"{name}#actions/token", self._read_token
+
+    def _read_setting(self, name: str) -> ResponseDocument:
+        return self._repository.get(
+            f"/actions/permissions/{name}", needs="Administration: read", page="/settings/actions"
+        )
+
+    def _read_forks(self) -> facts.ActionsSetting:
+        if find_visibility(self._repository.settings.value) == "public":
+            response, key = self._read_setting("fork-pr-contributor-approval"), "approval_policy"
+            needs_approval = response.value[key] == "all_external_contributors"
+        else:
+            response, key = (
+                self._read_setting("fork-pr-workflows-private-repos"),
+                "run_workflows_from_fork_pull_requests",
+            )
+            needs_approval = response.value.get("require_approval_for_fork_pr_workflows") is True
+        at = response.at(key)
+        if response.value[key] is False:
+            return facts.ActionsSetting(at=at, origin="live", value="none")
+        return facts.ActionsSetting(at=at, origin="live", value="approval" if needs_approval else "run")
+
+    def _read_token(self) -> facts.ActionsSetting:
+        response, key = self._read_setting("workflow"), "default_workflow_permissions"
+        is_read_only = response.value[key] == "read"
+        return facts.ActionsSetting(at=response.at(key), origin="live", value="read" if is_read_only else "write")
 
     def _read_names(self, store: facts.StoreType, level: facts.StoreLevel, environment: str) -> facts.StoredNames:
         path, needs, page = f"/actions/{store}", f"{store.title()}: read", f"/settings/{store}/actions"
@@ -147,6 +177,7 @@ class _Lists:
                 runners=[*_list_runners(self._shared_pages(f"/{int(entry['id'])}/runners")), *self._list_hosted(entry)],
                 restricted=entry.get("restricted_to_workflows") is True,
                 workflows=[str(workflow) for workflow in entry.get("selected_workflows") or ()],
+                public_repositories=self._list_public(entry),
                 at=at,
             )
             for at, entry in _list_entries(pages, "runner_groups", "restricted_to_workflows")
@@ -158,12 +189,25 @@ class _Lists:
         return self._api.shared_pages(f"{self._organization}/actions/runner-groups{path}", needs=_RUNNERS)
 
     def _can_use(self, group: dict[str, Any]) -> bool:
-        if self._repository.settings.value.get("private") is False and group.get("allows_public_repositories") is False:
+        is_public = find_visibility(self._repository.settings.value) == "public"
+        if is_public and group.get("allows_public_repositories") is False:
             return False
         if group["visibility"] != "selected":
             return True
-        pages, name = self._shared_pages(f"/{int(group['id'])}/repositories"), self._repository.name.lower()
-        return any(entry["full_name"].lower() == name for page in pages for entry in page.value["repositories"])
+        return any(entry["full_name"].lower() == self._repository.name.lower() for entry in self._list_selected(group))
+
+    def _list_selected(self, group: dict[str, Any]) -> list[dict[str, Any]]:
+        pages = self._shared_pages(f"/{int(group['id'])}/repositories")
+        return [entry for page in pages for entry in page.value["repositories"]]
+
+    def _list_public(self, group: dict[str, Any]) -> list[str]:
+        """Return the other public repositories that can use a group."""
+        if group.get("allows_public_repositories") is not True or group["visibility"] == "private":
+            return []
+        if group["visibility"] != "selected":
+            return ["*"]
+        names = [str(entry["full_name"]) for entry in self._list_selected(group) if find_visibility(entry) == "public"]
+        return [name for name in names if name.lower() != self._repository.name.lower()]
 
     def _list_hosted(self, group: dict[str, Any]) -> list[facts.Runner]:
         """Return the larger runners of a group. Enterprise Server and some plans have none."""

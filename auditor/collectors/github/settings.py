@@ -50,9 +50,29 @@ def read(repository: GithubRepository) -> Iterator[Item]:
             default_branch=repository.default_branch,
             named=repository.named,
             has_pipelines=has_pipelines,
+            **_read_access(repository.settings.value),
             **overview_fields,
         ),
     )
+
+
+def find_visibility(settings: dict[str, Any]) -> str:
+    """Return the visibility of a repository, "" if the response lacks it."""
+    if settings.get("visibility") in {"public", "private", "internal"}:
+        return str(settings["visibility"])
+    return "" if not isinstance(settings.get("private"), bool) else "private" if settings["private"] else "public"
+
+
+def _read_access(settings: dict[str, Any]) -> dict[str, Any]:
+    """Return the fields for what people without write access can do."""
+    visibility = find_visibility(settings)
+    closed = {
+        "forks": visibility != "public" and settings.get("allow_forking") is False,
+        "pull requests": settings.get("pull_request_creation_policy") == "collaborators_only",
+        "issues": settings.get("has_issues") is False,
+        "discussions": settings.get("has_discussions") is False,
+    }
+    return {"visibility": visibility, "closed_to": [name for name, is_closed in closed.items() if is_closed]}
 
 
 def _merge_methods(overview: ResponseDocument) -> Iterator[MergeMethod]:

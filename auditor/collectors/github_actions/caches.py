@@ -59,13 +59,15 @@ def _list_modes(node: JobNode | None) -> Iterator[str]:
         node = node.caller
 
 
-def writes_cache(lookup: Lookup) -> bool:
-    """Return whether a run of a job can write the caches of the default branch. Its code needs no cache step for this."""
+def writes_cache(lookup: Lookup, *, for_outsiders: bool = False) -> bool:
+    """Return whether a run of a job can write the caches of the default branch. Its code needs no cache step for this.
+    `for_outsiders`: only for the events that a person without write access can cause."""
     modes, run = set(_list_modes(lookup.node)), lookup.run
     is_allowed = bool(modes) or run.host not in {"", "github.com"}
     return modes.isdisjoint({"none", "read"}) and any(
         (is_allowed or event.name in _WRITING_EVENTS) and _runs_for_default_branch(event, run.default_branch)
         for event in run.events
+        if not (for_outsiders and event.name in _WRITING_EVENTS)
     )
 
 

@@ -44,7 +44,12 @@ from auditor.collectors.github_actions.legs import EnvironmentLegs, divide_by_en
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.other_repositories import OtherRepositories
 from auditor.collectors.github_actions.permissions import list_token_writes, permissions_of
-from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_branches, running_jobs
+from auditor.collectors.github_actions.pipelines import (
+    Pipeline,
+    list_closed_events,
+    list_excluded_branches,
+    running_jobs,
+)
 from auditor.collectors.github_actions.references import TAG_VARIABLES, reference_finder
 from auditor.collectors.github_actions.runners import list_runners
 from auditor.collectors.github_actions.secrets import find_all_secrets, list_secrets, mark_unused_secrets
@@ -356,6 +361,7 @@ def _build_job(
             has_upstream_files=job.reader.has_upstream_files or msgspec.UNSET,
             excludes_forks=node.id
             not in running_jobs(pipeline.graph.nodes, msgspec.structs.replace(pipeline.graph.run, by_outsider=True)),
+            closed_events=list_closed_events(pipeline, node.id) or msgspec.UNSET,
             excluded_branches=list_excluded_branches(pipeline, node.id),
             token_writes=list_token_writes(node),
             stage="",
@@ -378,6 +384,7 @@ def _build_job(
             images=job.reader.images,
             runner=list(dict.fromkeys(label for labels in job.runners for label in labels)) or msgspec.UNSET,
             writes_cache=writes_cache(job.lookup) or msgspec.UNSET,
+            outsiders_write_cache=writes_cache(job.lookup, for_outsiders=True) or msgspec.UNSET,
             secrets=job.secrets,
             all_secrets=find_all_secrets([job.lookup], repository.find_action),
             accounts=job.reader.accounts.found or msgspec.UNSET,

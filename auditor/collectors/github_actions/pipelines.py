@@ -148,6 +148,21 @@ def list_excluded_branches(pipeline: Pipeline, job: str) -> list[str]:
     return [name for name, run in runs.items() if job not in running_jobs(graph.nodes, run)]
 
 
+def list_closed_events(pipeline: Pipeline, job: str) -> list[str]:
+    """Return the events for which a job is skipped if an outsider causes them, or a manual start on a new branch."""
+    graph = pipeline.graph
+    if all(node.job.condition is None for node in graph.nodes.values()):
+        return []
+    events = [event for event in pipeline.events if event.cause not in {"push", "tag", "schedule"}]
+    running = set[str]()
+    for event in events:
+        run = replace(graph.run, events=(event,), by_outsider=True)
+        if event.name == "workflow_dispatch":
+            run = replace(graph.run, events=(replace(event, refs=known("refs/heads/a-change")),))
+        running.update([event.name] if job in running_jobs(graph.nodes, run) else ())
+    return sorted({event.name for event in events} - running)
+
+
 def _signature(nodes: Mapping[str, JobNode], run: RunContext) -> tuple[_JobSignature, ...]:
     """Return a value that is equal for events that run the same steps with the same switches and targets."""
     jobs = []

@@ -48,6 +48,10 @@ class HostedRepository(Fact, frozen=True, kw_only=True):
     """Whether the GitHub plan supports required reviews by code owners."""
     release_tags: list[str] | None = []
     """Latest release tag in each format, such as `v1.4.0` and `charts/v0.9.1`. `v1.0.0` if there is none."""
+    visibility: Literal["", "public", "private", "internal"] = ""
+    """Who can read the repository. Empty if it was not read."""
+    closed_to: list[Literal["forks", "pull requests", "issues", "discussions"]] = []
+    """What the settings deny to people without write access."""
 
 
 class DeployKey(Record, frozen=True, kw_only=True):

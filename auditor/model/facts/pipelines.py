@@ -151,6 +151,9 @@ class Job(Fact, frozen=True, kw_only=True):
     """`true` if it extracts an artifact of the run that started it (`workflow_run`) into its workspace. Missing otherwise."""
     excludes_forks: bool = False
     """Whether its condition excludes pull requests from forks and comments by people without write access."""
+    closed_events: list[str] | UnsetType = UNSET
+    """Events of the workflow for which a condition skips the job if a person without write access causes them.
+    `workflow_dispatch` if the job is skipped for a new branch. Missing if there are none."""
     excluded_branches: list[str] = []
     """Branches that a `push` trigger of the pipeline names, but for which a condition skips the job."""
     token_writes: list[str] = []
@@ -196,6 +199,8 @@ class Job(Fact, frozen=True, kw_only=True):
     """Labels of the runner in `runs-on`, and `group:NAME` for its group. Missing for gocdnext and for calls."""
     writes_cache: bool | UnsetType = UNSET
     """`true` if a run of the job can write the caches of the default branch. Missing otherwise."""
+    outsiders_write_cache: bool | UnsetType = UNSET
+    """`true` if this includes the runs that people without write access cause. Missing otherwise."""
     secrets: list[Secret]
     """Secrets that the job receives."""
     all_secrets: Secret | UnsetType = UNSET

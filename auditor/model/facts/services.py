@@ -43,7 +43,9 @@ class ProductionPath(Record, frozen=True, kw_only=True):
     workload."""
     actor: PathActor | UnsetType = UNSET
     """Who takes the path. `machine`: a person with the key of a machine account; `third_party`: the owner of code that
-    the job runs. Missing for `person`."""
+    the job runs; `outsider`: a person without write access. Missing for `person`."""
+    outsider: str | UnsetType = UNSET
+    """For the actor `outsider`, who this is, such as "Anyone on GitHub". Missing otherwise."""
     input: str | UnsetType = UNSET
     """For the type `input`, what is changed, such as "the action `my-org/actions/setup@main`". Missing otherwise."""
     entry: Entry = ""
@@ -107,10 +109,15 @@ class Service(Fact, frozen=True, kw_only=True):
     exact: bool | None = True
     """`true` if `least` and `most` do not depend on evidence that could not be read, otherwise `null`."""
     paths: list[ProductionPath]
-    """All paths: the proven ones by `most`, then the others by `least`."""
+    """All paths: the proven ones by `most`, then the others by `least`. Among equals, those of outsiders are first."""
     fixes: list[ProvenFix] = []
     """Fixes that together make a change need more people. Empty if none is known."""
     not_evaluated: list[str] = []
     """Paths that no configured source covers, such as `permissions in the cluster`."""
     administrators: list[Administrators] = []
     """People who can change the rules, for each system."""
+
+    @property
+    def open_paths(self) -> list[ProductionPath]:
+        """Return the proven paths that need no person with write access."""
+        return [path for path in self.paths if path.actor == "outsider" and path.most == 1]

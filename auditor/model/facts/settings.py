@@ -92,6 +92,8 @@ class RunnerGroup(Record, frozen=True, kw_only=True):
     """Whether only `workflows` can use the group."""
     workflows: list[str] = []
     """Selected workflows, such as `my-org/pay/.github/workflows/deploy.yml@refs/heads/main`."""
+    public_repositories: list[str] = []
+    """Other repositories that are public and can use the group. `*` for all of the organization."""
     at: At
 
 
@@ -103,6 +105,18 @@ class AvailableRunners(Fact, frozen=True, kw_only=True):
 
     groups: list[RunnerGroup]
     """The runners by group."""
+
+
+class ActionsSetting(Fact, frozen=True, kw_only=True):
+    """A setting of GitHub Actions that limits people without write access.
+
+    ID: `REPOSITORY#actions/forks` for the runs of pull requests from forks, and `REPOSITORY#actions/token` for the
+    `GITHUB_TOKEN` of workflows without `permissions`.
+    """
+
+    value: Literal["run", "approval", "none", "read", "write"]
+    """For forks: `run` (possibly after a first contribution), `approval` (of each run) or `none`. For the token: `read`
+    or `write`."""
 
 
 def names_id(repository: str, store: StoreType, level: StoreLevel, environment: str = "") -> str:

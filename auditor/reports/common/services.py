@@ -55,7 +55,8 @@ def minimum(report: Report) -> int:
 
 
 def rows(report: Report) -> list[Row]:
-    """Return the services by number: those with too few people, then the unknown ones, then the others."""
+    """Return the services by number: those that outsiders can change, those with too few people, the unknown ones,
+    and the others."""
     required = minimum(report)
     found = [
         Row(result.subject, service, result, describe_number(service, required))
@@ -65,6 +66,8 @@ def rows(report: Report) -> list[Row]:
 
     def order(row: Row) -> tuple[int, int, bool, int, str, str]:
         least, most = row.service.least, row.service.most
+        if row.service.open_paths:
+            return -1, 0, False, 0, row.result.status, row.name
         if 0 < most < required:
             return 0, most, False, 0, row.result.status, row.name
         return (1 if row.result.status != "pass" else 2), least, not most, most, row.result.status, row.name
@@ -104,7 +107,9 @@ def unread(report: Report) -> dict[str, list[Cause]]:
 
 
 def describe_number(service: Service, required: int) -> str:
-    """Return `1 person is enough`, `at least 2 people` or `1 or 2 people`."""
+    """Return `1 person is enough`, `at least 2 people`, `1 or 2 people` or `Anyone on GitHub can change production`."""
+    if paths := service.open_paths:
+        return f"{one_line(paths[0].outsider or '')} can change production"
     if 0 < service.most < required:
         return f"{describe_people(service.most)} {inflect(service.most, 'is', 'are')} enough"
     if service.least >= required:
@@ -132,6 +137,7 @@ def describe_path(path: ProductionPath) -> str:
     if path.name == UNREAD_FILES:
         return "Through a file that was not read (not proven)"
     parts = [_PATH_TYPES[path.type].format(one_line(path.name)), _ENTRIES[path.entry]]
+    parts += ["by a person without write access"] if path.actor == "outsider" else []
     return ", ".join(filter(None, parts)) + ("" if path.most else " (not proven)")
 
 

@@ -26,7 +26,7 @@ def overview(report: Report, signs: Mapping[Status, str]) -> str:
     lines = [f"**{services.TITLE}** (required: {services.minimum(report)})\n"]
     for group in groups[: services.MOST_GROUPS]:
         names = shorten_list([code(shorten(row.name, _LONGEST_NAME)) for row in group], MOST_NAMES)
-        lines.append(f"- {signs[group[0].result.status]} {group[0].number}: {names}")
+        lines.append(f"- {signs[group[0].result.status]} {text(group[0].number)}: {names}")
     if others := sum(map(len, groups[services.MOST_GROUPS :])):
         lines.append(f"- and {plural(others, 'other service')}")
     limits = [services.describe_not_evaluated(rows), services.NOT_MODELED]

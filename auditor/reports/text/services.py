@@ -34,7 +34,7 @@ def overview(report: Report, width: int, explain: str, *, verbose: bool = False)
     yield Line(Text.assemble((services.TITLE, "bold"), (f" (required: {services.minimum(report)})", "dim")), 0, 2)
     groups = services.groups(rows)
     shown = groups[: services.MOST_GROUPS]
-    size = max(len(group[0].number) for group in shown)
+    size = _width_of_numbers([group[0] for group in shown])
     for group in shown:
         first = group[0]
         line = Text.assemble((f"{SIGNS[first.result.status]} {first.number:<{size}}  ", COLORS[first.result.status]))
@@ -57,11 +57,16 @@ def listing(report: Report) -> Iterator[Line]:
     """Yield one line for each service, and what the numbers do not cover."""
     rows = services.rows(report)
     yield Line(Text.assemble((services.TITLE, "bold"), (f" (required: {services.minimum(report)})", "dim")), 0, 2)
-    size = max((len(row.number) for row in rows), default=0)
+    size = _width_of_numbers(rows)
     for row in rows:
         status = row.result.status
         yield Line(Text.assemble((f"{SIGNS[status]} {row.number:<{size}}  ", COLORS[status]), one_line(row.name)), 2, 2)
     yield from _limits(rows)
+
+
+def _width_of_numbers(rows: list[services.Row]) -> int:
+    """Return the width of the first column. The sentence about outsiders exceeds it."""
+    return max((len(row.number) for row in rows if not row.service.open_paths), default=0)
 
 
 def steps(report: Report, path: ProductionPath, indent: int = 2) -> Iterator[Line]:

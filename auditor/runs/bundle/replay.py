@@ -64,7 +64,15 @@ _ACCESS_FIELDS = frozenset(
     }
 )
 """Fields that versions without the fact type `repository_access` did not read."""
-LATER_FIELDS = frozenset({("image_signature", "run"), ("image_attestation", "run"), ("branch", "read_only_token")})
+LATER_FIELDS = frozenset(
+    {
+        ("image_signature", "run"),
+        ("image_attestation", "run"),
+        ("branch", "read_only_token"),
+        ("hosted_repository", "visibility"),
+        ("hosted_repository", "closed_to"),
+    }
+)
 """Fields that are empty in the evidence of earlier versions. No built-in control reads them."""
 WORDED_FIELDS = frozenset(
     {("image_signature", "fault"), ("image_attestation", "fault"), ("image_attestation", "problems")}

@@ -6,6 +6,7 @@
 #   - All paths count: a reviewed change or a bypass of the branch rules, followed by a deployment job or an
 #     edit of its pipeline file; a pipeline that is sent to the CI server; a direct change in the cluster.
 #   - The finding is the path that needs the fewest people. Other controls report its causes separately.
+#   - A path that needs no person with write access always fails, and is reported first.
 #   - Evidence that could not be read gives an interval, such as "1 or 2 people". The result is unknown if the
 #     interval contains numbers below and at the minimum.
 #   - Changes of the rules themselves, by administrators of GitHub, the CI server or the identity provider,
@@ -66,10 +67,22 @@ failures contains {
 } if {
 	some id, service in input.service
 	_too_few(service)
+	not _open(service)
 	path := service.paths[0]
-	message := sprintf("%v to change production, but %v are required. %v", [
-		_enough(service.most), _minimum, path.summary,
+	message := sprintf("%v to change production, but %v are required. %v%v", [
+		_enough(service.most), _minimum, path.summary, _possibly_open(service),
 	])
+}
+
+failures contains {
+	"subject": id, "message": message, "at": path.at,
+	"risk": risk, "fix": _fix(service.fixes),
+} if {
+	some id, service in input.service
+	_open(service)
+	path := service.paths[0]
+	risk := sprintf("%v can change production", [path.outsider])
+	message := sprintf("%v. %v", [risk, path.summary])
 }
 
 # No source reads a "proven path", so this failure always gives an unknown result.
@@ -80,10 +93,20 @@ failures contains {
 	some id, service in input.service
 	service.least < _minimum
 	not _too_few(service)
-	message := sprintf("A change to production needs %v people, and %v are required.", [
-		_interval(service), _minimum,
+	message := sprintf("A change to production needs %v people, and %v are required.%v", [
+		_interval(service), _minimum, _possibly_open(service),
 	])
 }
+
+_open(service) if {
+	service.most == 1
+	service.paths[0].actor == "outsider"
+}
+
+_possibly_open(service) := sprintf(" %v may be enough.", [names[0]]) if {
+	names := [path.outsider | some path in service.paths; path.least == 1]
+	count(names) > 0
+} else := ""
 
 _minimum := data.parameters["duties.two_people_at_least"].minimum
 

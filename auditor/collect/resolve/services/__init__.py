@@ -7,7 +7,7 @@
 4. `handovers` adds the paths through other repositories, `gitops` the branches that Argo CD or Flux deploys, and
    `clusters` the permissions in clusters.
 5. `inputs` adds the paths through all other inputs of these jobs and branches, such as actions and variables.
-6. `machines` adds the machine accounts that act for people.
+6. `machines` adds the machine accounts that act for people, and `outsider_credentials` those that outsiders get.
 7. `paths` combines them, and `auditor/analysis/people` counts the people.
 
 Evidence that is configured but unread becomes `unread` in the permissions. A source that is not configured becomes a

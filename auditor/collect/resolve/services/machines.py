@@ -41,6 +41,7 @@ class Machines:
         """Repository -> what is not evaluated for its keys."""
         self._used: set[tuple[Identity, str]] = set()
         """Each account, with the repositories in which a step uses it."""
+        self._key_holders: set[str] = set()
         self._find = cache(self._list_machines)
 
     def add_to(self, paths: ServicePaths, jobs: dict[str, pipelines.Job], own: Repository) -> None:
@@ -55,6 +56,11 @@ class Machines:
             paths.jobs[index] = replace(job, machines=machines) if machines else job
             paths.not_evaluated.update(self._limits.get(writers.repository, ()))
 
+    def list_key_holders(self) -> list[str]:
+        """Return the repositories whose jobs have the key of an account that can act in other repositories."""
+        _ = self._index
+        return sorted(self._key_holders)
+
     @cached_property
     def _index(self) -> dict[str, dict[Identity, list[Holding]]]:
         """Return the holders of each account, by the only repository in which it acts. "" for all repositories."""
@@ -66,6 +72,7 @@ class Machines:
                 self._limits.setdefault(own.branches.repository, set()).add(_IN_GOCDNEXT)
             elif identity := identify(use, own, target):
                 limits = self._limits.setdefault(target.branches.repository, set())
+                self._key_holders.update([name] if identity.repository != own.branches.repository else [])
                 self._used.add((identity, target.branches.repository))
                 found.setdefault(identity, []).extend(list_holdings(use, job, own, self._others, limits))
         index: dict[str, dict[Identity, list[Holding]]] = {}

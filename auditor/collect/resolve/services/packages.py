@@ -56,11 +56,12 @@ def _is_preview(job: Job, audit: Audit) -> bool:
     pipeline = audit.facts["pipeline"].get(job.pipeline)
     causes = {start.cause for start in (pipeline and pipeline.starts) or ()}
     is_for_requests = bool(causes) and causes <= {"pull_request", "comment"} and not job.environment
+    is_for_requests &= not (job.id_tokens and _uploads_package(job))  # the registry does not check the event
     is_elsewhere = names_other_environment(job.environment) or _TEST_REGISTRY.search(f"{job.environment} {job.name}")
-    return bool(is_elsewhere) or (is_for_requests and _find_key(job) is None)
+    return bool(is_elsewhere) or (is_for_requests and find_key(job) is None)
 
 
-def _find_key(job: Job) -> Secret | None:
+def find_key(job: Job) -> Secret | None:
     """Return the stored secret with which a job publishes."""
     keys = [key for key in job.secrets if not is_harmless(key.name) and not _SIGNING_KEY.search(key.name)]
     named = [key for key in keys if _REGISTRY_KEY.search(key.name)]
@@ -70,7 +71,7 @@ def _find_key(job: Job) -> Secret | None:
 
 def list_entrances(item: SelectedJob, own_refs: list[str]) -> tuple[list[Entrance], str]:
     """Return the runs that can publish what a job publishes, and what was not evaluated for them."""
-    job, key = item.job, _find_key(item.job)
+    job, key = item.job, find_key(item.job)
     is_trusted = bool(job.id_tokens) and _uploads_package(job) and not job.cloud_logins
     if key is None and (not is_trusted or "packages" in job.token_writes):
         reason = f"It is unknown whether the registry of job `{item.name}` accepts a workflow on any branch."

@@ -19,6 +19,7 @@ from auditor.collect.resolve.services.inputs import add_input_paths
 from auditor.collect.resolve.services.inputs.registries import list_uncounted_images
 from auditor.collect.resolve.services.inputs.writes import list_uses
 from auditor.collect.resolve.services.machines import Machines
+from auditor.collect.resolve.services.outsider_credentials import OutsiderCredentials
 from auditor.collect.resolve.services.production_jobs import SelectedJob, rate_as_deployment, select_jobs
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
@@ -48,6 +49,7 @@ class PathFinder:
         self._clusters = clusters.Clusters(audit, self.accounts)
         self._gitops = GitOps(audit, self._handovers)
         self._machines = Machines(audit, self.accounts, self._handovers)
+        self._outsiders = OutsiderCredentials(audit, self._handovers, self._machines)
         self._roles = RoleAccess(audit, self._handovers)
 
     def find(self, name: str) -> ServicePaths:
@@ -81,6 +83,7 @@ class PathFinder:
         _add_tag_creations(paths, jobs, repository)
         self._machines.add_to(paths, jobs, repository)
         find_bot_updates(paths, jobs, repository)
+        self._outsiders.add_to(paths, jobs, published, repository)
         paths.unread = self._explain_possible(name, [*selected, *(item for item, _ in dispatches)], unread)
         if paths.at is not None and paths.namespaces:
             paths.direct += self._clusters.list_access(paths.namespaces, paths.at)

@@ -9,7 +9,15 @@ from auditor.analysis.steps.secret_names import gives_no_access
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.branches import Branches
 from auditor.model.facts.hosting import DeployKey
-from auditor.model.facts.settings import Installation, RunnerGroup, StoreLevel, StoreType, apps_id, names_id
+from auditor.model.facts.settings import (
+    ActionsSetting,
+    Installation,
+    RunnerGroup,
+    StoreLevel,
+    StoreType,
+    apps_id,
+    names_id,
+)
 from auditor.model.place import At
 
 Place = Literal["environment", "repository", "organization", "unknown", "not recorded", "nowhere"]
@@ -93,6 +101,10 @@ class Settings:
         lists = [self._look_up("available_runners", f"{self._branches.repository}#runners/{name}") for name in _SHARED]
         groups = [group for fact, _ in lists if fact is not None for group in fact.groups]
         return groups, tuple(gap for _, unread in lists for gap in unread), all(map(any, lists))
+
+    def find_setting(self, name: str) -> tuple[ActionsSetting | None, Unread]:
+        """Return the setting `forks` or `token`, or None and the reason. There is none if it is not recorded."""
+        return self._look_up("actions_setting", f"{self._branches.repository}#actions/{name}")
 
     def _doubt_selection(self, app: Installation) -> Unread:
         reason = f"GitHub does not show whether the App `{app.slug}` is installed for {self._branches.repository}."

@@ -10,8 +10,9 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from msgspec.structs import replace
 
+from auditor.analysis.people.edits import is_same
 from auditor.analysis.people.permissions import Gate, Job, JobInput
-from auditor.collect.resolve.services.inputs import members, refs, registries, runners, third_parties
+from auditor.collect.resolve.services.inputs import members, outsiders, refs, registries, runners, third_parties
 from auditor.collect.resolve.services.inputs.writes import Use, Write, describe
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.model.facts import pipelines
@@ -31,7 +32,12 @@ def _follow_job(use: Use) -> Iterator[Write]:
     elif use.input.source not in use.followed:
         is_reviewed = use.job is not None and earlier.gates != use.job.gates
         for write in list_writes(_list_code(use, use.input.source, earlier)):
-            is_hidden = write.actor == "third_party" or (write.through or write.use).input.origin in _HIDDEN
+            if outsiders.is_stopped(write, use.job):
+                continue
+            origin = (write.through or write.use).input.origin
+            is_hidden = (
+                write.actor == "third_party" or origin in _HIDDEN or (write.actor, origin) == ("outsider", "run")
+            )
             yield replace(write, is_visible=write.is_visible or (is_reviewed and not is_hidden))
 
 
@@ -47,7 +53,7 @@ def _follow_cache(use: Use) -> Iterator[Write]:
         if job.writes_cache and job != use.job and identity not in inner.followed and _shares_cache(use, job):
             has_same_gates = use.job is not None and bool(job.gates) and job.gates == use.job.gates
             for write in list_writes(each for each in _list_code(inner, identity, job) if each.input.type != "cache"):
-                if write.actor != "third_party":
+                if write.actor != "third_party" and not outsiders.has_read_only_cache(write, job):
                     yield replace(write, is_visible=write.is_visible and has_same_gates, through=use)
 
 
@@ -91,7 +97,9 @@ WRITERS: dict[InputOrigin, Callable[[Use], Iterable[Write]]] = {
 def list_writes(uses: Iterable[Use]) -> Iterator[Write]:
     """Yield everyone who can change one of these inputs."""
     for use in uses:
-        yield from WRITERS[use.input.origin](use)
+        writes = list(WRITERS[use.input.origin](use))
+        yield from outsiders.list_writers(use, writes)
+        yield from writes
 
 
 def add_input_paths(
@@ -105,12 +113,14 @@ def add_input_paths(
             name=describe(write.use) + (f", through {describe(use)}" if write.through else ""),
             action=write.action,
             actor=write.actor,
+            origin=write.use.input.origin,
             fix=write.fix,
             entered=write.use.input.entered or write.use.input.at,
             at=use.input.at,
         )
         for run in _select_runs(existing, write):
             gates = run.gates if write.is_visible else later
+            gates = (*(gate for gate in write.gates if not any(is_same(gate, each) for each in gates)), *gates)
             path = Job(
                 name=run.name,
                 credential=run.credential,

@@ -3,13 +3,14 @@ for later jobs."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Unread
 from auditor.analysis.production.declared import matches_any
 from auditor.collect.resolve.services.audit import doubt
+from auditor.collect.resolve.services.inputs import outsiders
 from auditor.collect.resolve.services.inputs.writes import Use, Write, by_any_writer, describe
 from auditor.model.facts.settings import Runner, RunnerGroup
 from auditor.readers.text.regex import compile_lazily
@@ -36,6 +37,7 @@ def list_runner_users(use: Use) -> Iterator[Write]:
     for group, runners in matching:
         if own := [runner for runner in runners if not runner.hosted]:
             yield from _list_workflow_writers(use, group) if group.restricted else [_by_writer(use, _doubt(use, own))]
+            yield from () if group.restricted else _list_outsiders(use, group, own)
     if unread:
         yield _by_writer(use, unread)
     elif not is_recorded:
@@ -62,6 +64,28 @@ def _doubt(use: Use, runners: list[Runner]) -> Unread:
 def _by_writer(use: Use, unread: Unread) -> Write:
     action = "run{s} a job from a new branch on a self-hosted runner"
     return replace(by_any_writer(use, use.repository, action, use.fix(_FIX), unread), is_visible=False)
+
+
+def _list_outsiders(use: Use, group: RunnerGroup, runners: list[Runner]) -> Iterator[Write]:
+    """Yield the outsiders who can run code on these runners: with a fork, which chooses `runs-on`, or in another job."""
+    write, own = _by_writer(use, _doubt(use, runners)), use.repository
+    action = "open{s} a pull request whose workflow selects a self-hosted runner"
+    yield from outsiders.by_fork(replace(write, action=action), own)
+    names = group.public_repositories
+    if names == ["*"]:
+        facts = own.audit.select("hosted_repository", f"{own.branches.repository.partition('/')[0]}/")
+        names = [name for name, fact in facts if fact.visibility == "public" and name != own.branches.repository]
+    for name in names[:1]:
+        other = use.find_repository(name)
+        reason = f"The public repository {name} can use {describe(use)}. Its settings for forks were not read."
+        unread = () if other.settings.find_setting("forks")[0] else doubt(reason, _FIX, group.at)
+        elsewhere = action.replace("request", f"request in {name}")
+        yield from outsiders.by_fork(
+            replace(write, action=elsewhere, unread=write.unread + unread), other, is_public=True
+        )
+    for other_write in _follow_jobs(use, own.name, set(own.pipelines), runners):
+        if other_write.actor == "outsider":
+            yield replace(other_write, unread=other_write.unread + write.unread)
 
 
 def _list_unregistered(use: Use, groups: list[RunnerGroup], labels: set[str]) -> Iterator[Write]:
@@ -113,15 +137,20 @@ def _is_guarded_call(use: Use, path: str) -> bool:
     return job.isolated.lower().startswith(f"{path.lower()}@") or uri.endswith(path[path.find(".github/workflows/") :])
 
 
-def _follow_jobs(use: Use, repository: str, pipelines: set[str]) -> Iterator[Write]:
-    """Yield the members who can change an input of another job on the runner."""
+def _follow_jobs(use: Use, repository: str, pipelines: set[str], runners: Sequence[Runner] = ()) -> Iterator[Write]:
+    """Yield the people who can change an input of another job on the runner. `runners`: only jobs that select one."""
     from auditor.collect.resolve.services.inputs import list_writes
 
     for identity, job in use.repository.audit.select("job", f"{repository}#"):
-        is_on_runner = any(each.origin == "runner" for each in job.inputs or ())
+        is_on_runner = any(each.origin == "runner" and _selects(each.name, runners) for each in job.inputs or ())
         if job.pipeline in pipelines and is_on_runner and job != use.job and f"runner {identity}" not in use.followed:
             use.followed.add(f"runner {identity}")
             uses = replace(use, followed=set(use.followed)).of_job(identity, job)
             for write in list_writes(other for other in uses if other.input.origin != "runner"):
                 if write.actor != "third_party":
                     yield replace(write, is_visible=False, through=use)
+
+
+def _selects(written: str, runners: Sequence[Runner]) -> bool:
+    labels = {label for label in written.lower().split(", ") if not label.startswith(_GROUP)}
+    return not runners or any(labels <= set(runner.labels) for runner in runners)

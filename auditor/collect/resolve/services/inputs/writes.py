@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Branch, Fix, Unread
+from auditor.analysis.people.permissions import Branch, Fix, Gate, Unread
 from auditor.collect.resolve.services.handovers import Handovers
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
@@ -85,6 +85,8 @@ class Write(Struct, frozen=True, kw_only=True):
     """The triggers with which the job gets the input. Empty for all."""
     through: Use | None = None
     """The cache that carries the change from another job."""
+    gates: tuple[Gate, ...] = ()
+    """For an outsider, the approvals before the job in which the change enters."""
     fix: Fix
     unread: Unread = ()
 
