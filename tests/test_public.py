@@ -52,6 +52,8 @@ PUBLIC_FIELDS = {
     *("stored_names.level", "stored_names.names.name", "stored_names.type"),
     *("installed_apps.apps.client_id", "installed_apps.apps.slug", "installed_apps.apps.writes"),
     *("available_runners.groups.name", "available_runners.groups.runners.labels", "available_runners.groups.workflows"),
+    *("available_runners.groups.public_repositories", "actions_setting.value"),
+    *("hosted_repository.closed_to", "hosted_repository.visibility"),
     *("tag_bypass.lets_off", "tag_bypass.target", "tag_bypass.way"),
     *("tag_rule.name", "tag_rule.repository", "tag_rule.tags"),
 }

@@ -66,6 +66,19 @@ def _own_runners(call: Call) -> Any:
     return _list_runners(call, made.runners)
 
 
+@route(f"GET {REPO}/actions/permissions/fork-pr-contributor-approval")
+def _fork_approval(call: Call) -> Any:
+    need(call, call.repository(), "administration")
+    return {"approval_policy": "first_time_contributors"}
+
+
+@route(f"GET {REPO}/actions/permissions/fork-pr-workflows-private-repos")
+def _private_forks(call: Call) -> Any:
+    need(call, call.repository(), "administration")
+    names = ("run_workflows_from_fork_pull_requests", "send_write_tokens_to_workflows", "send_secrets_and_variables")
+    return dict.fromkeys((*names, "require_approval_for_fork_pr_workflows"), False)
+
+
 def _groups(call: Call) -> list[RunnerGroup]:
     return member(call, "organization_self_hosted_runners", owner=True).runner_groups
 

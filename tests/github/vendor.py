@@ -31,6 +31,8 @@ PATHS = """
 /repos/{owner}/{repo}/contents/{path} /repos/{owner}/{repo}/collaborators /repos/{owner}/{repo}/teams /repos/{owner}/{repo}/keys
 /repos/{owner}/{repo}/environments /repos/{owner}/{repo}/environments/{environment_name}/deployment-branch-policies
 /repos/{owner}/{repo}/actions/permissions /repos/{owner}/{repo}/actions/permissions/workflow
+/repos/{owner}/{repo}/actions/permissions/fork-pr-contributor-approval
+/repos/{owner}/{repo}/actions/permissions/fork-pr-workflows-private-repos
 /repos/{owner}/{repo}/deployments /repos/{owner}/{repo}/actions/runs/{run_id} /repos/{owner}/{repo}/actions/runs/{run_id}/approvals
 /repos/{owner}/{repo}/actions/workflows/{workflow_id}/runs
 /repos/{owner}/{repo}/activity /repos/{owner}/{repo}/commits /repos/{owner}/{repo}/commits/{ref} /repos/{owner}/{repo}/commits/{commit_sha}/pulls

@@ -27,9 +27,9 @@ class State(NamedTuple):
 class Attempt:
     """An attempt to change production through one job and file, or through one direct access."""
 
-    def __init__(self, people, gates, starters, branch=None, owners=None, machines=()):
+    def __init__(self, people, gates, starters, branch=None, owners=None, machines=(), outsiders=None):
         self.people, self.gates, self.starters, self.branch, self.owners = people, gates, starters, branch, owners
-        self.machines = machines
+        self.machines, self.outsiders = machines, outsiders
         if branch:
             self.reviewers = self.users(branch.writers, "approve")
             self.owning = {*self.users(owners)} & {*self.users(branch.writers)}
@@ -44,7 +44,7 @@ class Attempt:
     @cache  # noqa: B019
     def users(self, group, right=None):
         """Return each person who can act as a member of a group or with a right, and the account for it."""
-        users = self.holders(group.accounts) if group else set()
+        users = self.holders(group.accounts) if group and not self.outsiders else set()
         for machine in self.machines if group else ():
             is_member = "account" in machine.rights and machine.account in group.accounts
             can_be_member = "any account" in machine.rights and group.accounts and group.system == "github"
@@ -65,7 +65,9 @@ class Attempt:
             for person, account in self.reviewers:
                 yield "open", State("open", account, account)
                 yield "open", State("open", account, account, True, acted=frozenset([person]))
-            if self.branch.workflows_approve:
+            for person, account in self.holders(self.outsiders.accounts if self.outsiders else ()):  # from a fork
+                yield "open", State("open", account, account, True, acted=frozenset([person]))
+            if self.branch.workflows_approve and not self.outsiders:
                 yield "open", State("open", WORKFLOW)
             for person, account in self.mergers:
                 if self.may_update((person, account)) and not self.applies("pull request", (person, account)):
@@ -75,7 +77,7 @@ class Attempt:
                 if account != state.author and account not in state.approvals:
                     is_owner = (person, account) in self.owning
                     yield "approve", by(person, approvals=state.approvals | {account, *[OWNER + account][:is_owner]})
-            if self.branch.workflows_approve and WORKFLOW not in {state.author, *state.approvals}:
+            if self.branch.workflows_approve and not self.outsiders and WORKFLOW not in {state.author, *state.approvals}:
                 yield "workflow", state._replace(approvals=state.approvals | {WORKFLOW})
             for person, account in self.mergers if state.final else self.editors:
                 if not state.final:
@@ -135,12 +137,12 @@ def list_attempts(permissions):
     attempts = [Attempt(people, access.gates, access.group) for access in permissions.direct]
     for job in permissions.jobs:
         attempts += [
-            Attempt(people, job.gates, job.starters, job.source, owners, job.machines) for owners in job.owners
+            Attempt(people, job.gates, job.starters, job.source, owners, job.machines, job.outsiders) for owners in job.owners
         ]
         kept = [gate for gate in job.gates if gate.kept_by_server]
         for owners in job.definition_owners if job.definition else ():
             for starters in dict.fromkeys([None, job.starters]):
-                attempts.append(Attempt(people, kept, starters, job.definition, owners, job.machines))
+                attempts.append(Attempt(people, kept, starters, job.definition, owners, job.machines, job.outsiders))
     return attempts
 
 

@@ -80,6 +80,23 @@ def test_the_number_is_the_smallest_of_all_sequences_of_actions():
         assert fewest_people(world, min(number + 1, TOO_MANY)) == number, seed
 
 
+def test_the_paths_of_outsiders_are_those_of_the_simulation():
+    seeds, opened, lowered = range(200), 0, 0
+    for seed, members, random in each_world(seeds):
+        world = worlds.add_outsider(members, random)
+        alone = replace(world, jobs=world.jobs[-1:], direct=())
+        number = interval(alone)[0]
+        assert fewest_people(alone, min(number + 1, TOO_MANY)) == number, seed
+        assert interval(world)[0] == min(number, interval(members)[0]), seed
+        check_unread(world, interval(world)[0], random)
+        if number == 1:
+            count = count_people(world)
+            assert (count.paths[0].actor, count.paths[0].most) == ("outsider", 1), seed
+            assert not count.fixes or count.fixes[-1].most > 1, seed
+            opened, lowered = opened + 1, lowered + (interval(members)[0] > 1)
+    assert opened > lowered > len(seeds) / 20
+
+
 def test_the_numbers_after_fixes_are_true_and_deployment_remains_possible():
     seeds = range(50)
     fixed = 0

@@ -6,12 +6,15 @@ from itertools import count
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import (
+    OUTSIDER,
     Branch,
     Bypass,
     DirectAccess,
+    Fix,
     Gate,
     Group,
     Job,
+    JobInput,
     Machine,
     People,
     Permissions,
@@ -122,6 +125,22 @@ def create_world(random):
     if chance(0.04):
         parts.append(direct("cluster", team("cluster")))
     return service(*parts, holders=holders)
+
+
+def add_outsider(world, random):
+    """Return the world with an outsider, who chooses an input of a job or gets the keys of machine accounts."""
+    anyone = Group(name="anyone on GitHub", system="github", accounts=frozenset([OUTSIDER]), at=AT)
+    fix = Fix(control="", text="Quote the title.", at=AT)
+    entry = JobInput(name="a title", action="write{s} a title", actor="outsider", fix=fix, entered=AT, at=AT)
+    target = random.choice(world.jobs)
+    if random.random() < 0.3:
+        gates = target.gates if random.random() < 0.7 else ()
+        added = job(branch(anyone, "a fork"), *gates, name=target.name, input=entry)
+    else:
+        accounts = random.sample(["github:app", "github:ana", "github:ben"], random.choice((1, 2, 2, 3)))
+        keys = (machine(account, anyone, *random.choice(RIGHTS[2:])) for account in accounts)
+        added = replace(target, outsiders=anyone, machines=tuple(replace(key, entry=entry, fix=fix) for key in keys))
+    return replace(world, jobs=(*world.jobs, added))
 
 
 def rewrite(world, change):

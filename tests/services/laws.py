@@ -10,6 +10,7 @@ KINDS = (
     "federation_trust", "gate", "hosted_code_owners", "hosted_repository", "job", "pipeline", "quorum_override",
     "repository", "repository_access", "server_gate", "server_group", "server_project", "team",
     "environment_refs", "ref_rules", "workload", "available_runners", "deploy_keys", "installed_apps", "stored_names",
+    "actions_setting",
 )  # fmt: skip
 """Fact types that the count reads."""
 

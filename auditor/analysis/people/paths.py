@@ -95,11 +95,12 @@ def _summarize_entry(path: Path, solution: Solution) -> str:
     """Return how an outsider gets machine accounts, and what these reach."""
     machines = list(list_machines(solution))
     first, name, used = machines[0], quote(path.target.name), _input_of(path)
-    assert first.entry and path.route.change
+    assert first.entry
+    assert path.route.change
     reached = used.name if used else name_target(path.route.change.branch)
     return (
         f"{first.holders.name} {conjugate(first.entry.action)}, and {first.entry.name}. This person "
-        f"{join_words([machine.action for machine in machines])}, and so reach {name} through {reached}."
+        f"{join_words([machine.action for machine in machines])}. The change reaches {name} through {reached}."
     )
 
 

@@ -72,3 +72,25 @@ test_not_applicable_without_services if {
 	doc := {"service": {}}
 	count(data.controls.duties.two_people_at_least.subjects) == 0 with input as doc
 }
+
+_with_outsider(most) := {"service": {"o/r": {
+	"at": _at, "least": 1, "most": most, "fixes": [],
+	"paths": [{
+		"at": _job, "summary": "A title runs.", "actor": "outsider", "outsider": "Anyone on GitHub", "least": 1,
+	}],
+}}}
+
+test_fail_outsider_with_every_minimum if {
+	every minimum in [1, 2] {
+		_failures(_with_outsider(1), minimum) == [{
+			"subject": "o/r", "at": _job, "fix": "",
+			"message": "Anyone on GitHub can change production. A title runs.",
+			"risk": "Anyone on GitHub can change production",
+		}]
+	}
+}
+
+test_unknown_outsider_is_named if {
+	some failure in _failures(_with_outsider(0), 2)
+	endswith(failure.message, "and 2 are required. Anyone on GitHub may be enough.")
+}
