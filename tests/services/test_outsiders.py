@@ -4,6 +4,12 @@ from __future__ import annotations
 
 import pytest
 
+from auditor.compare import Sides, compare
+from auditor.model.configuration import Known
+from auditor.model.control import PEOPLE_CONTROL
+from auditor.policy.baseline import with_baseline
+from auditor.reports import html, markdown, text
+from tests import auditing
 from tests.services.organization import PAGE, PAY, REVIEWED, WITH_SECRET, collect, environment, github, workflow
 
 REPO = f"GET /repos/{PAY}"
@@ -186,8 +192,29 @@ def test_the_visibility_determines_who_the_outsiders_are(tmp_path):
 
 
 def test_the_key_of_an_app_continues_the_path_in_another_repository(tmp_path):
-    files = deploy() | {name.replace("pay/", "docs/"): text for name, text in other(APP, TITLE).items()}
+    files = deploy() | {name.replace("pay/", "docs/"): file for name, file in other(APP, TITLE).items()}
     docs = github(name="docs")
     docs["GET /repos/my-org/docs"]["visibility"] = "public"
     settings = {"rules": REVIEWED | {"bypass": "app"}, "repository": {"visibility": "private"}}
     assert audit(tmp_path, files, more=docs | app("contents"), **settings).open_paths[0].outsider == ANYONE
+
+
+def test_reports_start_with_outsiders_and_a_new_path_is_a_regression(tmp_path):
+    open_to_members = {name.replace("pay/", "app/"): file for name, file in workflow().items()} | deploy()
+    answers = github(None, environments={"production": environment()})
+    answers[REPO]["visibility"] = "public"
+    before = auditing.judge(collect(tmp_path / "a", open_to_members, answers))
+    after = auditing.judge(collect(tmp_path / "b", open_to_members | other(TITLE, permissions=WRITE), answers))
+    headline = f"{ANYONE} can change production"
+    for page in (text.render(after), markdown.render(after), html.render(after)):
+        services = page.partition("People needed to change production")[2]
+        assert services.index(headline) < services.index("1 person is enough")
+    assert f"✕ {headline}" in text.render(after)
+
+    assert before.services[PAY].most == 1
+    (entry,) = compare(Sides(before, after, "main")).fewer_people
+    assert entry.regression
+    assert entry.text.startswith(f"open to outsiders: {ANYONE} writes the text")
+    known = {"control": PEOPLE_CONTROL, "subject": PAY, "since": "2026-01-01", "findings": ["1 person"], "people": 1}
+    assert with_baseline(after, [Known(**known)]).known[0].state == "worse"
+    assert with_baseline(after, [Known(**known, outsider_paths=1)]).known[0].state == "known"

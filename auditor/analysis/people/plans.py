@@ -7,7 +7,7 @@ from itertools import product
 from typing import NamedTuple
 
 from auditor.analysis.people.accounts import Accounts, intersect, unite
-from auditor.analysis.people.permissions import Branch, Gate, Group
+from auditor.analysis.people.permissions import Branch, Gate, Group, Machine
 from auditor.analysis.people.reviews import Review, eligible_owners, list_reviews
 from auditor.analysis.people.routes import Change, Route
 from auditor.analysis.people.runs import Run
@@ -67,16 +67,18 @@ def _change_roles(change: Change, review: Review, excludes_author: bool, run: Ru
     branch = change.branch
     excluded: tuple[str, ...] = (EDIT,) if change.rules.last_push and review.fresh else ()
     roles = [Role(EDIT, _editors(branch, run))] if excluded or excludes_author else []
-    if run.outsiders and (change.rules.pull_request or all("push" not in each.rights for each in run.machines)):
-        roles = [Role(EDIT, run.own_accounts(run.outsiders))]
-    elif run.outsiders:
-        roles = [Role(EDIT, _mergers(change, run))] if excludes_author else []
+    if run.outsiders and (roles or change.rules.pull_request or all(map(_only_merges, run.machines))):
+        roles = [Role(EDIT, run.own_accounts(run.outsiders))]  # in a fork
     if review.owner and review.owner_is_fresh:
         roles.append(Role(OWNER, eligible_owners(review.owner, branch.writers, run), 1, excluded))
         excluded += (OWNER,)
     if others := review.fresh - review.owner_is_fresh:
         roles.append(Role(REVIEW, run.members(branch.writers, "approve"), others, excluded))
     return [*roles, Role(MERGE, _mergers(change, run))]
+
+
+def _only_merges(machine: Machine) -> bool:
+    return "push" not in machine.rights and not machine.rights.isdisjoint(("approve", "merge"))
 
 
 def _editors(branch: Branch, run: Run) -> Accounts:

@@ -186,13 +186,13 @@ def _list_approvers(job: pipelines.Job, own: Repository) -> Iterator[_Account]:
     ]
     events = {start.event for start in own.list_starts(job)}.intersection(_FOR_REQUESTS) - {*(job.closed_events or ())}
     gates = outsiders.list_gates(job, own) if uses and events else None
-    if gates is None or not all(gate.unread for gate in gates) or not outsiders.accepts_forks(own):
+    if job.excludes_forks or gates is None or not all(gate.unread for gate in gates) or not outsiders.accepts_forks(own):
         return
     name = f"`{name_job(job)}`"
     reason = f"It is unknown which pull requests of outsiders job {name} accepts."
     fix = Fix(control="", text=f"Do not let job {name} approve or merge pull requests from forks.", at=job.at)
     entry = JobInput(name=f"{name} runs for it", action="open{s} a pull request", fix=fix, entered=job.at, at=job.at)
-    for use in (use for use in uses if not use.bots):
+    for use in uses:
         right: Right = "approve" if use.action == "approve" else "merge"
         identity = identify(use, own, own) if use.type != "workflow token" else None
         for grant in list_grants(identity, own, set()) if identity else [_grant_token(job, own)]:
