@@ -77,7 +77,11 @@ class Attempt:
                 if account != state.author and account not in state.approvals:
                     is_owner = (person, account) in self.owning
                     yield "approve", by(person, approvals=state.approvals | {account, *[OWNER + account][:is_owner]})
-            if self.branch.workflows_approve and not self.outsiders and WORKFLOW not in {state.author, *state.approvals}:
+            if (
+                self.branch.workflows_approve
+                and not self.outsiders
+                and WORKFLOW not in {state.author, *state.approvals}
+            ):
                 yield "workflow", state._replace(approvals=state.approvals | {WORKFLOW})
             for person, account in self.mergers if state.final else self.editors:
                 if not state.final:
@@ -137,7 +141,8 @@ def list_attempts(permissions):
     attempts = [Attempt(people, access.gates, access.group) for access in permissions.direct]
     for job in permissions.jobs:
         attempts += [
-            Attempt(people, job.gates, job.starters, job.source, owners, job.machines, job.outsiders) for owners in job.owners
+            Attempt(people, job.gates, job.starters, job.source, owners, job.machines, job.outsiders)
+            for owners in job.owners
         ]
         kept = [gate for gate in job.gates if gate.kept_by_server]
         for owners in job.definition_owners if job.definition else ():

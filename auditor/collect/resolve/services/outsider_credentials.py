@@ -186,7 +186,12 @@ def _list_approvers(job: pipelines.Job, own: Repository) -> Iterator[_Account]:
     ]
     events = {start.event for start in own.list_starts(job)}.intersection(_FOR_REQUESTS) - {*(job.closed_events or ())}
     gates = outsiders.list_gates(job, own) if uses and events else None
-    if job.excludes_forks or gates is None or not all(gate.unread for gate in gates) or not outsiders.accepts_forks(own):
+    if (
+        job.excludes_forks
+        or gates is None
+        or not all(gate.unread for gate in gates)
+        or not outsiders.accepts_forks(own)
+    ):
         return
     name = f"`{name_job(job)}`"
     reason = f"It is unknown which pull requests of outsiders job {name} accepts."
