@@ -35,18 +35,19 @@ def find_fixes(permissions: Permissions, most: int, counter: Counter) -> list[St
     Evidence that could not be read gets no fixes, so `least` can stay the same.
     """
     chosen: list[tuple[Remedy, list[_Step]]] = []
-    current = permissions
+    current, entries = permissions, set[int]()
     while cheap := _find_cheap_path(current, most, counter):
         attempts = ((remedy, _apply(remedy, current, counter)) for remedy in list_remedies(*cheap, current))
         attempt = next((attempt for attempt in attempts if attempt[1]), None)
         if not attempt or len(chosen) == MOST_REMEDIES:
             return []
+        entries.update([len(chosen)] if find_outsiders(cheap[0]) else [])
         chosen.append(attempt)
         current = attempt[1][-1].permissions
     if not any(map(counter.exists, list_routes(current))):
         return []
-    # A later remedy can make an earlier one unnecessary.
-    for index in reversed(range(len(chosen) - 1)):
+    # A later remedy can make an earlier one unnecessary. The entries of outsiders are always closed.
+    for index in sorted(set(range(len(chosen) - 1)) - entries, reverse=True):
         shorter = chosen[:index]
         current = shorter[-1][1][-1].permissions if shorter else permissions
         for remedy, _ in chosen[index + 1 :]:

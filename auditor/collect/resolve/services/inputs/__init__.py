@@ -97,6 +97,8 @@ WRITERS: dict[InputOrigin, Callable[[Use], Iterable[Write]]] = {
 def list_writes(uses: Iterable[Use]) -> Iterator[Write]:
     """Yield everyone who can change one of these inputs."""
     for use in uses:
+        if use.input.outsiders and use.input.origin == "run" and use.input.fixed:
+            continue  # an artifact of this run: the job that uploads it is another input
         writes = list(WRITERS[use.input.origin](use))
         yield from outsiders.list_writers(use, writes)
         yield from writes

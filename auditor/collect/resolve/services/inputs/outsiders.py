@@ -50,7 +50,7 @@ def list_writers(use: Use, by_members: list[Write]) -> Iterator[Write]:
     is_artifact = each.origin == "run"
     action = f"write{{s}} the text of `{name_of(use)}`"
     if is_artifact:
-        action = f"open{{s}} a pull request whose run uploads `{name_of(use)}`"
+        action = "open{s} a pull request whose run uploads an artifact"
     elif each.type != "text":
         action = f"offer{{s}} code in a pull request, which `{name_of(use)}` selects"
     is_visible = each.fixed and not is_artifact  # no reviewer sees the content of an artifact
@@ -128,7 +128,8 @@ def _find_event(write: Write) -> str:
     """Return the event of the runs that have an input, "" if all have it."""
     each = write.use.input
     if each.origin == "run":
-        return "workflow_run" if each.fixed else ""
+        starts = write.use.repository.list_starts(write.use.job) if write.use.job is not None else []
+        return "workflow_run" if any(start.event == "workflow_run" for start in starts) else ""
     return each.source if each.origin == "event" else ""
 
 

@@ -99,7 +99,7 @@ def by_any_writer(use: Use, repository: Repository, action: str, fix: Fix, unrea
 
 def name_of(use: Use) -> str:
     """Return the name of an input for a message."""
-    return clip(use.input.name.replace("`", "'"))
+    return clip(use.input.name.removeprefix("artifact ").replace("`", "'"))
 
 
 def describe(use: Use) -> str:
