@@ -111,6 +111,11 @@ CASES = {
     "only pushes write the cache": (deploy(CACHE) | other(TITLE, on=["push", "issues"]), {}, 0),
     "runner": (ON_RUNNER, {"more": RUNNERS | forks("first_time_contributors")}, 1),
     "runner of a private repository": (ON_RUNNER, {"more": RUNNERS, "repository": {"visibility": "private"}}, 0),
+    "runners are not recorded": (
+        deploy(**{"runs-on": "self-hosted"}) | other(BUILD, on="pull_request", **{"runs-on": "self-hosted"}),
+        {},
+        "?",
+    ),
     "title on the runner": (
         ON_RUNNER | other(TITLE, **{"runs-on": "big"}),
         {"more": RUNNERS | forks("all_external_contributors")},

@@ -21,6 +21,7 @@ _FIX = (
     "Use a runner that GitHub hosts, or move the runner to a group that only this workflow on a protected branch can use "
     '("Selected workflows").'
 )
+_BY_FORK = "open{s} a pull request whose workflow selects a self-hosted runner"
 _PROVIDER = compile_lazily(r"(blacksmith|buildjet|depot|namespace(?=-profile)|ubicloud|warp)(?:-|$)")
 """Labels of services that start a new machine for each job."""
 _COMMIT = compile_lazily(r"[0-9a-f]{40}")
@@ -38,12 +39,27 @@ def list_runner_users(use: Use) -> Iterator[Write]:
         if own := [runner for runner in runners if not runner.hosted]:
             yield from _list_workflow_writers(use, group) if group.restricted else [_by_writer(use, _doubt(use, own))]
             yield from () if group.restricted else _list_outsiders(use, group, own)
-    if unread:
+    if not matching and (unread or not is_recorded) and _runs_pull_requests(use):
+        reason = f"Pull requests also use {describe(use)}. It is unknown whether each job gets a new, isolated machine."
+        write = _by_writer(use, unread or doubt(reason, _FIX, use.input.at))
+        yield from (write, *outsiders.by_fork(replace(write, action=_BY_FORK), use.repository))
+    elif unread:
         yield _by_writer(use, unread)
     elif not is_recorded:
         use.not_evaluated.add(RUNNERS)
     elif not matching:
         yield from _list_unregistered(use, groups, labels)
+
+
+def _runs_pull_requests(use: Use) -> bool:
+    """Return whether the files show that a job for pull requests has the same self-hosted runner."""
+    jobs = use.repository.audit.select("job", f"{use.repository.name}#") if "self-hosted" in use.input.name else ()
+    return any(
+        any(each.origin == "runner" and each.name == use.input.name for each in job.inputs or ())
+        and any(start.event == "pull_request" for start in use.repository.list_starts(job))
+        for _, job in jobs
+        if job != use.job
+    )
 
 
 def _match(group: RunnerGroup, labels: set[str], *, is_named: bool) -> list[Runner]:
@@ -69,8 +85,7 @@ def _by_writer(use: Use, unread: Unread) -> Write:
 def _list_outsiders(use: Use, group: RunnerGroup, runners: list[Runner]) -> Iterator[Write]:
     """Yield the outsiders who can run code on these runners: with a fork, which chooses `runs-on`, or in another job."""
     write, own = _by_writer(use, _doubt(use, runners)), use.repository
-    action = "open{s} a pull request whose workflow selects a self-hosted runner"
-    yield from outsiders.by_fork(replace(write, action=action), own)
+    yield from outsiders.by_fork(replace(write, action=_BY_FORK), own)
     names = group.public_repositories
     if names == ["*"]:
         facts = own.audit.select("hosted_repository", f"{own.branches.repository.partition('/')[0]}/")
@@ -79,7 +94,7 @@ def _list_outsiders(use: Use, group: RunnerGroup, runners: list[Runner]) -> Iter
         other = use.find_repository(name)
         reason = f"The public repository {name} can use {describe(use)}. Its settings for forks were not read."
         unread = () if other.settings.find_setting("forks")[0] else doubt(reason, _FIX, group.at)
-        elsewhere = action.replace("request", f"request in {name}")
+        elsewhere = _BY_FORK.replace("request", f"request in {name}")
         yield from outsiders.by_fork(
             replace(write, action=elsewhere, unread=write.unread + unread), other, is_public=True
         )
