@@ -241,6 +241,7 @@ job.gates:
 job.ignored_failures: {survives: 'it counts only beside another form or field than the service has; traps show it'}
 job.images:
   fails: [digests.plugins_pinned]
+job.inputs: {survives: 'it counts only for events that the service does not have; traps show it'}
 job.isolated:
   fails: [attestations.isolated_builder]
 job.pipeline:
@@ -254,7 +255,6 @@ job.releases:
   fails: [rollouts.deploy_uses_rollout]
 job.run_checks:
   fails: [pipelines.main_green_before_tag]
-job.inputs.outsiders: {silent: 'it counts only beside another form or field than the service has; traps show it', survives: 'it counts only beside another form or field than the service has; traps show it'}
 job.runs_request_code: {silent: 'it counts only beside another form or field than the service has; traps show it', survives: 'it counts only beside another form or field than the service has; traps show it'}
 job.scans:
   fails: [attestations.promotion_waits, pipelines.scan_before_publish, pipelines.scan_blocks]
