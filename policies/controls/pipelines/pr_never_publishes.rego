@@ -291,8 +291,8 @@ _advice := {
 	"code": {
 		"text": "runs code from pull requests, also from forks (`%v`)", "prefix": "",
 		"fix": concat(" ", [
-			"Run this code in a workflow that `pull_request` starts. If it needs secrets, require reviewers in an",
-			"environment, and check out `github.event.pull_request.head.sha`, which cannot move after the approval.",
+			"Run this code in a workflow that `pull_request` starts. If it needs secrets, require reviewers in",
+			"an environment, and check out `github.event.pull_request.head.sha`, which cannot move afterward.",
 		]),
 		"example": "on: pull_request",
 	},

@@ -3,7 +3,7 @@ for later jobs."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from msgspec.structs import replace
 
@@ -16,6 +16,7 @@ from auditor.model.facts.settings import Runner, RunnerGroup
 from auditor.readers.text.regex import compile_lazily
 
 RUNNERS = "who can use the self-hosted runners of production jobs"
+_ListWrites = Callable[[Iterable[Use]], Iterator[Write]]
 _GROUP = "group:"
 _FIX = (
     "Use a runner that GitHub hosts, or move the runner to a group that only this workflow on a protected branch can use "
@@ -27,7 +28,7 @@ _PROVIDER = compile_lazily(r"(blacksmith|buildjet|depot|namespace(?=-profile)|ub
 _COMMIT = compile_lazily(r"[0-9a-f]{40}")
 
 
-def list_runner_users(use: Use) -> Iterator[Write]:
+def list_runner_users(use: Use, list_writes: _ListWrites) -> Iterator[Write]:
     """Yield the people who can run a job on a runner that `runs-on` selects."""
     written = use.input.name.lower().split(", ")
     labels = {label for label in written if not label.startswith(_GROUP)}
@@ -37,8 +38,12 @@ def list_runner_users(use: Use) -> Iterator[Write]:
     matching = [(group, runners) for group in groups if (runners := _match(group, labels, is_named=bool(named)))]
     for group, runners in matching:
         if own := [runner for runner in runners if not runner.hosted]:
-            yield from _list_workflow_writers(use, group) if group.restricted else [_by_writer(use, _doubt(use, own))]
-            yield from () if group.restricted else _list_outsiders(use, group, own)
+            yield from (
+                _list_workflow_writers(use, group, list_writes)
+                if group.restricted
+                else [_by_writer(use, _doubt(use, own))]
+            )
+            yield from () if group.restricted else _list_outsiders(use, group, own, list_writes)
     if not matching and (unread or not is_recorded) and _runs_pull_requests(use):
         reason = f"Pull requests also use {describe(use)}. It is unknown whether each job gets a new, isolated machine."
         write = _by_writer(use, unread or doubt(reason, _FIX, use.input.at))
@@ -82,7 +87,7 @@ def _by_writer(use: Use, unread: Unread) -> Write:
     return replace(by_any_writer(use, use.repository, action, use.fix(_FIX), unread), is_visible=False)
 
 
-def _list_outsiders(use: Use, group: RunnerGroup, runners: list[Runner]) -> Iterator[Write]:
+def _list_outsiders(use: Use, group: RunnerGroup, runners: list[Runner], list_writes: _ListWrites) -> Iterator[Write]:
     """Yield the outsiders who can run code on these runners: with a fork, which chooses `runs-on`, or in another job."""
     write, own = _by_writer(use, _doubt(use, runners)), use.repository
     yield from outsiders.by_fork(replace(write, action=_BY_FORK), own)
@@ -98,7 +103,7 @@ def _list_outsiders(use: Use, group: RunnerGroup, runners: list[Runner]) -> Iter
         yield from outsiders.by_fork(
             replace(write, action=elsewhere, unread=write.unread + unread), other, is_public=True
         )
-    for other_write in _follow_jobs(use, own.name, set(own.pipelines), runners):
+    for other_write in _follow_jobs(use, own.name, set(own.pipelines), list_writes, runners):
         if other_write.actor == "outsider":
             yield replace(other_write, unread=other_write.unread + write.unread)
 
@@ -119,7 +124,7 @@ def _list_unregistered(use: Use, groups: list[RunnerGroup], labels: set[str]) ->
         yield _by_writer(use, doubt(reason, hint, use.input.at))
 
 
-def _list_workflow_writers(use: Use, group: RunnerGroup) -> Iterator[Write]:
+def _list_workflow_writers(use: Use, group: RunnerGroup, list_writes: _ListWrites) -> Iterator[Write]:
     """Yield the people who can change a workflow that a group admits, or what its jobs run."""
     for workflow in group.workflows:
         path, _, ref = workflow.partition("@")
@@ -137,7 +142,7 @@ def _list_workflow_writers(use: Use, group: RunnerGroup) -> Iterator[Write]:
             if pipeline.file.endswith(f"/{file}") and all(start.cause != "call" for start in pipeline.starts or ())
         }
         if pipelines:
-            yield from _follow_jobs(use, repository.name, pipelines)
+            yield from _follow_jobs(use, repository.name, pipelines, list_writes)
         elif not _is_guarded_call(use, path):
             reason = f"Runner group `{group.name}` admits `{path}`, which a workflow on any branch may be able to call."
             yield _by_writer(use, doubt(reason, "Admit only workflows that cannot be called.", group.at))
@@ -152,10 +157,10 @@ def _is_guarded_call(use: Use, path: str) -> bool:
     return job.isolated.lower().startswith(f"{path.lower()}@") or uri.endswith(path[path.find(".github/workflows/") :])
 
 
-def _follow_jobs(use: Use, repository: str, pipelines: set[str], runners: Sequence[Runner] = ()) -> Iterator[Write]:
+def _follow_jobs(
+    use: Use, repository: str, pipelines: set[str], list_writes: _ListWrites, runners: Sequence[Runner] = ()
+) -> Iterator[Write]:
     """Yield the people who can change an input of another job on the runner. `runners`: only jobs that select one."""
-    from auditor.collect.resolve.services.inputs import list_writes
-
     for identity, job in use.repository.audit.select("job", f"{repository}#"):
         is_on_runner = any(each.origin == "runner" and _selects(each.name, runners) for each in job.inputs or ())
         if job.pipeline in pipelines and is_on_runner and job != use.job and f"runner {identity}" not in use.followed:
