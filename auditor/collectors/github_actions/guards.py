@@ -16,7 +16,7 @@ from auditor.collectors.github_actions.legs import environment_names
 from auditor.collectors.github_actions.lookup import Lookup, RunContext
 from auditor.collectors.github_actions.outcomes import JobGraph, Result
 from auditor.collectors.github_actions.outsider_context import Outsider
-from auditor.collectors.github_actions.pipelines import running_jobs
+from auditor.collectors.github_actions.pipelines import Pipeline, running_jobs
 from auditor.collectors.github_actions.workflow import Step
 from auditor.readers.github_expressions import known
 from auditor.readers.text.regex import compile_lazily
@@ -64,6 +64,18 @@ def list_visits(graph: JobGraph) -> list[Visit]:
             skipped = graph.nodes.keys() - running_jobs(graph.nodes, run).keys()
             visits.append(Visit(outsider, JobGraph(graph.nodes, run), dict.fromkeys(skipped, "skipped")))
     return visits
+
+
+def list_closed_events(pipeline: Pipeline, job: str, visits: list[Visit]) -> list[str]:
+    """Return the events for which a job is skipped in all visits, and `workflow_dispatch` if it is for a new branch."""
+    closed = {visit.event.name for visit in visits}
+    closed -= {visit.event.name for visit in visits if visit.results.get(job) != "skipped"}
+    graph = pipeline.graph
+    manual = [event for event in pipeline.events if event.name == "workflow_dispatch"]
+    if manual and any(node.job.condition is not None for node in graph.nodes.values()):
+        run = replace(graph.run, events=(replace(manual[0], refs=known("refs/heads/a-change")),))
+        closed.update(() if job in running_jobs(graph.nodes, run) else ["workflow_dispatch"])
+    return sorted(closed)
 
 
 def _list_parts(event: Event) -> Iterator[tuple[Event, Outsider]]:

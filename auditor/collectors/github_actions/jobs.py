@@ -25,7 +25,7 @@ from auditor.collectors.github_actions.caches import writes_cache
 from auditor.collectors.github_actions.calls import call_facts, find_other_workflow
 from auditor.collectors.github_actions.cancellation import mark_cancelled_waiting
 from auditor.collectors.github_actions.expand import JobNode
-from auditor.collectors.github_actions.guards import Guards, Visit, list_visits
+from auditor.collectors.github_actions.guards import Guards, Visit, list_closed_events, list_visits
 from auditor.collectors.github_actions.images import list_job_images
 from auditor.collectors.github_actions.job_files import JobFiles
 from auditor.collectors.github_actions.job_inputs import list_job_inputs
@@ -321,6 +321,7 @@ def _build_job(
             has_upstream_files=job.reader.has_upstream_files or msgspec.UNSET,
             excludes_forks=node.id
             not in running_jobs(pipeline.graph.nodes, msgspec.structs.replace(pipeline.graph.run, outsider=Outsider())),
+            closed_events=list_closed_events(pipeline, node.id, job.reader.outsiders.guards.visits) or msgspec.UNSET,
             excluded_branches=list_excluded_branches(pipeline, node.id),
             token_writes=list_token_writes(node),
             stage="",
@@ -343,6 +344,7 @@ def _build_job(
             images=job.reader.images,
             runner=list(dict.fromkeys(label for labels in job.runners for label in labels)) or msgspec.UNSET,
             writes_cache=writes_cache(job.lookup) or msgspec.UNSET,
+            outsiders_write_cache=writes_cache(job.lookup, for_outsiders=True) or msgspec.UNSET,
             secrets=job.secrets,
             all_secrets=find_all_secrets([job.lookup], repository.find_action),
             accounts=job.reader.accounts.found or msgspec.UNSET,

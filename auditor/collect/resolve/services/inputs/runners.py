@@ -3,13 +3,14 @@ for later jobs."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Unread
 from auditor.analysis.production.declared import matches_any
 from auditor.collect.resolve.services.audit import doubt
+from auditor.collect.resolve.services.inputs import outsiders
 from auditor.collect.resolve.services.inputs.writes import Use, Write, by_any_writer, describe
 from auditor.model.facts.settings import Runner, RunnerGroup
 from auditor.readers.text.regex import compile_lazily
@@ -21,6 +22,7 @@ _FIX = (
     "Use a runner that GitHub hosts, or move the runner to a group that only this workflow on a protected branch can use "
     '("Selected workflows").'
 )
+_BY_FORK = "open{s} a pull request whose workflow selects a self-hosted runner"
 _PROVIDER = compile_lazily(r"(blacksmith|buildjet|depot|namespace(?=-profile)|ubicloud|warp)(?:-|$)")
 """Labels of services that start a new machine for each job."""
 _COMMIT = compile_lazily(r"[0-9a-f]{40}")
@@ -41,12 +43,28 @@ def list_runner_users(use: Use, list_writes: _ListWrites) -> Iterator[Write]:
                 if group.restricted
                 else [_by_writer(use, _doubt(use, own))]
             )
-    if unread:
+            yield from () if group.restricted else _list_outsiders(use, group, own, list_writes)
+    if not matching and (unread or not is_recorded) and _runs_pull_requests(use):
+        reason = f"Pull requests also use {describe(use)}. It is unknown whether each job gets a new, isolated machine."
+        write = _by_writer(use, unread or doubt(reason, _FIX, use.input.at))
+        yield from (write, *outsiders.by_fork(replace(write, action=_BY_FORK), use.repository))
+    elif unread:
         yield _by_writer(use, unread)
     elif not is_recorded:
         use.not_evaluated.add(RUNNERS)
     elif not matching:
         yield from _list_unregistered(use, groups, labels)
+
+
+def _runs_pull_requests(use: Use) -> bool:
+    """Return whether the files show that a job for pull requests has the same self-hosted runner."""
+    jobs = use.repository.audit.select("job", f"{use.repository.name}#") if "self-hosted" in use.input.name else ()
+    return any(
+        any(each.origin == "runner" and each.name == use.input.name for each in job.inputs or ())
+        and any(start.event == "pull_request" for start in use.repository.list_starts(job))
+        for _, job in jobs
+        if job != use.job
+    )
 
 
 def _match(group: RunnerGroup, labels: set[str], *, is_named: bool) -> list[Runner]:
@@ -67,6 +85,27 @@ def _doubt(use: Use, runners: list[Runner]) -> Unread:
 def _by_writer(use: Use, unread: Unread) -> Write:
     action = "run{s} a job from a new branch on a self-hosted runner"
     return replace(by_any_writer(use, use.repository, action, use.fix(_FIX), unread), is_visible=False)
+
+
+def _list_outsiders(use: Use, group: RunnerGroup, runners: list[Runner], list_writes: _ListWrites) -> Iterator[Write]:
+    """Yield the outsiders who can run code on these runners: with a fork, which chooses `runs-on`, or in another job."""
+    write, own = _by_writer(use, _doubt(use, runners)), use.repository
+    yield from outsiders.by_fork(replace(write, action=_BY_FORK), own)
+    names = group.public_repositories
+    if names == ["*"]:
+        facts = own.audit.select("hosted_repository", f"{own.branches.repository.partition('/')[0]}/")
+        names = [name for name, fact in facts if fact.visibility == "public" and name != own.branches.repository]
+    for name in names[:1]:
+        other = use.find_repository(name)
+        reason = f"The public repository {name} can use {describe(use)}. Its settings for forks were not read."
+        unread = () if other.settings.find_setting("forks")[0] else doubt(reason, _FIX, group.at)
+        elsewhere = _BY_FORK.replace("request", f"request in {name}")
+        yield from outsiders.by_fork(
+            replace(write, action=elsewhere, unread=write.unread + unread), other, is_public=True
+        )
+    for other_write in _follow_jobs(use, own.name, set(own.pipelines), list_writes, runners):
+        if other_write.actor == "outsider":
+            yield replace(other_write, unread=other_write.unread + write.unread)
 
 
 def _list_unregistered(use: Use, groups: list[RunnerGroup], labels: set[str]) -> Iterator[Write]:
@@ -118,13 +157,20 @@ def _is_guarded_call(use: Use, path: str) -> bool:
     return job.isolated.lower().startswith(f"{path.lower()}@") or uri.endswith(path[path.find(".github/workflows/") :])
 
 
-def _follow_jobs(use: Use, repository: str, pipelines: set[str], list_writes: _ListWrites) -> Iterator[Write]:
-    """Yield the members who can change an input of another job on the runner."""
+def _follow_jobs(
+    use: Use, repository: str, pipelines: set[str], list_writes: _ListWrites, runners: Sequence[Runner] = ()
+) -> Iterator[Write]:
+    """Yield the people who can change an input of another job on the runner. `runners`: only jobs that select one."""
     for identity, job in use.repository.audit.select("job", f"{repository}#"):
-        is_on_runner = any(each.origin == "runner" for each in job.inputs or ())
+        is_on_runner = any(each.origin == "runner" and _selects(each.name, runners) for each in job.inputs or ())
         if job.pipeline in pipelines and is_on_runner and job != use.job and f"runner {identity}" not in use.followed:
             use.followed.add(f"runner {identity}")
             uses = replace(use, followed=set(use.followed)).of_job(identity, job)
             for write in list_writes(other for other in uses if other.input.origin != "runner"):
                 if write.actor != "third_party":
                     yield replace(write, is_visible=False, through=use)
+
+
+def _selects(written: str, runners: Sequence[Runner]) -> bool:
+    labels = {label for label in written.lower().split(", ") if not label.startswith(_GROUP)}
+    return not runners or any(labels <= set(runner.labels) for runner in runners)
