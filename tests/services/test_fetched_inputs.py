@@ -323,3 +323,10 @@ def test_a_path_names_the_earlier_job_that_has_the_input(tmp_path):
 def test_invalid_trusted_owners_are_rejected(tmp_path, owners):
     with pytest.raises(ConfigurationError, match=r"auditor\.yaml:\d+: scope\.trusted_owners"):
         audit(tmp_path, deploy(), trusted_owners=owners)
+
+
+@pytest.mark.parametrize("scheme", ["", "https://"])
+def test_the_name_of_a_download_contains_no_login(tmp_path, scheme):
+    jobs = collect(tmp_path, deploy(f"curl -s {scheme}ci:hunter2@example.com/install.sh | sh")).job.values()
+    names = [each.name for job in jobs for each in job.inputs or () if each.origin == "download"]
+    assert names == [f"{scheme}example.com/install.sh"]

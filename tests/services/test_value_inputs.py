@@ -259,3 +259,8 @@ def test_a_text_has_the_locations_where_it_enters_and_where_it_runs(tmp_path):
         """
     (job,) = collect(tmp_path, {"pay/.github/workflows/a.yml": text}).job.values()
     assert [(each.source, each.entered.line, each.at.line) for each in job.inputs] == [("workflow_dispatch", 2, 9)]
+
+
+def test_a_digit_without_a_decimal_value_is_no_argument(tmp_path):
+    steps = [script('eval "$X"; eval $\u00b2'), script("eval 'echo ${FILE__\u00b2}'")]
+    assert list_inputs(tmp_path, workflow(steps, on=MANUAL)) == STARTER

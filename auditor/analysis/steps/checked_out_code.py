@@ -84,7 +84,7 @@ class CheckedOutCode(Struct):
         for name in list_secrets(value):
             yield Input(type=kind, name=f"secrets.{name}", origin="secret", source=name, at=at)
         for mark, number in (match for text in value.texts for match in STORED.findall(text)):
-            for inputs in self._printed[int(number[:6]) :][:1] if mark == "FILE" and number.isdigit() else ():
+            for inputs in self._printed[int(number[:6]) :][:1] if mark == "FILE" and number.isdecimal() else ():
                 yield from (replace(each, type="code" if kind == "text" else kind) for each in inputs)
 
     def print_file(self, name: str, words: Sequence[Traced], folder: str, at: At) -> Traced:

@@ -124,7 +124,7 @@ class ScriptInputs(Struct, kw_only=True):
             return self._variables[name]
         if name in {"@", "*"}:
             return join(self._arguments, " ")
-        if name.isdigit() and name != "0":  # a loop can shift them
+        if name.isdecimal() and name != "0":  # a loop can shift them
             return either(self._arguments[int(name[:4]) - 1 :][: None if self._is_in_loop else 1])
         return self.read_variable(name)
 

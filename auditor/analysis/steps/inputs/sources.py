@@ -24,7 +24,7 @@ _RELEASE = compile_lazily(r"releases/(?:download/(.+)/[^/]+|.*)")
 _REF_IN_QUERY = compile_lazily(r"(?:^|[?&])(?:ref|version)=([^&]+)")
 _REF_IN_PATH = compile_lazily(r"(?:raw|blob|archive|tarball|zipball|tar\.gz|zip)/((?:refs/\w+/)?[^/]+)")
 _ARCHIVE = compile_lazily(r"\.(?:tar\.gz|zip)$")
-_LOGIN = compile_lazily(r"(?<=://)[^/]*@")
+_LOGIN = compile_lazily(r"(?<=://)[^/]*@|^[\w.-]+:(?!:)[^/]*@")
 _SELF = "-/-"
 
 

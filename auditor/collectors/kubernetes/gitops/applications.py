@@ -20,7 +20,6 @@ from auditor.collectors.kubernetes.manifests.delivered_folders import FLUX, find
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
-FLUX_SOURCES = "source.toolkit.fluxcd.io"
 _SIGNER = compile_lazily(r"\^?https://github\.com/([\w.-]+/[\w.-]+)/\.github/[^@|]+@(refs/(?:heads|tags)/[\w./-]+)\$")
 _SOURCE_KEYS = compile_lazily(r"\b(?:repoURL|targetRevision)\b")
 
