@@ -127,6 +127,10 @@ def resolve_references(plan: Plan, context: CollectContext, gathered: EvidenceBu
     gathered.replace_facts(resolve.resolve_role_exposures(facts, list(gathered.gaps), hosting, context.scope))
     has_workflows = _has_workflows(gathered)
     repositories = resolve.AuditedRepositories(context, hosting, gathered.sources)
+    if has_workflows and facts["federation_trust"]:
+        from auditor.collect.resolve.role_subjects import resolve_role_subjects
+
+        gathered.replace_facts(resolve_role_subjects(facts, gathered.gaps, repositories, context.scope))
     gathered.replace_facts(resolve.resolve_handovers(facts, gathered.gaps, repositories, has_workflows=has_workflows))
     if has_workflows:
         gathered.replace_facts(resolve.reject_calls(facts["pipeline_file"], facts["branch"]))
@@ -138,7 +142,9 @@ def resolve_references(plan: Plan, context: CollectContext, gathered: EvidenceBu
         gathered.replace_facts(resolve.mark_uncertain_scope(facts, list(gathered.gaps), context.scope))
     if gathered.hosted_repositories:
         from auditor.collect import job_settings
+        from auditor.collect.resolve.branch_users import resolve_branch_users
 
+        gathered.replace_facts(resolve_branch_users(facts))
         job_settings.add_settings(plan, context, gathered)
     gathered.replace_facts(resolve.resolve_production_credentials(facts["job"], context.scope, facts["stored_names"]))
     resolve_services(context, gathered, hosting, workers)

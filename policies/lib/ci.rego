@@ -53,13 +53,6 @@ dependency(id, job, first_id, first) := data.lib.github_actions.dependency(id, j
 	is_gocdnext(job)
 } else := _no_advice
 
-# Only manual starts.
-manual_start(pipeline, start) := data.lib.github_actions.manual_start if {
-	is_github(pipeline)
-} else := data.lib.gocdnext.manual_start(start) if {
-	is_gocdnext(pipeline)
-} else := _no_advice
-
 # The setting for only manual starts, as a part of a sentence.
 manual_setting(fact) := "`on: workflow_dispatch`" if {
 	is_github(fact)
@@ -77,7 +70,7 @@ environment(job, name) := text if {
 } else := ""
 
 # An output with the digest of the image that the job builds.
-digest_output(job, build) := data.lib.github_actions.digest_output(job) if {
+digest_output(job, build) := data.lib.workflow_images.digest_output(job, build) if {
 	is_github(job)
 } else := data.lib.gocdnext.digest_output(job, build) if {
 	is_gocdnext(job)
@@ -105,18 +98,9 @@ build_only(id, job) := data.lib.github_actions.build_only(id) if {
 	is_gocdnext(job)
 } else := _no_advice
 
-# An image tag with the commit.  The example is empty if the job does not use a plugin.
-commit_tag(id, job, publish) := data.lib.github_actions.commit_tag(publish) if {
-	is_github(job)
-} else := data.lib.gocdnext.commit_tag(id, job) if {
+# An image tag with the commit.  The example is empty if the job does not use a plugin of gocdnext.
+commit_tag(id, job) := data.lib.gocdnext.commit_tag(id, job) if {
 	is_gocdnext(job)
-} else := ""
-
-# A job with a check for pull requests: `lint`, `secrets`, `vulnerabilities`, `tests` or `build`.
-check_job(kind, pipeline) := data.lib.github_actions.check_job(kind) if {
-	is_github(pipeline)
-} else := data.lib.gocdnext.check_job(kind, pipeline) if {
-	is_gocdnext(pipeline)
 } else := ""
 
 # An input of the plugin or action that scans.
@@ -133,22 +117,15 @@ run_check(waiting, main) := data.lib.github_actions.run_check(waiting, main) if 
 	is_gocdnext(waiting[0])
 } else := ""
 
-# A job that signs the image of job `build`, whose output `output` is the digest.
-signing_job(build, image, output) := data.lib.github_actions.signing_job(build, image, output) if {
-	is_github(build)
-} else := data.lib.gocdnext.signing_job(build, image, output) if {
-	is_gocdnext(build)
-} else := _no_advice
-
-# A smoke test that rolls back a Helm release.
-smoke_job(job, touch) := data.lib.github_actions.smoke_job(job, touch) if {
+# A smoke test with a rollback.  For gocdnext, `touch` is a Helm release.
+smoke_job(job, touch) := data.lib.workflow_rollbacks.smoke_steps(job, touch) if {
 	is_github(job)
 } else := data.lib.gocdnext.smoke_job(job, touch) if {
 	is_gocdnext(job)
 } else := ""
 
 # A command that waits for a rollout.
-watch_job(job, touch, rollout) := data.lib.github_actions.watch_job(job, touch, rollout) if {
+watch_job(job, touch, rollout) := data.lib.workflow_rollbacks.watch_step(job, touch, rollout) if {
 	is_github(job)
 } else := data.lib.gocdnext.watch_job(job, touch, rollout) if {
 	is_gocdnext(job)

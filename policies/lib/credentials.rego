@@ -19,9 +19,8 @@ origin(id, credential) := "" if {
 
 # How to take a credential from a job.
 withhold(id, job, credential) := concat(" ", [
-	sprintf("Give job `%v` a role of its own that cannot change production,", [data.lib.fixes.name(id)]),
-	"such as a role that only reads.",
-	sprintf("In the trust policy of `%v`, accept only the production environment.", [credential.name]),
+	sprintf("Give job `%v` a role of its own that cannot change production.", [data.lib.pipelines.name(id)]),
+	sprintf("In the trust policy of `%v`, accept only production jobs.", [credential.name]),
 ]) if {
 	credential.kind == "role"
 } else := sprintf("In job `%v`, replace %v with the secrets that it needs.", [

@@ -7,6 +7,9 @@ import future.keywords.not
 # The last part of an id: the name of a job, a gate or a commit.
 name(id) := parts[count(parts) - 1] if parts := split(id, "/")
 
+# A sentence that refers to a section of docs/release-workflow.md.
+guide(part) := sprintf("For a complete example, run `auditor explain release-workflow %v`.", [part])
+
 # An example: a waiver for one resource, which expires within a year.
 waiver(control, subject) := sprintf(
 	`waivers:

@@ -10,45 +10,97 @@ job_key(name) := split(parts[count(parts) - 1], " (")[0] if parts := split(name,
 
 # A job whose environment has no required reviewers, or that has no environment.
 approval_gate(id, job) := {
-	"fix": sprintf("Add required reviewers to environment `%v`, limit its deployment branches%v. %v", [
-		job.environment, _bind_credentials(job), _open_settings(id, job.environment),
+	"fix": concat("", [
+		sprintf("Add required reviewers to environment `%v`. ", [job.environment]),
+		_protect(id, job.environment), _move_secrets(id, job),
 	]),
 	"example": "",
 } if {
 	object.get(job, "environment", "") != ""
 	is_string(job.environment)
 } else := {
-	"fix": sprintf("Add `environment: %v` to job `%v`, %v%v. %v %v", [
-		written, data.lib.fixes.name(id), "give it required reviewers, limit its deployment branches",
-		_bind_credentials(job), _open_settings(id, environment),
-		"The line in the workflow alone does not stop the job.",
+	"fix": concat("", [
+		sprintf("Add environment `%v` with required reviewers to job `%v`. ", [environment, key]),
+		_protect(id, environment), _change_subject(id, job, environment), _move_secrets(id, job), skip.fix,
 	]),
-	"example": sprintf(
-		`jobs:
-  %v:
-    environment: %v`,
-		[job_key(data.lib.fixes.name(id)), written],
-	),
+	"example": sprintf("jobs:\n  %v:\n    environment: %v%v", [key, _written(job), skip.example]),
 } if {
+	key := job_key(data.lib.fixes.name(id))
 	environment := _environment(job)
-	written := _written(job)
+	skip := _skip_requests(job)
 }
 
-_open_settings(id, environment) := sprintf("These settings are %v.", [_settings(id, environment)])
+_protect(id, environment) := sprintf("Set the reviewers %v. %v", [
+	_settings(id, environment),
+	`Turn on "Prevent self-review", turn off the bypass for administrators, and allow only production branches.`,
+])
 
-# Without this part of the fix, a workflow on another branch gets the same credentials without an approval.
-_bind_credentials(job) := ", and accept only this environment in the trust policy of the cloud role" if {
+# An environment replaces the branch in the subject of OIDC tokens.
+_change_subject(id, job, environment) := sprintf(" %v `%v`: update %v, or the login fails.", [
+	"The OIDC subject of the job changes to", subject(id, environment), _trust_policy(job),
+]) if {
+	_uses_oidc(job)
+} else := ""
+
+_uses_oidc(job) if {
 	object.get(job, "authentication", "") == "identity"
-} else := sprintf(", and store %v only in this environment", [_production_secrets(job)])
+} else if count(object.get(job, "cloud_logins", [])) > 0
 
-_production_secrets(job) := data.lib.words.code(names) if {
-	names := {touch.credential |
+_trust_policy(job) := sprintf("the trust policy in %v", [data.lib.words.code(places)]) if {
+	places := {login.trust_policy | some login in job.cloud_logins}
+	count(places) > 0
+} else := "the trust policy of its cloud role"
+
+# The OIDC subject of the jobs in an environment.
+subject(id, environment) := sprintf("repo:%v:environment:%v", [data.lib.scope.repository_of(id), environment])
+
+# Without this part of the fix, a workflow on another branch gets the same secrets without an approval.
+_move_secrets(id, job) := sprintf(" Store %v only in this environment.%v", [
+	data.lib.words.code(names), _other_users(id, job, names),
+]) if {
+	names := {name |
 		some touch in job.touches
 		data.lib.jobs.on_production(touch)
-		touch.credential != ""
+		some name in _secrets(job, touch)
 	}
 	count(names) > 0
-} else := "the deployment's credentials"
+} else := "" if {
+	_uses_oidc(job)
+} else := " Store the credentials of the deployment only in this environment."
+
+_secrets(job, touch) := {touch.credential | touch.credential != ""} | {key.name |
+	some key in object.get(touch, "access", [])
+	key.kind == "key"
+	not key.name in {login.role | some login in object.get(job, "cloud_logins", [])}
+}
+
+_other_users(id, job, names) := sprintf(" Job `%v` then needs a secret of its own.", [min(others)]) if {
+	others := {data.lib.pipelines.name(other_id) |
+		some other_id, other in input.job
+		data.lib.scope.repository_of(other_id) == data.lib.scope.repository_of(id)
+		other.at != job.at
+		not data.lib.jobs.production[other_id]
+		is_array(other.secrets)
+		some secret in other.secrets
+		secret.name in names
+	}
+	count(others) > 0
+} else := ""
+
+# An environment for production branches rejects the runs of the same job for pull requests.
+_skip_requests(job) := {
+	"fix": " Pull requests then skip the job. Copy the steps that they need to a job without production access.",
+	"example": concat("", ["\n    ", _not_for_requests]),
+} if {
+	some other in input.job
+	other.at == job.at
+	other.name == job.name
+	some start in data.lib.pipelines.pr[other.pipeline].starts
+	start.event == "pull_request"
+	not data.lib.pipelines.starts_only_by(input.pipeline[job.pipeline], "pull_request")
+} else := {"fix": "", "example": ""}
+
+_not_for_requests := "if: github.event_name != 'pull_request' # combine with an existing `if`"
 
 # A called workflow can also deploy to other environments, so the job must use the input with the target.
 _written(job) := sprintf("${{ inputs.%v }}", [job.target_input]) if {
@@ -142,27 +194,6 @@ _siblings(id, other) := [job_key(parts[level]), job_key(others[level])] if {
 	level := min([number | some number, part in parts; others[number] != part])
 }
 
-manual_start := {
-	"fix": concat(" ", [
-		"Start the workflow only manually, or use an environment with required reviewers",
-		"in each production job.",
-	]),
-	"example": "on: workflow_dispatch",
-}
-
-digest_output(job) := {
-	"fix": sprintf("Give the step of job `%v` that pushes the image the ID `push`, and add this output. %v", [
-		job.name, "`docker/build-push-action` provides the digest.",
-	]),
-	"example": sprintf(
-		`jobs:
-  %v:
-    outputs:
-      digest: ${{ steps.push.outputs.digest }}`,
-		[job_key(job.name)],
-	),
-}
-
 notification(job) := {
 	"fix": sprintf("Add a last step to job `%v` that notifies your team if the job fails.", [job.name]),
 	"example": sprintf(
@@ -183,58 +214,6 @@ build_only(id) := {
 	"example": `with:
   push: ${{ github.event_name != 'pull_request' }}`,
 }
-
-commit_tag(publish) := sprintf(
-	`with:
-  tags: %v:${{ github.sha }}`,
-	[publish.image],
-)
-
-check_job(kind) := sprintf(
-	`jobs:
-  %v:
-    runs-on: ubuntu-latest
-    steps:
-      - uses: %v
-%v`,
-	[_check_names[kind], _checkout, _checks[kind]],
-)
-
-_checkout := "actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1"
-
-_trivy := "aquasecurity/trivy-action@ed142fd0673e97e23eac54620cfb913e5ce36c25 # v0.36.0"
-
-_check_names := {
-	"lint": "lint", "secrets": "secret-scan", "vulnerabilities": "vulnerability-scan",
-	"tests": "test", "build": "build",
-}
-
-_checks := {
-	"lint": "      - run: npm ci && npx eslint .",
-	"secrets": sprintf(
-		`      - uses: %v
-        with: {scan-type: fs, scanners: secret, exit-code: "1"}`,
-		[_trivy],
-	),
-	"vulnerabilities": sprintf(
-		`      - uses: %v
-        with: {scan-type: fs, scanners: vuln, severity: "HIGH,CRITICAL", exit-code: "1"}`,
-		[_trivy],
-	),
-	"tests": "      - run: npm ci && npm test",
-	"build": "      - run: docker build .",
-}
-
-# A workflow that runs the tests of pull requests.
-request_workflow := sprintf(
-	`# .github/workflows/checks.yml
-name: checks
-on: pull_request
-permissions:
-  contents: read
-%v`,
-	[check_job("tests")],
-)
 
 scan_input(id, scan, input_name, value) := {
 	"fix": sprintf("Set `%v` of the step with trivy in job `%v` to `%v`.", [
@@ -265,74 +244,3 @@ run_check(waiting, main) := sprintf(
 _after_check(job) := sprintf("  %v:\n    needs: [%v]", [job_key(job.name), concat(", ", sort(needs))]) if {
 	needs := {"verify-main-green"} | {data.lib.fixes.name(id) | is_array(job.needs); some id in job.needs}
 }
-
-signing_job(build, image, output) := {
-	"fix": "Add this job between the scan and the release. It needs no signing key.",
-	"example": sprintf(
-		`jobs:
-  sign-%v:
-    needs: [%v]
-    runs-on: ubuntu-latest
-    permissions:
-      id-token: write
-      packages: write
-    env:
-      IMAGE: %v@${{ needs.%v.outputs.%v }}
-    steps:
-      - uses: docker/login-action@4907a6ddec9925e35a0a9e82d7399ccc52663121 # v4.1.0
-        with:
-          registry: ghcr.io
-          username: ${{ github.actor }}
-          password: ${{ github.token }}
-      - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
-      - run: cosign sign --yes "$IMAGE"`,
-		[job_key(build.name), job_key(build.name), image, job_key(build.name), output],
-	),
-}
-
-# A step after the deployment, which has the same credentials.
-smoke_job(job, touch) := sprintf(
-	`jobs:
-  %v:
-    steps:
-      - run: |
-          if ! curl -fsS --retry 5 https://%v.example.com/healthz; then
-            helm rollback %v --namespace %v --wait --timeout 10m
-            exit 1
-          fi`,
-	[job_key(job.name), touch.name, touch.name, touch.namespace],
-)
-
-# The same for a deployment with `kubectl set image`.
-kubectl_smoke_job(job, touch) := sprintf(
-	`jobs:
-  %v:
-    steps:
-      - run: |
-          if ! curl -fsS --retry 5 https://my-app.example.com/healthz; then
-            kubectl rollout undo deployment/my-app%v
-            exit 1
-          fi`,
-	[job_key(job.name), _namespace_option(touch)],
-)
-
-kubectl_watch_job(job, touch) := sprintf(
-	`jobs:
-  %v:
-    steps:
-      - run: kubectl rollout status deployment/my-app%v --timeout 600s`,
-	[job_key(job.name), _namespace_option(touch)],
-)
-
-_namespace_option(touch) := sprintf(" -n %v", [touch.namespace]) if {
-	is_string(touch.namespace)
-	touch.namespace != ""
-} else := ""
-
-watch_job(job, touch, rollout) := sprintf(
-	`jobs:
-  %v:
-    steps:
-      - run: kubectl argo rollouts status %v -n %v --timeout 600s`,
-	[job_key(job.name), rollout, touch.namespace],
-)

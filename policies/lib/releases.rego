@@ -158,6 +158,14 @@ output_first(job) := sprintf("First, add the image digest to the outputs of job 
 	"`auditor explain digests.build_exports_digest`",
 ])
 
+# How to attest the `sbom` or `provenance` of an image.  Without a digest, there is nothing to attest yet.
+attestation_fix(image, predicate) := advice if {
+	advice := data.lib.workflow_images.steps(input.job[image.origin], image.image, predicate)
+} else := {"fix": output_first(job), "example": ""} if {
+	job := input.job[image.origin]
+	count([build | some build in job.builds; build.image == image.image; build.digest_output != ""]) == 0
+} else := {"fix": "", "example": ""}
+
 # Images that release pipelines push: those that they build, and those that they copy from other sources.
 images contains image if {
 	some id, job in building

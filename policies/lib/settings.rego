@@ -4,7 +4,7 @@ package lib.settings
 
 # A rule for a branch, in a new ruleset.  GitHub combines all active rules, so that it never weakens existing
 # ones.  `setting` is the rule's name on GitHub's pages, in quotes, and `purpose` part of the ruleset's name.
-rule(id, branch, setting, purpose, text) := _combined_ruleset(split(id, "@")[0], branch) if {
+rule(id, branch, setting, purpose, text) := _combined_ruleset(id, split(id, "@")[0], branch) if {
 	count(data.lib.hosting.rules(id)) == 0
 } else := {"fix": fix, "example": example} if {
 	repository := split(id, "@")[0]
@@ -23,9 +23,9 @@ END`,
 }
 
 # One ruleset for a branch without rules, in place of one ruleset for each control.
-_combined_ruleset(repository, branch) := {"fix": fix, "example": example} if {
-	fix := sprintf("%vAdd this ruleset to %v, because branch `%v` has no active rules. %v", [
-		plan(repository), repository, branch,
+_combined_ruleset(id, repository, branch) := {"fix": fix, "example": example} if {
+	fix := sprintf("%vAdd this ruleset to %v, because branch `%v` has no active rules.%v %v", [
+		plan(repository), repository, branch, _blocked(id, data.parameters["branches.approvals_required"].minimum),
 		"It also fixes the other findings about missing rules, except `branches.required_checks`.",
 	])
 	example := sprintf(
@@ -48,7 +48,7 @@ END`,
 }
 
 # A rule for pull requests.  `required` contains the settings that differ from the defaults.
-reviews(id, branch, setting, purpose, required) := rule(id, branch, setting, purpose, text) if {
+reviews(id, branch, setting, purpose, required) := _with_blocked(id, advice, approvals) if {
 	parameters := object.union(
 		{"approvals": 0, "stale": false, "owners": false, "last": false, "more": ""},
 		required,
@@ -60,7 +60,29 @@ reviews(id, branch, setting, purpose, required) := rule(id, branch, setting, pur
    "required_review_thread_resolution": false}}`,
 		[parameters.approvals, parameters.stale, parameters.owners, parameters.last, parameters.more],
 	)
+	advice := rule(id, branch, setting, purpose, text)
+	approvals := max({parameters.approvals} | {1 | parameters.last == true})
 }
+
+_with_blocked(id, advice, approvals) := advice if {
+	count(data.lib.hosting.rules(id)) == 0
+} else := object.union(advice, {"fix": concat("", [advice.fix, _blocked(id, approvals)])})
+
+# Sentences about the jobs and people that a rule for pull requests would block.
+_blocked(id, approvals) := concat("", [_pushing_jobs(id), _few_writers(id, approvals)])
+
+_pushing_jobs(id) := sprintf(" %v can then not push to this branch, and must open a pull request.", [
+	data.lib.words.code(input.branch[id].pushing_jobs),
+]) if {
+	count(data.lib.hosting.reviews(id)) == 0
+} else := ""
+
+_few_writers(id, approvals) := sprintf(" A merge then needs %v people with write access, not %v.", [
+	approvals + 1, input.branch[id].writers,
+]) if {
+	approvals > 0
+	input.branch[id].writers <= approvals
+} else := ""
 
 # The first step, if GitHub's plan does not support rules for the repository.
 plan(repository) := "First, upgrade your GitHub plan: Free has no rules for private repositories. " if {

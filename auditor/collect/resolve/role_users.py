@@ -93,7 +93,7 @@ def find_uses(
         repository = repository_of(identity)
         candidates = [*by_repository.get(repository.lower(), ()), *by_repository.get("*", ())]
         for login in job.cloud_logins if job.id_tokens else ():
-            production, pipeline = _is_for_production(login, job, scope), pipelines.get(job.pipeline)
+            production, pipeline = is_for_production(login, job, scope), pipelines.get(job.pipeline)
             names = {
                 role: is_named
                 for role in candidates
@@ -121,7 +121,7 @@ def repository_of(identity: str) -> str:
     return "/".join(identity.partition("#")[0].split("/")[:2])
 
 
-def _is_for_production(login: CloudLogin, job: Job, scope: Scope) -> bool:
+def is_for_production(login: CloudLogin, job: Job, scope: Scope) -> bool:
     """Return whether the job changes production with the credentials of this login, and not with a secret or those of
     another login."""
     if job.touches is None:

@@ -83,8 +83,10 @@ class AccountUses(Struct):
             bots = list_bots(step, lookup, is_update=name in _UPDATING)
             bots = bots if action in {"approve", "merge", "auto-merge"} else []
             keys = self._find_credentials(write, own, bool(texts), lookup, context)
+            branch = "" if write.by == "any" and write.branch == OTHER_REF else write.branch
             self._record(
-                replace(key, action=action, repository=write.repository, bots=bots, at=write.at) for key in keys
+                replace(key, action=action, repository=write.repository, branch=branch, bots=bots, at=write.at)
+                for key in keys
             )
 
     def add_call(self, lookup: Lookup, context: JobContext) -> None:

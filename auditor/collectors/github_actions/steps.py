@@ -286,9 +286,13 @@ class StepReader(Struct, kw_only=True):
         is_declared = find_declaration(action.name, self.declared) is not None
         locked = replace(action, reference=reference.partition("@")[2])
         self.outsiders.add_action(step, locked, lookup, self.value_inputs.code, is_declared=is_declared)
+        builds = self.context.actions.builds
+        earlier_builds = len(builds)
         if not known_actions.run_action(action):
             self.context.add_unknown_command(uses.text[:120], uses.at, "action")
             self._note_scan(uses)
+        if level == 0 and "digest" in action.outputs and action.outputs["digest"].kind == "build":
+            builds[earlier_builds:] = [replace(build, step=step.id) for build in builds[earlier_builds:]]
         self._set_outputs(step, lookup, action.outputs, has_unknown_outputs=not action.outputs)
         for output, text in action.values.items():
             lookup.step_outputs[f"{lookup.step_prefix}{step.id}.{output}"] = text

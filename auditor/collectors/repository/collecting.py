@@ -10,7 +10,7 @@ from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
-from msgspec import Struct, structs
+from msgspec import UNSET, Struct, structs
 
 from auditor.analysis.migrations import MADE
 from auditor.analysis.migrations.collecting import facts
@@ -18,6 +18,7 @@ from auditor.analysis.migrations.declared import Declaration, Declarations, reso
 from auditor.analysis.migrations.finding import NOT_RUN
 from auditor.collectors import pipeline_folders
 from auditor.collectors.repository import KINDS, Config, Part
+from auditor.collectors.repository.build_tools import find_build_tools
 from auditor.collectors.repository.content import find_by_content
 from auditor.collectors.repository.dividing import divide
 from auditor.collectors.repository.locations import PATHS
@@ -237,6 +238,7 @@ def _repository_facts(
             has_pipelines=any((repository.root / folder).is_dir() for folder in pipeline_folders()),
             other_pipelines=None if others else [],
             renovate_merges=automerge,
+            build_tools=find_build_tools(files) or UNSET,
         ),
     )
 

@@ -266,6 +266,9 @@ class Build(Record, frozen=True, kw_only=True):
     """Name of an artifact that contains the image digest. Empty if there is none."""
     declared_output: str = ""
     """Name of a job output that is declared for the digest, but does not receive it. Empty if there is none."""
+    step: str | UnsetType = UNSET
+    """ID of the action of GitHub Actions whose output `digest` is the digest; empty if it has no ID. Missing for other
+    builds."""
     at: At
 
 

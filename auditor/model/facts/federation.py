@@ -2,6 +2,8 @@
 
 from typing import Literal
 
+from msgspec import UNSET, UnsetType
+
 from auditor.model.place import At
 from auditor.model.record import Fact, Record, Remark
 
@@ -98,6 +100,8 @@ class CloudLogin(Record, frozen=True, kw_only=True):
     """Workload identity provider of Google Cloud, as written."""
     workflow: str = ""
     """Path of the workflow that contains the job."""
+    trust_policy: str | UnsetType = UNSET
+    """File and line of the trust policy of the role. Missing if it was not read."""
     at: At
 
 
@@ -172,3 +176,8 @@ class FederationTrust(Fact, frozen=True, kw_only=True):
     exposures: list[Exposure] | None = []
     """Other runs that can use the identity of a job in `used_by`. `null` if this depends on unread settings of an
     environment, or on the name of a role that is not in the files."""
+    job_subjects: list[str] | UnsetType = UNSET
+    """The subjects (`sub`) of the production jobs that name the identity, or of all its jobs if there are none. Missing
+    if one of them is unknown."""
+    rejected: list[RoleUser] | UnsetType = UNSET
+    """Production jobs that name the role, but whose tokens it never accepts. Missing if there are none."""

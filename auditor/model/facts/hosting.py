@@ -149,6 +149,10 @@ class Branch(Fact, frozen=True, kw_only=True):
     read_only_token: bool | UnsetType = UNSET
     """Whether workflows without `permissions` can only read. Missing if the branch requires no approval, or the setting
     was not read."""
+    pushing_jobs: list[str] | UnsetType = UNSET
+    """Up to three jobs that may push to this production branch. Missing if there are none."""
+    writers: int | UnsetType = UNSET
+    """Number of accounts with write access, for a production branch. Missing if it is unknown or above 10."""
 
 
 class Reviews(Record, frozen=True, kw_only=True):

@@ -24,6 +24,9 @@ class AccountUse(Record, frozen=True, kw_only=True, omit_defaults=True):
     if the step only logs in."""
     repository: str = ""
     """`OWNER/NAME` of the repository in which it acts. Empty for the repository of the job."""
+    branch: str = ""
+    """For a push: the branch, or a text in parentheses if it is not known. Empty for the branch that is checked out, and
+    for release tools."""
     bots: list[str] = []
     """For an approval or merge: the update bots, such as `dependabot[bot]`, for whose pull requests the step runs."""
     at: At

@@ -28,6 +28,8 @@ class Repository(Fact, frozen=True, kw_only=True):
     """Empty if there are no pipelines of other CI systems. `null` if there are, because they are not read."""
     renovate_merges: At | UnsetType | None = UNSET
     """Location at which the configuration of Renovate turns on `automerge`. Missing if it does not."""
+    build_tools: dict[str, str] | UnsetType = UNSET
+    """The main package manager, such as `pnpm` or `cargo`, and `docker`, each with its folder. Missing if there are none."""
 
 
 class Ownership(Record, frozen=True, kw_only=True):

@@ -98,9 +98,11 @@ subjects contains image.resource if some image in data.lib.releases.images
 
 failures contains {
 	"subject": image.resource, "message": message, "at": image.at,
-	"absent": array.concat(_absent, data.lib.releases.unread(image, "attests")), "fix": _first(image),
+	"absent": array.concat(_absent, data.lib.releases.unread(image, "attests")),
+	"fix": advice.fix, "example": advice.example,
 } if {
 	some image in _missing
+	advice := data.lib.releases.attestation_fix(image, "sbom")
 	message := sprintf("The pipeline pushes `%v`, but no job attests a CycloneDX SBOM for it.", [image.name])
 }
 
@@ -190,15 +192,6 @@ _origin(source, why) := sprintf("`%v`, not from an image by digest", [source.tex
 	source.text != ""
 	not contains(source.text, "@")
 } else := why
-
-# Without a digest from the build, there is nothing to attest yet.
-default _first(_) := ""
-
-_first(image) := fix if {
-	job := input.job[image.origin]
-	count([build | some build in job.builds; build.image == image.image; build.digest_output != ""]) == 0
-	fix := data.lib.releases.output_first(job)
-}
 
 _missing contains image if {
 	some image in data.lib.releases.images

@@ -31,7 +31,7 @@
 #     `scope.releasers` in auditor.yaml.
 #   remediation_examples:
 #     GitHub CLI: |
-#       # To find APP_ID: gh api apps/NAME-OF-THE-APP --jq .id
+#       # To find the ID: gh api apps/NAME-OF-THE-APP --jq .id
 #       gh api -X POST repos/OWNER/NAME/rulesets --input - <<'END'
 #       {"name": "release tags", "target": "tag", "enforcement": "active",
 #        "conditions": {"ref_name": {"include": ["refs/tags/v*"], "exclude": []}},
@@ -102,7 +102,12 @@ _blocked(id, tag, blocks) if {
 _absent := ["tag_rule"]
 
 _fix(id, tag) := sprintf("%vAdd a ruleset for tags such as `%v` that only your release app can bypass. %v", [
-	data.lib.settings.plan(id), tag, "List the app in `scope.releasers` in auditor.yaml.",
+	data.lib.settings.plan(id), tag, _release_app,
+])
+
+_release_app := concat(" ", [
+	"List the app in `scope.releasers` in auditor.yaml.",
+	"People and the `GITHUB_TOKEN` can then not create these tags.",
 ])
 
 # The pattern has the form of the tag: `v*` for `v1.4.0`.
@@ -112,7 +117,7 @@ gh api -X POST repos/%v/rulesets --input - <<'END'
 {"name": "release tags %v", "target": "tag", "enforcement": "active",
  "conditions": {"ref_name": {"include": ["refs/tags/%v"], "exclude": []}},
  "rules": [{"type": "creation"}, {"type": "update"}, {"type": "deletion"}],
- "bypass_actors": [{"actor_type": "Integration", "actor_id": APP_ID, "bypass_mode": "always"}]}
+ "bypass_actors": [{"actor_type": "Integration", "actor_id": FILL_IN_APP_ID, "bypass_mode": "always"}]}
 END`,
 	[id, form, form],
 ) if {

@@ -64,17 +64,25 @@ import future.keywords.not
 
 subjects contains id if some id, _ in _jobs
 
-failures contains {"subject": id, "message": message, "at": disclosure.at} if {
+failures contains {
+	"subject": id, "message": message, "at": disclosure.at,
+	"fix": advice[0], "example": advice[1],
+} if {
 	some id, job in _jobs
 	job.disclosures != []
 	is_array(job.disclosures)
 	some disclosure in job.disclosures
 	not _allowed(disclosure)
+	advice := _advice(job, disclosure)
 	message := sprintf(
 		"Job `%v` passes secret `%v` %v: `%v`.",
 		[data.lib.fixes.name(id), disclosure.secret, _where[disclosure.where], disclosure.command],
 	)
 }
+
+_advice(job, disclosure) := data.lib.workflow_secrets.hide(disclosure) if {
+	data.lib.ci.is_github(job)
+} else := ["", ""]
 
 _where := {
 	"argument": "as a command-line argument",

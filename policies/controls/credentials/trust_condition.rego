@@ -28,6 +28,8 @@
 #     jobs without an approval. Its production environment must not allow every branch.
 #   - A condition for a shared workflow (`job_workflow_ref`) must name its branch, tag or commit. It does not
 #     replace the conditions for the repository and branch that call the workflow.
+#   - An AWS role fails if a production job of a trusted repository names it, but it accepts none of the
+#     tokens of that job. The subjects are assumed to have GitHub's default format.
 #   - Other issuers are not evaluated.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/id-tokens/
@@ -177,12 +179,35 @@ failures contains {
 
 failures contains {
 	"subject": id, "message": exposure.message, "at": exposure.at,
-	"risk": _risk(trust), "fix": fix,
+	"risk": _risk(trust), "fix": advice[0], "example": advice[1],
 } if {
 	some id, trust in _trusts
 	some exposure in _exposures(trust)
-	fix := _restrict(trust, exposure.through)
+	advice := _close(trust, exposure.through)
 }
+
+failures contains {
+	"subject": id, "message": message, "at": user.at,
+	"risk": "A production job cannot log in, because its role rejects it", "fix": fix,
+} if {
+	some id, trust in _trusts
+	some user in object.get(trust, "rejected", [])
+	message := sprintf("Job `%v` logs in with the role of `%v`, which accepts none of its tokens.", [
+		data.lib.pipelines.name(user.job), trust.resource,
+	])
+	fix := sprintf("Accept the subject of the job in the trust policy of `%v`. %v", [
+		trust.resource, _needed(trust),
+	])
+}
+
+_needed(trust) := sprintf("Its production jobs need %v.", [data.lib.words.code(trust.job_subjects)]) if {
+	trust.job_subjects
+} else := "For a job with an environment, it ends in `:environment:NAME` instead of the branch."
+
+_close(trust, through) := [_compare(trust), _condition(trust)] if {
+	through in {"repository", "branch"}
+	trust.job_subjects
+} else := [_restrict(trust, through), ""]
 
 _exposures(trust) := [exposure | is_array(trust.exposures); some exposure in trust.exposures]
 
@@ -244,11 +269,27 @@ _checked := {
 	"GitHub Actions": {"project": "repository", "ref": "branch or environment"},
 }
 
-_compare(trust) := sprintf("%v The variables have the values in `%v`.", [fix, files]) if {
+_compare(trust) := sprintf("Accept only these subjects in the trust policy of `%v`. %v%v", [
+	trust.resource, _operators[trust.cloud], _others(trust),
+]) if {
+	trust.job_subjects
+} else := sprintf("%v The variables have the values in `%v`.", [fix, files]) if {
 	files := object.get(trust, "variable_files", "")
 	files != ""
 	fix := _compares[trust.product]
 } else := _compares[trust.product]
+
+_operators := {
+	"aws": "Compare `sub` with `StringEquals`.",
+	"gcp": "Replace `attribute_condition` of the provider.",
+	"azure": "Each subject needs a federated credential of its own.",
+}
+
+_others(trust) := sprintf(" Job `%v` then needs a role of its own.", [min(others)]) if {
+	true in {user.production | some user in trust.used_by}
+	others := {data.lib.pipelines.name(user.job) | some user in trust.used_by; user.production == false}
+	count(others) > 0
+} else := ""
 
 _compares := {
 	"gocdnext": "Compare the whole subject (`sub`) with that of one branch, as in this example.",
@@ -265,8 +306,9 @@ _subject(trust) := sprintf("project:%v:pipeline:%v:ref_type:branch:ref:main", [
 	trust.product == "gocdnext"
 }
 
-_subject(trust) := sprintf("repo:%v:ref:refs/heads/main", [_named(trust, "repository", "OWNER/NAME")]) if {
+_subject(trust) := sprintf("repo:%v:ref:refs/heads/main", [repository]) if {
 	trust.product == "GitHub Actions"
+	repository := _named(trust, "repository", "FILL_IN_REPOSITORY")
 }
 
 # The value that the trust policy already contains, or a placeholder.
@@ -282,13 +324,16 @@ _known(trust, claim) := [pin.values[0] |
 	pin.how == "equals"
 ]
 
-_condition(trust) := sprintf(`attribute_condition = "assertion.sub == '%v'"`, [_subject(trust)]) if {
+_condition(trust) := sprintf(`attribute_condition = "assertion.sub in ['%v']"`, [subjects]) if {
 	trust.cloud == "gcp"
-}
-
-_condition(trust) := sprintf(`subject = "%v"`, [_subject(trust)]) if trust.cloud == "azure"
-
-_condition(trust) := concat("\n", [
+	subjects := concat("', '", trust.job_subjects)
+} else := sprintf(`["%v"]`, [concat(`", "`, trust.job_subjects)]) if {
+	trust.job_subjects
+} else := sprintf(`attribute_condition = "assertion.sub == '%v'"`, [_subject(trust)]) if {
+	trust.cloud == "gcp"
+} else := sprintf(`subject = "%v"`, [_subject(trust)]) if {
+	trust.cloud == "azure"
+} else := concat("\n", [
 	"Condition = { StringEquals = {",
 	sprintf(`  "%v:aud" = "sts.amazonaws.com"`, [_host(trust)]),
 	sprintf(`  "%v:sub" = "%v"`, [_host(trust), _subject(trust)]),

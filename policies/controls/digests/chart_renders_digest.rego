@@ -32,10 +32,11 @@
 #     iso27001-2022: [A.8.9, A.8.19]
 #     nis2-2024-2690: [6.3.1]
 #   remediation: |
-#     In the template, use the value in which deployments set the digest.
+#     In the template, use the digest if a deployment sets one.
 #   remediation_examples:
 #     Helm template: |
-#       image: "{{ .Values.image.repository }}@{{ .Values.image.digest }}"
+#       image: "{{ .Values.image.repository }}
+#         {{- with .Values.image.digest }}@{{ . }}{{ else }}:{{ .Values.image.tag }}{{ end }}"
 #   examples:
 #     passes: |
 #       image: "{{ .Values.image.repository }}@{{ .Values.image.digest }}"
@@ -97,7 +98,7 @@ _fix(chart, container) := sprintf("Add the digest of the image. To find it, run 
 default _example(_, _) := ""
 
 # The digest that deployments set belongs to another image.
-_example(chart, container) := sprintf("image: %v@sha256:<64 hexadecimal digits>", [container.image]) if {
+_example(chart, container) := sprintf("image: %v@FILL_IN_DIGEST", [container.image]) if {
 	some other in chart.containers
 	other.digest == chart.given_digest
 	_name(other) != _name(container)

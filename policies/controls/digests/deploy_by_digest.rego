@@ -93,13 +93,14 @@ failures contains {"subject": deployment.job, "message": message, "at": at, "abs
 
 failures contains {
 	"subject": deployment.job, "message": message, "at": setting.at,
-	"fix": _fix(deployment), "example": _example(deployment),
+	"fix": advice.fix, "example": advice.example,
 } if {
 	some deployment in _deployments
 	touch := deployment.touch
 	is_array(touch.images)
 	some setting in touch.images
 	setting.form == "tag"
+	advice := data.lib.digest_fixes.deploy(deployment.job, touch, setting)
 	message := sprintf("Job `%v` sets the image by tag in `%v`%v.", [
 		deployment.name,
 		setting.key,
@@ -109,7 +110,7 @@ failures contains {
 
 failures contains {
 	"subject": deployment.job, "message": message, "at": setting.at, "absent": absent,
-	"fix": _fix(deployment), "example": _example(deployment),
+	"fix": advice.fix, "example": advice.example,
 } if {
 	some deployment in _deployments
 	is_array(deployment.touch.images)
@@ -117,6 +118,7 @@ failures contains {
 	setting.form in {"digest", "reference"}
 	why := data.lib.traces.unsound(setting.trace)
 	absent := data.lib.traces.absent(setting.trace)
+	advice := data.lib.digest_fixes.deploy(deployment.job, deployment.touch, setting)
 	message := sprintf("Job `%v` sets `%v` to %v%v.", [deployment.name, setting.key, why, _malformed(setting)])
 }
 
@@ -132,12 +134,13 @@ failures contains {"subject": deployment.job, "message": message, "at": setting.
 
 failures contains {
 	"subject": deployment.job, "message": message, "at": touch.at,
-	"fix": _fix(deployment), "example": _example(deployment),
+	"fix": advice.fix, "example": advice.example,
 } if {
 	some deployment in _deployments
 	touch := deployment.touch
 	touch.images == []
 	_alone(deployment.job, touch)
+	advice := data.lib.digest_fixes.deploy(deployment.job, touch, {"key": "", "trace": {"text": ""}})
 	message := sprintf("Job `%v` deploys with %v without setting the image, so %v.", [
 		deployment.name,
 		touch.tool,
@@ -163,73 +166,6 @@ _first := concat(" ", [
 	"First, make the chart or manifest use the digest that this job sets.",
 	"See `auditor explain digests.chart_renders_digest`.",
 ])
-
-# Before a job can set the digest, the chart must use it, and another job must output it.
-_fix(deployment) := sprintf("First, make the chart `%v` use the digest (%v).", [
-	charts[0],
-	"`auditor explain digests.chart_renders_digest`",
-]) if {
-	charts := _tagged(deployment.job)
-	count(charts) > 0
-}
-
-_fix(deployment) := _prepare(deployment) if {
-	count(_tagged(deployment.job)) == 0
-	count(_digests(deployment.job)) == 0
-}
-
-_fix(deployment) := "Set the digest instead of the tag, and add the job that outputs it to `needs`." if {
-	_example(deployment) != ""
-}
-
-_prepare(deployment) := "Kamal deploys tags. Make them immutable in the registry, and add a waiver." if {
-	deployment.touch.tool == "kamal"
-} else := "Deploy the digest that the build outputs. See `auditor explain digests.build_exports_digest`." if {
-	count(data.lib.deployed_images.pushed_before(deployment.job)) > 0
-} else := concat(" ", [
-	"Add a job that outputs the released digest, then deploy that digest.",
-	"See `auditor explain digests.preflight_match`.",
-])
-
-default _example(_) := ""
-
-_example(deployment) := sprintf("%v${{ needs.%v }}", [_option(deployment.touch), digests[0]]) if {
-	count(_tagged(deployment.job)) == 0
-	digests := _digests(deployment.job)
-	count(digests) > 0
-}
-
-_option(touch) := "--set image.digest=" if touch.tool == "helm"
-
-_option(touch) := "ghcr.io/my-org/my-app@" if touch.tool != "helm"
-
-# The charts that the job deploys and that ignore the digest.
-_tagged(id) := [chart |
-	is_array(input.job[id].releases)
-	some release in input.job[id].releases
-	some chart in data.lib.rollouts.charts(release)
-	is_array(input.chart[chart].containers)
-	digests := {container.digest | some container in input.chart[chart].containers}
-	_left_out(input.chart[chart].given_digest, digests)
-]
-
-_left_out("", digests) if "" in digests
-
-_left_out(given, digests) if {
-	given != ""
-	not given in digests
-}
-
-# Outputs with a digest in the pipeline of the job, as JOB.outputs.NAME.  Verified digests come first.
-_digests(id) := array.concat(_outputs(id, "digest_checks", "output"), _outputs(id, "builds", "digest_output"))
-
-_outputs(id, field, name) := [output |
-	some other, job in data.lib.pipelines.jobs(input.job[id].pipeline)
-	is_array(job[field])
-	some made in job[field]
-	made[name] != ""
-	output := sprintf("%v.outputs.%v", [data.lib.ci.needed_name(id, other, job), made[name]])
-]
 
 _deployments contains {"job": id, "name": job.name, "touch": touch} if {
 	some id, job in data.lib.jobs.deploys

@@ -82,7 +82,9 @@ subjects contains id if some id, _ in data.lib.jobs.deploys_images_to_production
 
 subjects contains id if some id in data.lib.jobs.undecided.images
 
-failures contains {"subject": id, "message": message, "at": job.at, "absent": _absent(id, job)} if {
+failures contains {
+	"subject": id, "message": message, "at": job.at, "absent": _absent(id, job), "fix": _fix(id, job),
+} if {
 	some id, job in _by_release
 	checks := _checks(job)
 	count(checks) == 0
@@ -98,6 +100,16 @@ failures contains {"subject": id, "message": message, "at": check.at, "absent": 
 	message := data.lib.reasons.added(unchecked, check.why)
 }
 
+# A run that deploys its own build needs no comparison.
+_fix(id, job) := sprintf("Deploy the digest that job `%v` pushes. %v", [
+	input.job[min(builders)].name, "The finding of `digests.deploy_by_digest` contains the text to paste.",
+]) if {
+	data.lib.ci.is_github(job)
+	builders := {image.job | some image in data.lib.deployed_images.pushed_before(id)}
+	count(builders) > 0
+	not _skips_staging(id, job)
+} else := ""
+
 # Jobs that can deploy another image than the one that their run built: id -> job.
 _by_release[id] := job if {
 	some id, job in data.lib.jobs.deploys_images_to_production
@@ -108,6 +120,10 @@ _by_release[id] := job if {
 # Another pipeline releases the image and tests it in staging, so a new build is not the release.
 _by_release[id] := job if {
 	some id, job in data.lib.jobs.deploys_images_to_production
+	_skips_staging(id, job)
+}
+
+_skips_staging(id, job) if {
 	not job.pipeline in _staging_pipelines
 	some pipeline in _staging_pipelines
 	pipeline in {publication.pipeline | some publication in data.lib.releases.publications}

@@ -154,7 +154,7 @@ _example(id, ownership) := data.lib.fixes.owned(data.lib.fixes.path(id, ownershi
 # A team that already owns other files, if there is one.
 _team(_) := _teams[0] if count(_teams) > 0
 
-_team(id) := sprintf("@%v/platform-maintainers", [split(id, "/")[0]]) if count(_teams) == 0
+_team(id) := sprintf("@%v/FILL_IN_TEAM", [split(id, "/")[0]]) if count(_teams) == 0
 
 _teams := sort({team |
 	some path in input.risk_path

@@ -53,7 +53,7 @@ subjects contains id if some id, _ in data.lib.hosting.repositories
 
 failures contains {
 	"subject": id, "message": message, "at": repository.at, "absent": ["code_owners"],
-	"risk": _missing,
+	"risk": _missing, "fix": _create, "example": _first_line(id),
 } if {
 	some id, repository in data.lib.repositories.production
 	not _in_force(id)
@@ -117,7 +117,7 @@ failures contains {"subject": id, "message": message, "at": line.at, "risk": _sk
 # GitHub's own check also reports owners without write access.
 failures contains {
 	"subject": id, "message": message, "at": host.at, "absent": ["hosted_code_owners"],
-	"risk": _missing,
+	"risk": _missing, "fix": _create, "example": _first_line(id),
 } if {
 	some id, host in data.lib.hosting.repositories
 	not input.hosted_code_owners[concat("/", [id, "CODEOWNERS"])]
@@ -134,6 +134,13 @@ failures contains {"subject": id, "message": message, "at": error.at, "risk": _s
 		"Settings > Collaborators and teams", id,
 	])
 }
+
+_create := concat(" ", [
+	"Create `.github/CODEOWNERS` with a team that has write access.",
+	"It needs 2 members, because nobody can approve their own change. Without teams, list 2 people.",
+])
+
+_first_line(id) := sprintf("* @%v/FILL_IN_TEAM", [split(id, "/")[0]])
 
 _missing := "Changes need no code owner review, because GitHub finds no CODEOWNERS"
 

@@ -87,7 +87,7 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 	message := sprintf("Workflow `%v` also tests, builds or releases, and runs production job `%v` %v.", [
 		data.lib.pipelines.name(job.pipeline), data.lib.fixes.name(id), "without an approval",
 	])
-	fix := _apart(id, job)
+	fix := _approve(id, job)
 }
 
 failures contains {"subject": id, "message": message, "at": start.at, "fix": fix} if {
@@ -119,6 +119,13 @@ _apart(id, job) := text if {
 	text != ""
 } else := sprintf("Move job `%v` to a workflow of its own that starts only manually (%v).", [
 	data.lib.fixes.name(id), data.lib.ci.manual_setting(job),
+])
+
+_approve(id, job) := text if {
+	text := data.lib.fixes.by_credential(id, job)
+	text != ""
+} else := sprintf("%v Or move the job to a workflow that starts only manually.", [
+	data.lib.github_actions.approval_gate(id, job).fix,
 ])
 
 _other_roles(id) := {role | some role, pipelines in _roles; pipelines[id]}

@@ -28,6 +28,7 @@
 #   subjects: [job.touches]
 #   subjects_description: production jobs
 #   reads: [job.gates]
+#   looks_up: [absent pipeline.starts]
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.3, CC8.1]

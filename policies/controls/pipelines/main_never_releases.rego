@@ -82,8 +82,8 @@ failures contains {
 	message := sprintf("Pipeline `%v` runs on pushes and publishes `%v`.", [
 		_name(job), data.lib.releases.reference(publish),
 	])
-	example := data.lib.ci.commit_tag(id, job, publish)
-	fix := _tag(id, job, example)
+	example := data.lib.ci.commit_tag(id, job)
+	fix := _tag(id, job, publish, example)
 }
 
 failures contains {
@@ -144,16 +144,21 @@ _move(id, job, role) := sprintf(
 	[data.lib.fixes.name(id), role, data.lib.ci.manual_setting(job)],
 ) if {
 	not data.lib.ci.is_github(job)
+} else := data.lib.github_actions.approval_gate(id, job).fix if {
+	role == "production"
+} else := sprintf("Run job `%v` only manually, or give it an environment with required reviewers.", [
+	data.lib.fixes.name(id),
+])
+
+_tag(id, job, publish, example) := sprintf("Remove the tag `latest` from job `%v`. %v %v", [
+	data.lib.fixes.name(id), "If the image has no other tag, use `${{ github.sha }}`.",
+	"Anything that pulls `latest` then gets no new images.",
+]) if {
+	data.lib.ci.is_github(job)
+	publish.tag == "latest"
+} else := _move(id, job, "release") if {
+	example == ""
 } else := sprintf(
-	"Add an environment with required reviewers to job `%v`, or move it to a workflow that starts only %v (%v).",
-	[data.lib.fixes.name(id), "manually", data.lib.ci.manual_setting(job)],
-)
-
-_tag(id, job, "") := _move(id, job, "release")
-
-_tag(id, _, example) := sprintf(
 	"Tag the image of job `%v` with the commit. Publish releases in a pipeline that starts only manually.",
 	[data.lib.fixes.name(id)],
-) if {
-	example != ""
-}
+)

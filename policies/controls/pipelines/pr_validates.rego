@@ -113,7 +113,7 @@ _evaluated[id] := pipeline if some id, pipeline in _github
 
 failures contains {
 	"subject": id, "message": message, "at": pipeline.at, "absent": _absent,
-	"fix": _add[kind], "example": data.lib.ci.check_job(kind, pipeline),
+	"fix": _missing(kind, pipeline), "example": _example(id, kind, pipeline),
 } if {
 	some id, pipeline in _evaluated
 	some kind, _ in _checked_by
@@ -133,18 +133,32 @@ failures contains {
 	check.of == kind
 	not kind in _blocking
 	message := data.lib.reasons.added(sprintf("%v cannot reliably block a change", [what]), check.why)
-	[fix, example] := _stop(check, kind, pipeline)
+	[fix, example] := _stop(id, check, pipeline)
 }
 
-_stop(check, kind, pipeline) := [_always, ""] if {
+_stop(id, check, pipeline) := [_always, ""] if {
 	check.cause == "skippable"
-} else := [_fail, data.lib.ci.check_job(kind, pipeline)]
+} else := ["Make the check fail its job, or add this workflow.", _example(id, check.of, pipeline)] if {
+	data.lib.ci.is_github(pipeline)
+} else := [_fail, _example(id, check.of, pipeline)]
+
+_missing(kind, pipeline) := "Add this workflow, which runs the missing checks for each pull request." if {
+	data.lib.ci.is_github(pipeline)
+} else := _add[kind]
+
+# For GitHub Actions, all findings share one workflow.
+_example(id, kind, pipeline) := data.lib.workflow_checks.workflow(id, kinds) if {
+	data.lib.ci.is_github(pipeline)
+	kinds := object.keys(_checked_by) - _blocking
+} else := data.lib.gocdnext.check_job(kind, pipeline) if {
+	data.lib.ci.is_gocdnext(pipeline)
+} else := ""
 
 # An effective linter, test or build in another pipeline may cover other code.  Scans cover the whole
 # repository.
 failures contains {
 	"subject": id, "message": message, "at": check.at, "absent": _own,
-	"fix": _fail, "example": data.lib.ci.check_job(check.of, pipeline),
+	"fix": _fail, "example": _example(id, check.of, pipeline),
 } if {
 	some id, pipeline in _separate
 	some check in _checks_of[id]

@@ -178,7 +178,9 @@ _how(id, pipeline, start) := {"fix": texts[0], "example": ""} if {
 		"Move %v to a separate production pipeline, which starts only manually. %v",
 		[data.lib.words.code(acting), "This pipeline also validates or builds."],
 	)
-} else := {"fix": text, "example": ""} if {
-	object.get(start, "sender", "") != ""
-	text := sprintf("Use an environment with required reviewers in each production job of `%v`.", [id])
-} else := data.lib.ci.manual_start(pipeline, start)
+} else := data.lib.github_actions.approval_gate(first, input.job[first]) if {
+	data.lib.ci.is_github(pipeline)
+	first := min({job_id | some job_id, job in _production_jobs(id); not data.lib.gates.reviewed(job)})
+} else := data.lib.gocdnext.manual_start(start) if {
+	data.lib.ci.is_gocdnext(pipeline)
+} else := {"fix": "", "example": ""}

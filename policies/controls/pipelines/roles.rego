@@ -100,7 +100,7 @@ failures contains {
 failures contains {
 	"subject": id, "message": message, "at": repository.at, "absent": absent,
 	"fix": "Add a workflow that runs the tests of pull requests.",
-	"example": data.lib.github_actions.request_workflow,
+	"example": data.lib.workflow_checks.workflow(id, {"tests"}),
 } if {
 	some id, repository in _repositories
 	id in _using_github
@@ -111,13 +111,13 @@ failures contains {
 
 # The examples are for gocdnext.
 _advice(id, role) := role if {
-	not id in _using_others
-} else := {"fix": "", "example": ""}
+	_uses_gocdnext(id)
+} else := {"fix": role.fix, "example": ""}
 
-_using_others contains data.lib.scope.repository_of(path) if {
+_uses_gocdnext(id) if {
 	some path, pipeline in input.pipeline
-	not data.lib.ci.is_github(pipeline)
-	not data.lib.ci.is_gocdnext(pipeline)
+	data.lib.scope.repository_of(path) == id
+	data.lib.ci.is_gocdnext(pipeline)
 }
 
 # Repositories that have workflows of GitHub Actions, and no pipelines of another CI system.

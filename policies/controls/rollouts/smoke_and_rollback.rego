@@ -214,7 +214,11 @@ _later_rollbacks(job) := [id |
 ]
 
 # The remediation of the control applies to other deployments to Kubernetes.
-_fix(deployment) := concat(" ", [
+_fix(deployment) := sprintf("Add a smoke test and a rollback to job `%v`. %v", [
+	data.lib.fixes.name(deployment.job), "Replace each `FILL_IN_` placeholder.",
+]) if {
+	data.lib.ci.is_github(input.job[deployment.job])
+} else := concat(" ", [
 	sprintf("Add a %v that tests the service after the rollout.", [data.lib.ci.unit(input.job[deployment.job])]),
 	"If the test fails, roll back the deployment and exit with an error in the same script.",
 ]) if {
@@ -228,14 +232,14 @@ _fix(deployment) := concat(" ", [
 
 default _job(_) := ""
 
-_job(deployment) := data.lib.github_actions.kubectl_smoke_job(job, deployment.touch) if {
-	deployment.touch.command == "set image"
+_job(deployment) := data.lib.ci.smoke_job(job, deployment.touch) if {
 	job := input.job[deployment.job]
-	data.lib.ci.is_github(job)
+	_has_example(job, deployment.touch)
 }
 
-_job(deployment) := data.lib.ci.smoke_job(input.job[deployment.job], touch) if {
-	touch := deployment.touch
+_has_example(job, touch) if {
+	data.lib.ci.is_github(job)
+} else if {
 	touch.tool == "helm"
 	count([text | some text in [touch.name, touch.namespace]; text != ""]) == 2
 }

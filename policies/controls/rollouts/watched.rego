@@ -301,7 +301,7 @@ _instructions := {
 
 default _job(_) := ""
 
-_job(deployment) := data.lib.github_actions.kubectl_watch_job(job, deployment.touch) if {
+_job(deployment) := data.lib.workflow_rollbacks.kubectl_watch_step(job, deployment.touch) if {
 	deployment.touch.command == "set image"
 	job := input.job[deployment.job]
 	data.lib.ci.is_github(job)

@@ -125,7 +125,10 @@ failures contains {"subject": resource, "message": message, "at": sign.at, "abse
 	message := sprintf("Job `%v` signs the image before it is scanned.", [job.name])
 }
 
-failures contains {"subject": resource, "message": message, "at": publish.at, "absent": _absent} if {
+failures contains {
+	"subject": resource, "message": message, "at": publish.at, "absent": _absent,
+	"fix": _promote(publication.job),
+} if {
 	some publication in data.lib.releases.publications
 	publish := publication.publish
 	pipeline := publication.pipeline
@@ -157,21 +160,25 @@ failures contains {"subject": resource, "message": message, "at": publish.at, "a
 	)
 }
 
-# Without a digest from the build, there is nothing to sign yet.
-default _advice(_) := {"fix": "", "example": ""}
-
-_advice(image) := {"fix": data.lib.releases.output_first(job), "example": ""} if {
+# If another job scans the image, the signature needs a job after it, as in the remediation.
+_advice(image) := data.lib.workflow_images.steps(job, image.image, "sign") if {
+	job := input.job[image.origin]
+	count(_scanners(image.pipeline, image.origin) - {image.origin}) == 0
+} else := {"fix": data.lib.releases.output_first(job), "example": ""} if {
 	job := input.job[image.origin]
 	_output(job, image.image) == ""
-}
-
-_advice(image) := data.lib.ci.signing_job(job, image.image, output) if {
+} else := data.lib.gocdnext.signing_job(job, image.image, _output(job, image.image)) if {
 	job := input.job[image.origin]
-	output := _output(job, image.image)
-	output != ""
-}
+	data.lib.ci.is_gocdnext(job)
+} else := {"fix": "", "example": ""}
 
 _output(job, image) := [build.digest_output | some build in job.builds; build.image == image][0]
+
+_promote(job) := sprintf("Push a temporary tag, and copy its digest to the release tag after signing. %v", [
+	data.lib.fixes.guide("sign"),
+]) if {
+	data.lib.ci.is_github(job)
+} else := ""
 
 _signers(pipeline, build, name) := {id |
 	some id, job in data.lib.pipelines.jobs(pipeline)

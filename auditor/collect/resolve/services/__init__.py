@@ -21,16 +21,17 @@ from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace
 
-from auditor.analysis.people import count_people
+from auditor.analysis.people import controls, count_people
 from auditor.analysis.people.permissions import People, Permissions, Unread
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.paths import PathFinder
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.collect.resolve.services.workflows import FOLDER
 from auditor.model.facts.machines import BotUpdates
-from auditor.model.facts.services import ProductionPath, Service
+from auditor.model.facts.services import ProductionPath, ProvenFix, Service
 from auditor.model.gap import Gap
 from auditor.model.place import At
+from auditor.words import join_quoted
 from auditor.workers import Workers
 
 __all__ = ["Audit", "resolve_services"]
@@ -114,11 +115,21 @@ def _count_service(audit: Audit, people: People, paths: ServicePaths) -> Iterato
             most=count.most,
             exact=None if count.unread else True,
             paths=[_locate_steps(path, paths.at) for path in count.paths],
-            fixes=count.fixes,
+            fixes=[_name_pushing_jobs(fix, audit, paths.repository) for fix in count.fixes],
             not_evaluated=sorted(paths.not_evaluated.union(paths.gate_limits if count.least > 1 else ())),
             administrators=paths.administrators,
         ),
     )
+
+
+def _name_pushing_jobs(fix: ProvenFix, audit: Audit, repository: str) -> ProvenFix:
+    """Return a fix that requires pull requests with the jobs whose pushes to the default branch it rejects."""
+    name = audit.hosted_name(repository)
+    hosted = audit.facts["hosted_repository"].get(name) if fix.control == controls.PULL_REQUEST else None
+    branch = audit.facts["branch"].get(f"{name}@{hosted.default_branch}") if hosted is not None else None
+    if branch is None or not branch.pushing_jobs:
+        return fix
+    return replace(fix, text=f"{fix.text} {join_quoted(branch.pushing_jobs)} can then not push to `{branch.name}`.")
 
 
 def _locate_steps(path: ProductionPath, service: At) -> ProductionPath:

@@ -21,6 +21,7 @@ from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.model.facts.federation import Exposure, FederationTrust
 from auditor.model.record import Remark
+from auditor.words import join_words
 
 _NAME_HINT = "Write the name of the role in the workflow and in Terraform. It is not a secret."
 
@@ -67,7 +68,9 @@ class CloudRoles:
         token = _find_token(role, item, repository, is_named=is_named)
         if token is None:
             return
-        text = f"In the trust policy of `{role.first.resource}`, accept only production branches."
+        subjects = join_words([f"`{subject}`" for subject in role.first.job_subjects or ()])
+        text = f"Accept only production jobs in the trust policy of `{role.first.resource}`."
+        text += f" Compare `sub` exactly with {subjects}." if subjects else ""
         fix = Fix(control="credentials.trust_condition", text=text, at=role.first.at)
         reason = f"It is unknown which runs can use {role.label}, because a condition cannot be evaluated."
         unread = doubt(reason, EXACT_HINT, role.first.at)

@@ -91,5 +91,5 @@ def _cluster(identity: str) -> str:
 
 
 def _build_access(cluster: str, group: Group) -> DirectAccess:
-    fix = Fix(control=CONTROL, text="Remove the permission to change production workloads from people.", at=group.at)
+    fix = Fix(control=CONTROL, text=f"Do not allow {group.name} to change production workloads.", at=group.at)
     return DirectAccess(type="cluster", name=cluster, group=group, fix=fix)

@@ -50,7 +50,12 @@ class Credentials:
         secret = item.secret or next((secret for secret in job.secrets if secret.name in keys), None)
         if secret is not None or job.authentication == "secret" or (job.dispatches and job.secrets):
             name = f"`{secret.name}`" if secret is not None else f"the secrets of `{item.name}`"
-            text = f"Store {name} in an environment that only production branches can use, and use it in `{item.name}`."
+            text = (
+                f"Move {name} to an environment that only production branches can use. Set it as `environment` of "
+                f"`{item.name}`, and delete the secret of the repository."
+                if item.secret is None
+                else f"Remove {name} from `{item.name}`, or give this job a secret that cannot change production."
+            )
             return [Entrance(ANY_REF, fix=Fix(control="credentials.scoped", text=text, at=(secret or job).at))], ""
         if item.changes and all(touch.commits and not touch.commits[0].repository for touch in item.changes):
             return own, ""  # the rules of the branch also apply to `GITHUB_TOKEN`

@@ -1,0 +1,53 @@
+"""Find whom a stricter branch rule would block: jobs that push to the branch, and teams with too few writers."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from auditor.evidence.compressed import candidates
+from auditor.model.facts.hosting import Branch
+
+MAX_JOBS = 3
+MAX_APPROVALS = 10
+"""The most approvals that GitHub can require. More writers are always enough."""
+
+
+def resolve_branch_users(facts: Mapping[str, Any]) -> list[tuple[str, Branch]]:
+    """Return the production branches with the jobs that may push to them, and with their number of writers."""
+    pushing: dict[str, set[str]] = {}
+    for branch_id, job_id in _list_pushes(facts):
+        pushing.setdefault(branch_id, set()).add(job_id)
+    resolved = []
+    for identity, branch in facts["branch"].items():
+        repository = identity.partition("@")[0]
+        jobs = sorted(job.removeprefix(f"{repository}#") for job in pushing.get(identity, ()))[:MAX_JOBS]
+        access = facts["repository_access"].get(f"{repository}#access")
+        is_few = access is not None and access.complete and len(access.writers) <= MAX_APPROVALS
+        changed = replace(branch, pushing_jobs=jobs or UNSET, writers=len(access.writers) if is_few else UNSET)
+        if branch.production and changed != branch:
+            resolved.append((identity, changed))
+    return resolved
+
+
+def _list_pushes(facts: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+    """Yield the ID of a branch with the ID of a job that may push to it."""
+    for identity, job in candidates(facts["job"], "action", "push"):
+        pipeline = facts["pipeline"].get(job.pipeline)
+        starts = (pipeline.starts if pipeline is not None else None) or []
+        for use in job.accounts or ():
+            repository = use.repository or identity.partition("#")[0]
+            hosted = facts["hosted_repository"].get(repository)
+            if use.action != "push" or hosted is None:
+                continue
+            own = [
+                name
+                for start in starts
+                if start.cause not in {"tag", "pull_request"}
+                for name in (start.cause == "push" and start.branches) or [hosted.default_branch]
+            ]
+            names = [use.branch] if use.branch else [hosted.default_branch] if use.repository else own
+            yield from ((f"{repository}@{hosted.default_branch if '*' in name else name}", identity) for name in names)

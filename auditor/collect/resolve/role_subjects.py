@@ -1,0 +1,130 @@
+"""Find the OIDC subjects that a trust policy must accept, and the production jobs that their role rejects."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from typing import Any
+
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from auditor.collect.resolve.audited import AuditedRepositories
+from auditor.collect.resolve.oidc_tokens import is_literal
+from auditor.collect.resolve.role_users import (
+    Role,
+    compare_names,
+    group_roles,
+    is_for_production,
+    list_tokens,
+    repository_of,
+)
+from auditor.evidence.compressed import with_entries
+from auditor.model.configuration import Scope
+from auditor.model.facts.federation import RoleUser
+from auditor.model.facts.pipelines import Job
+from auditor.model.gap import Gap
+from auditor.model.place import At
+from auditor.model.record import Fact
+
+MAX_SUBJECTS = 8
+
+
+def resolve_role_subjects(
+    facts: Mapping[str, Any], gaps: Collection[Gap], repositories: AuditedRepositories, scope: Scope
+) -> list[tuple[str, Fact]]:
+    """Return the trust policies with their `job_subjects` and `rejected`, and the jobs with the locations of the trust
+    policies of their logins. `used_by` must be resolved."""
+    roles = group_roles(facts["federation_trust"])
+    if not roles:
+        return []
+    rejected: dict[Role, list[RoleUser]] = {}
+    for role, user in _find_rejected(roles, facts, gaps, scope):
+        rejected.setdefault(role, []).append(user)
+    resolved: dict[str, Fact] = {}
+    places: dict[str, dict[At, str]] = {}
+    for role in roles:
+        for identity, trust in role.trusts.items():
+            users = [user for user in (*trust.used_by, *rejected.get(role, ())) if user.job in facts["job"]]
+            if users:
+                subjects = _list_needed(role, users, facts) or UNSET
+                resolved[identity] = replace(trust, job_subjects=subjects, rejected=rejected.get(role, UNSET))
+            at = next((pin.at for pin in trust.pins or () if pin.of in {"subject", "ref"}), trust.at)
+            for user in users:
+                if user.named:
+                    place = f"{repositories.uri(at.source)}:{at.line}"
+                    places.setdefault(user.job, {}).setdefault(user.at, place)
+    jobs = ((identity, facts["job"][identity], by_login) for identity, by_login in places.items())
+    return [
+        *resolved.items(),
+        *((identity, _with_places(job, by_login)) for identity, job, by_login in jobs),
+    ]
+
+
+def _with_places(job: Job, places: dict[At, str]) -> Job:
+    logins = [replace(login, trust_policy=places.get(login.at, UNSET)) for login in job.cloud_logins]
+    return replace(job, cloud_logins=logins)
+
+
+def _list_needed(role: Role, users: list[RoleUser], facts: Mapping[str, Any]) -> list[str]:
+    """Return the subjects of the production jobs, or of all jobs if there is none. Return nothing if one is unknown."""
+    patterns = [item for trust in role.trusts.values() for items in trust.accepts for item in items]
+    written = [pattern for item in patterns if item.claim == "sub" for pattern in item.patterns]
+    if any("@" in pattern or not pattern.startswith(("repo:", "*")) for pattern in written):  # another format
+        return []
+    needed = [user for user in users if user.production] or users
+    by_job = [_list_subjects(user.job, facts) for user in needed]
+    subjects = sorted({subject for group in by_job for subject in group})
+    is_known = all(by_job) and all(user.named for user in needed) and all(map(is_literal, subjects))
+    return subjects if is_known and len(subjects) <= MAX_SUBJECTS else []
+
+
+def _list_subjects(identity: str, facts: Mapping[str, Any]) -> list[str]:
+    """Return the subjects of a job in the default format, with `*` for what is unknown."""
+    job, name = facts["job"][identity], repository_of(identity)
+    if job.environment or job.unknown_environment:
+        return [f"repo:{name}:environment:{job.environment.replace(':', '%3A') or '*'}"]
+    pipeline, repository = facts["pipeline"].get(job.pipeline), facts["repository"].get(name)
+    default = (repository.default_branch if repository is not None else "") or "*"
+    contexts = []
+    for start in (pipeline.starts if pipeline is not None else None) or ():
+        if start.event == "pull_request":
+            contexts.append("pull_request")
+        elif start.cause in {"push", "manual", "schedule", "upstream", "dispatch"}:
+            branches = (start.cause == "push" and start.branches) or [default]
+            contexts += [f"ref:refs/heads/{branch}" for branch in branches if branch not in job.excluded_branches]
+        else:
+            contexts.append("*")
+    return [f"repo:{name}:{context}" for context in contexts]
+
+
+def _find_rejected(
+    roles: list[Role], facts: Mapping[str, Any], gaps: Collection[Gap], scope: Scope
+) -> Iterator[tuple[Role, RoleUser]]:
+    """Yield the production logins that name an AWS role which trusts their repository, but accepts none of their tokens.
+
+    In other clouds, files that were not read can add trust policies to an identity."""
+    if any(gap.kind == "federation_trust" for gap in gaps):
+        return
+    unread = {gap.path for gap in gaps if gap.kind.startswith("federation_trust.") and "exposures" not in gap.kind}
+    by_repository: dict[str, list[Role]] = {}
+    for role in roles:
+        for name in {name.lower() for name in role.tokens.named_values("repository")}:
+            by_repository.setdefault(name, []).append(role)
+    served = {(user.job, user.at) for role in roles for trust in role.trusts.values() for user in trust.used_by}
+    for identity, job in with_entries(facts["job"], "cloud_logins"):
+        repository, pipeline = repository_of(identity), facts["pipeline"].get(job.pipeline)
+        is_known = job.id_tokens and not job.unknown_environment and is_literal(job.environment)
+        if not is_known or pipeline is None or not pipeline.starts or pipeline.starts[0].cause == "call":
+            continue
+        for login in job.cloud_logins:
+            if login.cloud != "aws" or (identity, login.at) in served or not is_for_production(login, job, scope):
+                continue
+            names = {
+                role: compare_names(role, login, production=True) for role in by_repository.get(repository.lower(), ())
+            }
+            possible = [role for role, is_named in names.items() if is_named is not False]
+            if len(possible) != 1 or not names[role := possible[0]] or not unread.isdisjoint(role.trusts):
+                continue
+            is_only = not any(trust.any_branch for trust in role.trusts.values()) and role.first.serves != "another"
+            if is_only and not list_tokens(role, repository, job, login, pipeline, is_named=True):
+                yield role, RoleUser(job=identity, named=True, production=True, at=login.at)

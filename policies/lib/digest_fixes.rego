@@ -1,0 +1,121 @@
+package lib.digest_fixes
+
+import future.keywords.not
+
+# The next step toward a deployment by digest: the chart must use the digest, a job must output it, and the
+# deployment must set it.  The deployment keeps working after each step.
+
+# `setting` is the image setting to replace.
+deploy(id, touch, setting) := {"fix": _kamal, "example": ""} if {
+	touch.tool == "kamal"
+} else := {"fix": fix, "example": _template(_value(setting))} if {
+	charts := _tagged(id)
+	count(charts) > 0
+	fix := sprintf("First, make the chart `%v` use the digest if one is set.", [charts[0]])
+} else := _set(id, touch, setting, digests[0]) if {
+	digests := array.concat(_verified(id), [_digest(id, build) | some build in _builds(id, setting)])
+	count(digests) > 0
+} else := object.union(advice, {"fix": concat(" ", [advice.fix, _next])}) if {
+	pushed := _builds(id, setting)[0]
+	advice := data.lib.ci.digest_output(input.job[pushed.job], pushed.build)
+} else := {"fix": _release, "example": ""}
+
+_next := "The next audit shows how to deploy this digest."
+
+_kamal := "Kamal deploys tags. Make them immutable in the registry, and add a waiver."
+
+_release := concat(" ", [
+	"Add a job that outputs the released digest, then deploy that digest.",
+	"See `auditor explain digests.preflight_match`.",
+])
+
+# The value that contains the tag: `web.image` for `web.image.tag`.
+_value(setting) := found[0][1] if {
+	found := regex.find_all_string_submatch_n(`^([A-Za-z0-9_.]+)\.(tag|version|digest)$`, setting.key, 1)
+	count(found) > 0
+} else := "image"
+
+_template(value) := replace(
+	`image: "{{ .Values.VALUE.repository }}
+  {{- with .Values.VALUE.digest }}@{{ . }}{{ else }}:{{ .Values.VALUE.tag }}{{ end }}"`,
+	"VALUE", value,
+)
+
+_set(id, touch, setting, digest) := {
+	"fix": concat("", [
+		sprintf("Deploy this digest instead of the tag in job `%v`.", [data.lib.fixes.name(id)]),
+		digest.first, _needs(id, digest.job),
+	]),
+	"example": concat("", [_before(digest.steps), _prefix(touch, setting, digest.image), digest.value]),
+}
+
+_before(steps) := "" if steps == ""
+
+_before(steps) := sprintf("    steps:%v\n# in the step that deploys:\n", [steps]) if steps != ""
+
+_prefix(touch, setting, image) := sprintf("--set %v.digest=", [_value(setting)]) if {
+	touch.tool == "helm"
+} else := concat("", [regex.replace(setting.trace.text, `:[^/:]*$`, ""), "@"]) if {
+	regex.match(`^[^@]+:[^/:]+$`, setting.trace.text)
+} else := concat("", [image, "@"])
+
+_needs(id, other) := sprintf(" Add `%v` to `needs` of this job.", [_name(id, other)]) if {
+	other != id
+	not other in input.job[id].needs
+} else := ""
+
+_name(id, other) := data.lib.ci.needed_name(id, other, input.job[other])
+
+# The builds before the job, or in its pipeline.  Of several, those of the image that the setting names.
+_builds(id, setting) := named if {
+	named := [pushed | some pushed in _pushed(id); _names(setting, pushed.build.image)]
+	count(named) > 0
+} else := _pushed(id)
+
+_names(setting, image) if contains(setting.trace.text, concat("", [regex.replace(image, `^.*/`, "/"), ":"]))
+
+_pushed(id) := [{"job": other, "build": build} |
+	some other, job in data.lib.pipelines.jobs(input.job[id].pipeline)
+	not id in job.after
+	is_array(job.builds)
+	some build in job.builds
+	build.pushes == true
+]
+
+# The digest of a build, if the job can already read it.
+_digest(id, pushed) := object.union(digest, {"job": id, "image": image}) if {
+	pushed.job == id
+	data.lib.ci.is_github(input.job[id])
+	digest := data.lib.workflow_images.digest_of(input.job[id], pushed.build)
+	image := data.lib.workflow_images.name(pushed.build)
+} else := _output(id, pushed.job, pushed.build.digest_output, data.lib.workflow_images.name(pushed.build))
+
+_verified(id) := [_output(id, other, check.output, "FILL_IN_IMAGE") |
+	some other, job in data.lib.pipelines.jobs(input.job[id].pipeline)
+	is_array(job.digest_checks)
+	some check in job.digest_checks
+]
+
+_output(id, other, output, image) := {
+	"job": other, "value": value, "first": "", "steps": "", "image": image,
+} if {
+	output != ""
+	value := sprintf("${{ needs.%v.outputs.%v }}", [_name(id, other), output])
+}
+
+# The charts that the job deploys and that ignore the digest.
+_tagged(id) := [chart |
+	is_array(input.job[id].releases)
+	some release in input.job[id].releases
+	some chart in data.lib.rollouts.charts(release)
+	is_array(input.chart[chart].containers)
+	digests := {container.digest | some container in input.chart[chart].containers}
+	_left_out(input.chart[chart].given_digest, digests)
+]
+
+_left_out("", digests) if "" in digests
+
+_left_out(given, digests) if {
+	given != ""
+	not given in digests
+}

@@ -1,0 +1,129 @@
+package lib.workflow_images
+
+import future.keywords.not
+
+# Fixes for a job of GitHub Actions that pushes an image: its digest, signature and attestations.  They add
+# steps to this job, because it is already logged in to the registry.
+
+# An output of the job with the digest.
+digest_output(job, build) := {
+	"fix": sprintf("Add the digest of the image to the outputs of job `%v`.%v", [job.name, digest.first]),
+	"example": sprintf("jobs:\n  %v:\n    outputs:\n      digest%v: %v%v", [
+		data.lib.github_actions.job_key(job.name), _suffix(job, build), digest.value, _appended(digest.steps),
+	]),
+} if {
+	digest := digest_of(job, build)
+}
+
+# How later steps of the job get the digest: its expression, and a sentence or steps that must come first.
+digest_of(job, build) := {"value": _output(build.step), "first": "", "steps": ""} if {
+	object.get(build, "step", "") != ""
+} else := {"value": _output(id), "first": first, "steps": ""} if {
+	build.step == ""
+	id := concat("", ["push", _suffix(job, build)])
+	first := sprintf(" Add `id: %v` to the step that pushes the image.", [id])
+} else := {"value": _output(id), "first": "", "steps": steps} if {
+	id := concat("", ["pushed", _suffix(job, build)])
+	steps := sprintf(
+		`
+      - id: %v # once, after the push
+        run: |
+          digest=$(docker buildx imagetools inspect "%v" --format '{{json .Manifest}}' | jq -er .digest)
+          echo "digest=$digest" >> "$GITHUB_OUTPUT"`,
+		[id, _tagged(build)],
+	)
+}
+
+_output(step) := sprintf("${{ steps.%v.outputs.digest }}", [step])
+
+_appended(steps) := "" if steps == ""
+
+_appended(steps) := concat("", ["\n    steps:", steps]) if steps != ""
+
+# A number for the IDs and outputs of a job that pushes several images.
+_suffix(job, build) := sprintf("-%v", [numbers[0]]) if {
+	pushed := [other | some other in job.builds; other.pushes == true]
+	count(pushed) > 1
+	numbers := [(index + 1) | some index, other in pushed; other == build]
+} else := ""
+
+# The name of the image, unless it contains variables that exist only in the step that builds it.
+name(build) := build.image if {
+	_is_portable(build.image)
+} else := "FILL_IN_IMAGE"
+
+# A tag with the commit is preferred, because another run can move other tags.
+_tagged(build) := sprintf("%v:%v", [build.image, tags[0]]) if {
+	_is_portable(build.image)
+	portable := [tag | some tag in build.tags; _is_portable(tag)]
+	tags := array.concat([tag | some tag in portable; contains(lower(tag), "sha")], portable)
+	count(tags) > 0
+} else := "FILL_IN_IMAGE"
+
+_is_portable(text) if {
+	known := regex.replace(text, `\$\{\{ (github|vars|inputs|matrix|needs|secrets|steps)\.[^{}]*\}\}`, "x")
+	regex.match(`^[A-Za-z0-9_./:-]+$`, regex.replace(known, `\$\{?GITHUB_[A-Z_]+\}?`, "x"))
+}
+
+# Steps that sign the image (`sign`), or attest its `provenance` or `sbom`.
+steps(job, image, purpose) := {
+	"fix": concat("", [
+		sprintf("Add these steps to job `%v`, after the push.", [job.name]), digest.first, _in_caller(job),
+		_purposes[purpose].note, " ", data.lib.fixes.guide(_purposes[purpose].part),
+	]),
+	"example": sprintf("jobs:\n  %v:\n    permissions: # keep any others that the job has\n%v\n    steps:%v%v", [
+		data.lib.github_actions.job_key(job.name), _permissions(job, build, purpose), digest.steps,
+		replace(replace(_purposes[purpose].steps, "<digest>", digest.value), "<image>", name(build)),
+	]),
+} if {
+	data.lib.ci.is_github(job)
+	build := [other | some other in job.builds; other.image == image; other.pushes == true][0]
+	digest := digest_of(job, build)
+}
+
+_in_caller(job) := " The calling job needs the same permissions." if {
+	contains(split(job.name, " (")[0], "/")
+} else := ""
+
+# Permissions of a job replace those of its workflow, so they must repeat them.
+_permissions(job, build, purpose) := concat("\n", [sprintf("      %v: %v", [scope, access]) |
+	some scope in sort(writes | {"contents"})
+	access := {true: "write", false: "read"}[scope in writes]
+]) if {
+	existing := {scope | some scope in job.token_writes; not scope in {"*", "default"}}
+	needed := {scope | some scope in _purposes[purpose].permissions}
+	writes := (existing | needed) | {"packages" | startswith(build.image, "ghcr.io/")}
+}
+
+_cosign := `
+      - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2`
+
+_public_log := " Sigstore's public log then shows the name of the repository."
+
+_purposes := {
+	"sign": {
+		"part": "sign", "permissions": ["id-token"], "note": _public_log,
+		"steps": concat("", [_cosign, `
+      - run: cosign sign --yes "<image>@<digest>"`]),
+	},
+	"sbom": {
+		"part": "attest", "permissions": ["id-token"], "note": _public_log,
+		"steps": concat("", [_cosign, `
+      - uses: anchore/sbom-action@e22c389904149dbc22b58101806040fa8d37a610 # v0.24.0
+        with:
+          image: <image>@<digest>
+          format: cyclonedx-json
+          output-file: sbom.cdx.json
+      - run: cosign attest --yes --type cyclonedx --predicate sbom.cdx.json "<image>@<digest>"`]),
+	},
+	"provenance": {
+		"part": "attest", "permissions": ["attestations", "id-token"],
+		"note": " In private repositories, this action needs GitHub Enterprise Cloud.",
+		"steps": `
+      - uses: actions/attest@1e69f48acb82d1966a394da916b4c1698aa569d6 # v4.2.2
+        with:
+          subject-name: <image>
+          subject-digest: <digest>
+          push-to-registry: true`,
+	},
+}

@@ -1,0 +1,57 @@
+package lib.workflow_secrets
+
+# How a step of GitHub Actions passes a secret to its program without an argument: [fix, example].
+
+hide(disclosure) := [
+	sprintf("Pass `%v` as a build secret. %v", [disclosure.secret, _mount(disclosure.secret)]),
+	sprintf("docker build --secret id=%v . # or the input `secrets` of the action", [disclosure.secret]),
+] if {
+	disclosure.where == "image"
+} else := [
+	sprintf("Remove `%v` from the command, and set `%v` in its `env`.", [disclosure.secret, variables[0]]),
+	_env(variables[0], disclosure.secret),
+] if {
+	variables := [variable | some text, variable in _variables; _runs(disclosure, text)]
+	count(variables) > 0
+} else := [
+	sprintf("Pass `%v` as in this example, and keep the other options.", [disclosure.secret]),
+	sprintf("%v\nrun: |\n  %v", [_env("SECRET", disclosure.secret), commands[0]]),
+] if {
+	commands := [command | some text, command in _commands; _runs(disclosure, text)]
+	count(commands) > 0
+} else := [
+	concat(" ", [
+		sprintf("Pass `%v` in an environment variable, a file or standard input.", [disclosure.secret]),
+		"If the value is not confidential, store it as a variable (`vars`) instead.",
+		"If the program accepts only arguments, add a waiver.",
+	]),
+	"",
+]
+
+_mount(secret) := sprintf("In the Dockerfile, replace `ARG` with `RUN --mount=type=secret,id=%v,env=%v`.", [
+	secret, secret,
+])
+
+_env(variable, secret) := sprintf("env:\n  %v: ${{ secrets.%v }}", [variable, secret])
+
+# The command contains all of these words, in any form.
+_runs(disclosure, words) if {
+	disclosure.where == "argument"
+	every word in split(words, " ") { contains(disclosure.command, word) }
+}
+
+# Words of a command -> the variable that its program reads.
+_variables := {
+	"firebase --token": "FIREBASE_TOKEN",
+	"fly --access-token": "FLY_API_TOKEN",
+	"goose": "GOOSE_DBSTRING",
+	"netlify --auth": "NETLIFY_AUTH_TOKEN",
+	"sonar.login=": "SONAR_TOKEN",
+	"sonar.token=": "SONAR_TOKEN",
+	"vercel --token": "VERCEL_TOKEN",
+}
+
+_commands := {
+	"curl Bearer": `curl --header @<(printf 'Authorization: Bearer %s' "$SECRET") ...`,
+	"docker login": `printf '%s' "$SECRET" | docker login --password-stdin ...`,
+}
