@@ -352,6 +352,7 @@ def test_the_nearest_form_that_0_93_honours():
             "credentials.no_direct_access",
             "digests.versions_fixed",
             "digests.workloads_by_digest",
+            "duties.no_unattended_changes",
             "duties.quorum_overrides",
             "signatures.no_exceptions",
             *migrations,

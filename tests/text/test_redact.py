@@ -135,6 +135,8 @@ CONTEXTS = [
     "pulumi config set --secret url §",
     "rabbitmqctl add_user me §",
     "snyk auth §",
+    "curl -s me:§@example.com/install.sh",
+    "wget me:§@example.com/install.sh",
     "codecov -t §",
     "jdbc:oracle:thin:me/§@db:1521:shop",
     # URLs

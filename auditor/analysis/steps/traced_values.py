@@ -143,7 +143,7 @@ def either(values: Iterable[Traced]) -> Traced:
     if len(values) < 2:
         return values[0] if values else EMPTY
     texts = tuple(dict.fromkeys(text for value in values for text in value.texts))
-    return Traced(texts, _unite_origins(values)) if len(texts) <= MAX_TEXTS else derive(values)
+    return Traced(texts, _unite_origins(values)) if len(texts) <= MAX_TEXTS else blend(values)
 
 
 def join(values: Iterable[Traced], separator: str = "") -> Traced:
@@ -152,9 +152,9 @@ def join(values: Iterable[Traced], separator: str = "") -> Traced:
     if len(values) == 1:
         return values[0]
     if math.prod(len(value.texts) for value in values) > MAX_TEXTS:
-        values = [derive([value]) if len(value.texts) > 1 else value for value in values]
+        values = [blend([value]) if len(value.texts) > 1 else value for value in values]
     texts = tuple(map(separator.join, itertools.product(*(value.texts for value in values))))
-    return Traced(texts, _unite_origins(values)) if max(map(len, texts)) <= MAX_LENGTH else derive(values)
+    return Traced(texts, _unite_origins(values)) if max(map(len, texts)) <= MAX_LENGTH else blend(values)
 
 
 def _unite_origins(values: Iterable[Traced]) -> tuple[ValueOrigin, ...]:

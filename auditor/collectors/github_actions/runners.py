@@ -10,7 +10,8 @@ from auditor.model.facts.inputs import Input
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
-MAX_RUNNERS = 16
+MAX_RUNNERS = 256
+"""GitHub runs at most this many jobs for a matrix."""
 _STANDARD = compile_lazily(
     r"(?i)(?:ubuntu|windows|macos)-(?:latest|slim|\d[\d.]*)(?:-(?:arm|intel|vs\d+))?|macos-(?:latest|\d+)-x?large"
 )

@@ -20,42 +20,61 @@ _OWN = frozenset({"CI_BRANCH", "CI_COMMIT_SHA", "CI_COMMIT_SHORT_SHA", "CI_PULL_
 _MAX_LEVELS = 3
 
 
-def record_value_inputs(job: Job, context: JobContext, pipeline_context: PipelineContext) -> None:
-    """Add the inputs of the script of a job, or of the command of its plugin."""
-    pipeline = pipeline_context.pipeline
-    variables, has_requests = pipeline.variables | job.variables, any(pipeline.find_starts("pull_request"))
+class _Variables:
+    """Traces the variables of a job to the texts of a pull request."""
 
-    def look_up(name: str, form: Form, at: At) -> Traced:
-        return chosen(ValueOrigin(name, "event", "pull_request" if has_requests else "push", at, form, fixed=False))
+    def __init__(self, job: Job, context: JobContext, pipeline_context: PipelineContext) -> None:
+        self._job, self._context, self._locate = job, context, pipeline_context.locate
+        self._declared = pipeline_context.pipeline.variables | job.variables
+        self._traced: dict[tuple[str, int], Traced] = {}
+        self.has_requests = any(pipeline_context.pipeline.find_starts("pull_request"))
 
-    def read(name: str, at: At, level: int = 0) -> Traced:
-        if name in _OF_REQUEST and has_requests:
+    def look_up(self, name: str, form: Form, at: At) -> Traced:
+        """Return a value that a script reads from the event."""
+        event = "pull_request" if self.has_requests else "push"
+        return chosen(ValueOrigin(name, "event", event, at, form, fixed=False))
+
+    def read(self, name: str, at: At, level: int = 0) -> Traced:
+        """Return the value of a variable."""
+        if name in _OF_REQUEST and self.has_requests:
             return chosen(ValueOrigin(name, "event", "pull_request", at, "line"))
-        if name in variables and level < _MAX_LEVELS:
-            return trace(variables[name].text, pipeline_context.locate(variables[name].at), level + 1)
-        if name in (job.matrix or {}):
-            return either(map(plain, context.variables.get(name, OTHER.texts)))
+        if name in self._declared and level < _MAX_LEVELS:
+            if (name, level) not in self._traced:
+                value = self._declared[name]
+                self._traced[name, level] = self.trace(value.text, self._locate(value.at), level + 1)
+            return self._traced[name, level]
+        if name in (self._job.matrix or {}):
+            return either(map(plain, self._context.variables.get(name, OTHER.texts)))
         return own_ref() if name in _OWN else OTHER
 
-    def trace(text: str, at: At, level: int = 0) -> Traced:
+    def trace(self, text: str, at: At, level: int = 0) -> Traced:
+        """Return a text with the values of its variables."""
         parts, end = list[Traced](), 0
-        for reference in find_references(text)[:20]:
+        for reference in find_references(text):
             if reference.start >= end:
-                parts += [plain(text[end : reference.start]), read(reference.name, at, level)]
+                parts += [plain(text[end : reference.start]), self.read(reference.name, at, level)]
                 end = reference.start + len(reference.raw)
                 end += reference.raw.count("{") > reference.raw.count("}") and text[end : end + 1] == "}"
         return join([*parts, plain(text[end:])])
 
+
+def record_value_inputs(job: Job, context: JobContext, pipeline_context: PipelineContext) -> None:
+    """Add the inputs of the script of a job, or of the command of its plugin."""
+    variables = _Variables(job, context, pipeline_context)
     if job.plugin is not None:
-        for command in filter(None, [job.plugin.inputs.get("command")] if has_requests else ()):
+        if variables.has_requests and (command := job.plugin.inputs.get("command")):
             at = pipeline_context.locate(command.at)
-            context.actions.inputs += [origin.as_input("text", at) for origin in trace(command.text, at).free_texts]
+            origins = variables.trace(command.text, at).free_texts
+            context.actions.inputs += [origin.as_input("text", at) for origin in origins]
     elif job.script:
         text, locate = pipeline_context.join_script(job.script)
-        if has_requests or "git" in text or "sh" in text:
+        if variables.has_requests or "git" in text or "sh" in text:
             code = CheckedOutCode(context)
             ScriptInputs(
-                code=code, read_variable=lambda name: read(name, locate(0)), look_up=look_up, locate=locate
+                code=code,
+                read_variable=lambda name: variables.read(name, locate(0)),
+                look_up=variables.look_up,
+                locate=locate,
             ).run(text)
             if job.artifacts or job.outputs:
                 code.note_command(None)

@@ -11,7 +11,13 @@ from msgspec.structs import replace
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.inputs.fetched import Download, RunArtifact
-from auditor.analysis.steps.inputs.sources import ADDRESS, describe_address, describe_release, name_repository
+from auditor.analysis.steps.inputs.sources import (
+    ADDRESS,
+    describe_address,
+    describe_excess,
+    describe_release,
+    name_repository,
+)
 from auditor.analysis.steps.inputs.verifications import list_file_verifications
 from auditor.analysis.steps.path_patterns import split_path
 from auditor.model.facts.inputs import Input
@@ -51,6 +57,8 @@ def record_downloads(state: State, context: JobContext) -> None:
             _follow_command(command, context)
         if len(fetched.downloads) < MAX_DOWNLOADS:
             fetched.downloads += _list_downloads(command, context)
+        elif any(_list_downloads(command, context)):
+            context.actions.inputs.append(describe_excess("file", "downloads", MAX_DOWNLOADS, command.at))
 
 
 def finish_downloads(context: JobContext) -> None:

@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from auditor.analysis.steps import file_text, manifests
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.inputs.sources import describe_address, describe_registry
+from auditor.analysis.steps.inputs.sources import describe_address, describe_excess, describe_registry
 from auditor.analysis.steps.options import Options
 from auditor.analysis.steps.workspace import join_path
 from auditor.model.facts.actions import ImageSetting
@@ -18,7 +18,7 @@ from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
-MAX_FOLDERS = 40
+MAX_FOLDERS = 400
 _REMOTE = compile_lazily(r"[\w:+]+://|git@|(?:github\.com|gitlab\.com|bitbucket\.org)[/:]")
 _MODULE = compile_lazily(r"""(?ms)^\s*module\s+"[^"]*"\s*\{.*?\bsource\s*=\s*"([^"]*)\"""")
 
@@ -87,6 +87,8 @@ def record_manifests(files: Iterable[str], folders: Iterable[str], command: Comm
                     pending += [name if _REMOTE.match(name) else join_path(folder, name) for name in names]
                     for item in document.children("helmCharts"):
                         inputs += _describe_chart(item, "repo", command.at)
+    if pending:
+        inputs.append(describe_excess("manifests", "kustomizations", MAX_FOLDERS, command.at))
 
 
 def record_modules(folder: str, command: Command, context: JobContext) -> None:
@@ -102,6 +104,8 @@ def record_modules(folder: str, command: Command, context: JobContext) -> None:
             else:
                 describe = describe_address if _REMOTE.match(source) else describe_registry
                 context.actions.inputs.append(describe("manifests", source, command.at))
+    if pending:
+        context.actions.inputs.append(describe_excess("manifests", "modules", MAX_FOLDERS, command.at))
 
 
 def _list_module_sources(folder: str, context: JobContext) -> Iterator[str]:

@@ -78,6 +78,13 @@ def describe_address(kind: InputType, address: str, at: At) -> Input:
     return Input(type=kind, name=name, origin="ref", repository=repository, ref=name_ref(ref), at=at)
 
 
+def describe_excess(kind: InputType, name: str, limit: int, at: At) -> Input:
+    """Return the input that stands for everything beyond a limit. `name` is a plural."""
+    return Input(
+        type=kind, name=f"further {name}", origin="unknown", source=f"Only {limit} {name} are followed.", at=at
+    )
+
+
 def describe_release(kind: InputType, name: str, repository: str, tag: str, at: At) -> Input:
     """Return a file of a release on GitHub as an input. `tag`: "" for the latest release."""
     ref = f"tag {remove_marks(tag)}" if tag else ""

@@ -90,7 +90,8 @@ class Origins:
         """Return a ref of a repository, or a commit for None. Without an address, the repository is that of the file."""
         own = self.context.place_of(self.context.root / self.context.sources[at.source].uri)
         name = remote_name(url).partition("/")[2]
-        if name.lower().rpartition("/")[2] == (own.remote or own.name).lower().rpartition("/")[2]:
+        known = (own.remote or own.name).lower()  # without a remote, the owner of a folder is unknown
+        if known == name.lower() or (not own.remote and known.rpartition("/")[2] == name.lower().rpartition("/")[2]):
             name = own.name
         name = own.name if not url or is_open(url) else name
         if not name:

@@ -65,6 +65,7 @@ positions:
   ConvertTo-SecureString: 'ConvertTo-SecureString(?: +-(?:String|AsPlainText|Force))* +(?=["''])'
   SecureString --value: 'SecureString --value +'
   chpasswd: '\w:(?P<value>[^"''|:\n]{1,200}?)["'']? *\| *(?:sudo +)?chpasswd'
+  "curl ": 'curl[^\n|;]{0,300}? ["'']?[\w.-]{1,100}:(?P<value>[^\s"''@:/]{1,200})@[\w-]+\.'
   htpasswd: 'htpasswd +-(?=\w*b)(?:\w*n\w*|\w+ +\S+) +\S+ +'
   jdbc:oracle: 'jdbc:oracle:\w+:\w+/(?P<value>[^\s@"'']{1,200})@'
   keyvault secret set: 'keyvault secret set.{0,300}? --value +'
@@ -77,3 +78,4 @@ positions:
   sonar.login: 'sonar\.login='
   sqlplus: 'sqlplus(?: +-\w+)* +["'']?\w+/(?P<value>[^\s@"'']+)'
   vault login: 'vault login(?: +-\S+)* +(?P<value>[\w.-]*\d[\w.-]*+)(?!=)'
+  "wget ": 'wget[^\n|;]{0,300}? ["'']?[\w.-]{1,100}:(?P<value>[^\s"''@:/]{1,200})@[\w-]+\.'

@@ -18,7 +18,7 @@ from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.model.facts import pipelines
 from auditor.model.facts.inputs import InputOrigin
 
-MAX_JOBS = 500
+MAX_JOBS = 200
 """Jobs that are followed from one production job."""
 _HIDDEN = frozenset({"cache", "runner", "unknown"})
 """Origins whose content no reviewer of a later job sees."""

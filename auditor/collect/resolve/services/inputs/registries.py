@@ -24,13 +24,13 @@ def list_publishers(use: Use) -> Iterator[Write]:
     publishers = find_publishers(use)
     if not publishers and name and not name.startswith("$"):
         owner = use.repository.audit.scope.organization or use.repository.name.rpartition("/")[0]
-        if third_parties.is_trusted(use, _from_owner(name)):
+        if third_parties.is_trusted(use, _from_owner(name), "publishers"):
             return
         if not third_parties.is_own(use, _from_owner(name)) and not _may_be_own(use, name, owner):
             if use.input.type == "image":
                 use.not_evaluated.add(OTHER_IMAGES)
             else:
-                yield from third_parties.list_owners(use, _from_owner(name))
+                yield from third_parties.list_owners(use, _from_owner(name), "publishers")
             return
     if use.input.type == "cache":
         text = f"Build without the cache `{name_of(use)}`."

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from typing import Literal
 
 from msgspec.structs import replace
 
@@ -14,8 +15,13 @@ from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
 _LISTS = WordLists(__file__, "third_parties.yaml")
-_PLATFORMS = _LISTS.words("platforms")
-DEFAULT_OWNERS = _LISTS.words("default_owners")
+OwnerType = Literal["accounts", "publishers", "hosts", "buckets"]
+_PLATFORMS = {"accounts": _LISTS.words("platform_accounts"), "publishers": _LISTS.words("platform_publishers")}
+_DEFAULTS = {
+    "accounts": _LISTS.words("accounts"),
+    "publishers": _LISTS.words("publishers"),
+    "hosts": _LISTS.words("hosts"),
+}
 _GITHUB_HOSTS = frozenset({"codeload.github.com", "github.com", "raw.githubusercontent.com"})
 _PINS = {"registry": "a digest", "download": "a checksum", "release": "a checksum"}
 
@@ -36,16 +42,16 @@ def is_own(use: Use, name: str) -> bool:
     return name.partition("/")[0].lower() in own
 
 
-def is_trusted(use: Use, name: str) -> bool:
+def is_trusted(use: Use, name: str, kind: OwnerType = "accounts") -> bool:
     """Return whether a repository, image or address is trusted. `name` starts with the owner."""
     owner, declared = name.partition("/")[0].lower(), use.repository.audit.scope.trusted_owners
-    trusted = [pattern.lower() for pattern in declared] if isinstance(declared, list) else DEFAULT_OWNERS
-    return owner in _PLATFORMS or matches_any(trusted, owner) or matches_any(trusted, name.lower())
+    trusted = [pattern.lower() for pattern in declared] if isinstance(declared, list) else _DEFAULTS.get(kind, ())
+    return owner in _PLATFORMS.get(kind, ()) or matches_any(trusted, owner) or matches_any(trusted, name.lower())
 
 
-def list_owners(use: Use, name: str) -> Iterator[Write]:
+def list_owners(use: Use, name: str, kind: OwnerType = "accounts") -> Iterator[Write]:
     """Yield the owner of a repository, image or address. All inputs of one owner have the same reason."""
-    if is_trusted(use, name):
+    if is_trusted(use, name, kind):
         return
     owner, pin = clip(name.partition("/")[0].lower()), _PINS.get(use.input.origin, "a full commit SHA")
     text = f"Pin `{name_of(use)}` to {pin}"
@@ -64,4 +70,6 @@ def list_hosts(use: Use) -> Iterator[Write]:
     """Yield the owner of a download: the account on GitHub, otherwise the host or bucket."""
     host, _, path = use.input.name.split("://", 1)[-1].removeprefix("git@").partition("/")
     host = host.partition(":")[0].lower()
-    return list_owners(use, path if host in _GITHUB_HOSTS else f"{host}/{path}")
+    if host in _GITHUB_HOSTS:
+        return list_owners(use, path)
+    return list_owners(use, f"{host}/{path}", "buckets" if use.input.name.startswith(("gs://", "s3://")) else "hosts")
