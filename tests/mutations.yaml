@@ -311,7 +311,9 @@ repository.named: {survives: 'it decides who is asked: without it nobody is, wit
 repository.other_pipelines: {silent: 'what else there is matters only where a role is not played', survives: 'what else there is matters only where a role is not played'}
 repository.path: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
 repository.remote: {silent: 'it names the fact or one that it belongs to, and decides nothing', survives: 'it names the fact or one that it belongs to, and decides nothing'}
-repository.renovate_merges: {survives: it counts only if a bot can merge without a person; traps show it}
+repository.renovate_merges:
+  survives: it counts only if a bot can merge without a person; traps show it
+  silent: no bot of the example organization can merge without a person
 required_attestation.builders:
   fails: [attestations.builder_pinned, attestations.provenance_attested]
 required_attestation.defects:
