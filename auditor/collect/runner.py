@@ -20,7 +20,7 @@ from auditor.evidence.compressed import PackedRecords
 from auditor.evidence.consistency import ASPECTS, locations
 from auditor.evidence.context import CollectContext, FileServer, LabelReader
 from auditor.evidence.ledger import SourceLedger
-from auditor.evidence.placeholders import find_placeholder
+from auditor.evidence.placeholders import find_gap
 from auditor.evidence.redaction import Redactor
 from auditor.model.control import Aspect
 from auditor.model.evidence import KINDS, Assumed, can_be_in_files
@@ -238,8 +238,9 @@ class EvidenceBuilder(Struct):
                     origin = fact.origin
                     self._add_fact(path, fact, context)
                     context.ledger.quote(places)
-                    if (placeholder := find_placeholder(kind_of(fact), path, fact)) is not None:
-                        self.gaps.append(placeholder)
+                    if context.ledger.placeholders and origin == "file":
+                        gap = find_gap(kind_of(fact), path, fact, places, context.ledger.placeholders)
+                        self.gaps += [gap] if gap is not None else []
                 if kinds and origin == "live":
                     self.observed.setdefault(path, set()).update(kinds)
         except AuditorError:

@@ -13,6 +13,7 @@ from pathlib import Path
 import msgspec
 from msgspec import Struct
 
+from auditor.evidence.placeholders import find_placeholders
 from auditor.model.place import At, Source
 from auditor.readers.text import files, redact
 from auditor.readers.text.yaml import TextError, decode, split_lines
@@ -40,6 +41,8 @@ class SourceLedger(Struct):
     """Source by ID."""
     clusters: dict[str, str] = {}
     """Identity of a running cluster -> the name under which it was read first."""
+    placeholders: dict[str, dict[int, str]] = {}
+    """File -> the placeholders of fixes that it contains, by line."""
     _texts: dict[str, bytes] = {}
     _quoted_lines: dict[str, array[int]] = {}
     _secrets: dict[str, set[str]] = {}
@@ -60,6 +63,8 @@ class SourceLedger(Struct):
         packed = zlib.compress(text, 1)
         if source.kind != "live" and self._texts.get(identity) != packed:
             self._secrets[identity] = _find_secrets(text)
+            if placeholders := find_placeholders(text):
+                self.placeholders[identity] = placeholders
         self.sources[identity], self._texts[identity] = source, packed
         if self._secrets.get(identity):
             self._new_secrets.append((identity, self._secrets[identity]))
@@ -97,6 +102,7 @@ class SourceLedger(Struct):
                 self.sources.setdefault(identity, source)
         self._texts |= other._texts
         self._secrets |= other._secrets
+        self.placeholders |= other.placeholders
         for identity, values in other._hidden.items():
             self._hidden.setdefault(identity, set()).update(values)
         for identity, numbers in other._quoted_lines.items():

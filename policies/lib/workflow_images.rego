@@ -26,7 +26,7 @@ digest_of(job, build) := {"value": _output(build.step), "first": "", "steps": ""
 	id := concat("", ["pushed", _suffix(job, build)])
 	steps := sprintf(
 		`
-      - id: %v # once, after the push
+      - id: %v # only once
         run: |
           digest=$(docker buildx imagetools inspect "%v" --format '{{json .Manifest}}' | jq -er .digest)
           echo "digest=$digest" >> "$GITHUB_OUTPUT"`,
@@ -38,7 +38,7 @@ _output(step) := sprintf("${{ steps.%v.outputs.digest }}", [step])
 
 _appended(steps) := "" if steps == ""
 
-_appended(steps) := concat("", ["\n    steps:", steps]) if steps != ""
+_appended(steps) := concat("", ["\n    steps: # after the push", steps]) if steps != ""
 
 # A number for the IDs and outputs of a job that pushes several images.
 _suffix(job, build) := sprintf("-%v", [numbers[0]]) if {
@@ -68,10 +68,11 @@ _is_portable(text) if {
 # Steps that sign the image (`sign`), or attest its `provenance` or `sbom`.
 steps(job, image, purpose) := {
 	"fix": concat("", [
-		sprintf("Add these steps to job `%v`, after the push.", [job.name]), digest.first, _in_caller(job),
+		sprintf("%v in job `%v` with these steps.", [_purposes[purpose].action, job.name]),
+		digest.first, _in_caller(job),
 		_purposes[purpose].note, " ", data.lib.fixes.guide(_purposes[purpose].part),
 	]),
-	"example": sprintf("jobs:\n  %v:\n    permissions: # keep any others that the job has\n%v\n    steps:%v%v", [
+	"example": sprintf("jobs:\n  %v:\n    permissions: # and any others\n%v\n    steps: # after the push%v%v", [
 		data.lib.github_actions.job_key(job.name), _permissions(job, build, purpose), digest.steps,
 		replace(replace(_purposes[purpose].steps, "<digest>", digest.value), "<image>", name(build)),
 	]),
@@ -102,12 +103,12 @@ _public_log := " Sigstore's public log then shows the name of the repository."
 
 _purposes := {
 	"sign": {
-		"part": "sign", "permissions": ["id-token"], "note": _public_log,
+		"action": "Sign the image", "part": "sign", "permissions": ["id-token"], "note": _public_log,
 		"steps": concat("", [_cosign, `
       - run: cosign sign --yes "<image>@<digest>"`]),
 	},
 	"sbom": {
-		"part": "attest", "permissions": ["id-token"], "note": _public_log,
+		"action": "Attest an SBOM", "part": "attest", "permissions": ["id-token"], "note": _public_log,
 		"steps": concat("", [_cosign, `
       - uses: anchore/sbom-action@e22c389904149dbc22b58101806040fa8d37a610 # v0.24.0
         with:
@@ -117,7 +118,7 @@ _purposes := {
       - run: cosign attest --yes --type cyclonedx --predicate sbom.cdx.json "<image>@<digest>"`]),
 	},
 	"provenance": {
-		"part": "attest", "permissions": ["attestations", "id-token"],
+		"action": "Attest provenance", "part": "attest", "permissions": ["attestations", "id-token"],
 		"note": " In private repositories, this action needs GitHub Enterprise Cloud.",
 		"steps": `
       - uses: actions/attest@1e69f48acb82d1966a394da916b4c1698aa569d6 # v4.2.2

@@ -31,7 +31,7 @@
 #     `scope.releasers` in auditor.yaml.
 #   remediation_examples:
 #     GitHub CLI: |
-#       # To find the ID: gh api apps/NAME-OF-THE-APP --jq .id
+#       # To find APP_ID: gh api apps/NAME-OF-THE-APP --jq .id
 #       gh api -X POST repos/OWNER/NAME/rulesets --input - <<'END'
 #       {"name": "release tags", "target": "tag", "enforcement": "active",
 #        "conditions": {"ref_name": {"include": ["refs/tags/v*"], "exclude": []}},
@@ -117,7 +117,7 @@ gh api -X POST repos/%v/rulesets --input - <<'END'
 {"name": "release tags %v", "target": "tag", "enforcement": "active",
  "conditions": {"ref_name": {"include": ["refs/tags/%v"], "exclude": []}},
  "rules": [{"type": "creation"}, {"type": "update"}, {"type": "deletion"}],
- "bypass_actors": [{"actor_type": "Integration", "actor_id": FILL_IN_APP_ID, "bypass_mode": "always"}]}
+ "bypass_actors": [{"actor_type": "Integration", "actor_id": APP_ID, "bypass_mode": "always"}]}
 END`,
 	[id, form, form],
 ) if {

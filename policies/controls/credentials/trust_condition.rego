@@ -269,8 +269,8 @@ _checked := {
 	"GitHub Actions": {"project": "repository", "ref": "branch or environment"},
 }
 
-_compare(trust) := sprintf("Accept only these subjects in the trust policy of `%v`. %v%v", [
-	trust.resource, _operators[trust.cloud], _others(trust),
+_compare(trust) := sprintf("Accept only these subjects in the trust policy of `%v`. %v%v%v", [
+	trust.resource, _operators[trust.cloud], _others(trust), _repositories(trust),
 ]) if {
 	trust.job_subjects
 } else := sprintf("%v The variables have the values in `%v`.", [fix, files]) if {
@@ -289,6 +289,10 @@ _others(trust) := sprintf(" Job `%v` then needs a role of its own.", [min(others
 	true in {user.production | some user in trust.used_by}
 	others := {data.lib.pipelines.name(user.job) | some user in trust.used_by; user.production == false}
 	count(others) > 0
+} else := ""
+
+_repositories(trust) := " To separate the repositories too, give each one a role of its own." if {
+	count({split(subject, ":")[1] | some subject in trust.job_subjects}) > 1
 } else := ""
 
 _compares := {

@@ -63,6 +63,7 @@ failures contains {"subject": id, "message": message, "at": container.at, "fix":
 	some container in containers
 	container.digest == ""
 	message := sprintf("Container `%v` uses `%v` without a digest.", [container.name, container.image])
-	fix := sprintf("Add the digest to the image. To find it, run `crane digest %v`.", [container.image])
-	example := sprintf("image: %v@FILL_IN_DIGEST", [container.image])
+	image := split(container.image, "@")[0]
+	fix := sprintf("Add the digest to the image. To find it, run `crane digest %v`.", [image])
+	example := sprintf("image: %v@FILL_IN_DIGEST", [image])
 }
