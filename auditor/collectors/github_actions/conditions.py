@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.workflow import Step
 from auditor.readers.github_expressions import (
@@ -31,6 +33,12 @@ def is_possible(condition: Text, lookup: Lookup, status: Status) -> bool:
         return evaluate_condition(parse_condition(condition.text), lookup, status).can_be(True)
     except ExpressionError:
         return True
+
+
+def follows_failure(condition: Text, lookup: Lookup) -> bool:
+    """Return whether the `if` of a job can be true after a job that it needs has failed."""
+    failures = ({f"{lookup.prefix}{need.text}": "failure"} for need in lookup.node.job.needs)
+    return any(is_possible(condition, replace(lookup, results=results), FAILED) for results in failures)
 
 
 def can_be_skipped(step: Step, lookup: Lookup) -> bool:

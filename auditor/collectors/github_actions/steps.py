@@ -18,7 +18,14 @@ from auditor.analysis.steps.scripts import read_outputs, run_script
 from auditor.collectors.github_actions import DeclaredAction, known_actions, other_actions, request_code
 from auditor.collectors.github_actions.account_uses import AccountUses
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS
-from auditor.collectors.github_actions.conditions import FAILED, SUCCEEDED, can_be_skipped, is_possible, may_run
+from auditor.collectors.github_actions.conditions import (
+    FAILED,
+    SUCCEEDED,
+    can_be_skipped,
+    follows_failure,
+    is_possible,
+    may_run,
+)
 from auditor.collectors.github_actions.declared_actions import find_declaration, record_declaration, suggest_declaration
 from auditor.collectors.github_actions.fetching_actions import record_fetched_files
 from auditor.collectors.github_actions.images import COMMIT, container_image, referenced_code
@@ -150,6 +157,8 @@ class StepReader(Struct, kw_only=True):
             weaken(actions, counts, why)
         if step.condition is not None and self._reacts_to_failure(step, lookup):
             self._note_notification(step, handles_failure)
+        elif not level and (job_condition := lookup.node.job.condition) and follows_failure(job_condition, lookup):
+            self._note_notification(step, not is_possible(job_condition, lookup, SUCCEEDED))
         if handles_failure:
             # The job has not failed yet if a later step raises the failure of a request.
             pending = [earlier for earlier in self._continued if is_failure_raised(earlier, later_steps, lookup)]
