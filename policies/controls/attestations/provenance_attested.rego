@@ -7,7 +7,7 @@
 #   - The file must contain only the predicate, because cosign creates the statement around it. It must not be
 #     empty, must contain the builder ID, and must be created by the pipeline.
 #   - If an admission policy requires another version or another builder, it rejects every image of this
-#     pipeline.
+#     pipeline. A policy for other namespaces than those that the repository deploys to does not count.
 #   - Provenance from BuildKit (`--provenance=mode=max`) is not signed.
 #   - In GitHub Actions, `actions/attest` stores attestations in the registry only with `push-to-registry:
 #     true`. Otherwise, admission policies do not find them.
@@ -34,6 +34,7 @@
 #     - required_attestation.references
 #     - required_attestation.builders
 #     - required_attestation.reaches_production
+#     - absent attestation_coverage
 #     - absent job.builds
 #     - absent job.publishes
 #     - absent job.digest_checks
@@ -171,12 +172,13 @@ failures contains {"subject": resource, "message": message, "at": attest.at} if 
 }
 
 failures contains {"subject": resource, "message": message, "at": attest.at, "absent": absent} if {
-	absent := ["job.attests"]
 	some made in data.lib.releases.attestations.provenance
 	attest := made.attest
 	some id, required in input.required_attestation
 	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	_asked(required, attest.image)
+	not _applies_elsewhere(required, made.pipeline)
+	absent := array.concat(["job.attests"], _unread_targets(required))
 	attested := {other.attest.predicate_type |
 		some other in data.lib.releases.attestations.provenance
 		other.pipeline == made.pipeline
@@ -190,7 +192,7 @@ failures contains {"subject": resource, "message": message, "at": attest.at, "ab
 	])
 }
 
-failures contains {"subject": resource, "message": message, "at": attest.at} if {
+failures contains {"subject": resource, "message": message, "at": attest.at, "absent": absent} if {
 	some made in data.lib.releases.attestations.provenance
 	attest := made.attest
 	is_string(attest.builder)
@@ -198,6 +200,8 @@ failures contains {"subject": resource, "message": message, "at": attest.at} if 
 	some id, required in input.required_attestation
 	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
 	_asked(required, attest.image)
+	not _applies_elsewhere(required, made.pipeline)
+	absent := _unread_targets(required)
 	required.predicate_type == attest.predicate_type
 	is_array(required.builders)
 	count(required.builders) > 0
@@ -237,6 +241,36 @@ _asked(required, image) if {
 	some pattern in required.references
 	glob.match(pattern, null, concat("", [image, _digest]))
 }
+
+# The rule covers production namespaces, but none of those that the repository of the pipeline deploys to.
+_applies_elsewhere(required, pipeline) if {
+	repository := data.lib.scope.repository_of(pipeline)
+	jobs := [job | some id, job in input.job; data.lib.scope.repository_of(id) == repository]
+	count([job | some job in jobs; not is_array(job.touches)]) == 0
+	targets := {touch.namespace |
+		some job in jobs
+		some touch in job.touches
+		touch.verb == "deploy"
+		not data.lib.jobs.on_stage(touch)
+	}
+	count(targets & {null, ""}) == 0
+	count(targets & _namespaces) > 0
+	count(_covered_by(required)) > 0
+	count(targets & _covered_by(required)) == 0
+}
+
+_namespaces := {coverage.namespace | some coverage in input.attestation_coverage}
+
+_covered_by(required) := {coverage.namespace |
+	some coverage in input.attestation_coverage
+	is_array(coverage.covered_by)
+	required.rule in coverage.covered_by
+}
+
+# The targets of deployments matter only if the rule does not cover every namespace.
+_unread_targets(required) := ["attestation_coverage"] if {
+	_covered_by(required) == _namespaces
+} else := ["attestation_coverage", "job.touches"]
 
 _digest := "@sha256:0000000000000000000000000000000000000000000000000000000000000000"
 

@@ -41,6 +41,21 @@ test_pass_a_policy_for_other_images if {
 	count(data.controls.attestations.provenance_attested.failures) == 0 with input as doc
 }
 
+test_fail_a_policy_only_if_it_covers_a_target_of_the_repository if {
+	coverage := {
+		"c/a|*": {"namespace": "a", "covered_by": ["c/P/p#r"]},
+		"c/b|*": {"namespace": "b", "covered_by": []},
+	}
+	cases := [[["b"], 0], [["b", "c"], 0], [["a", "b"], 1], [["b", null], 1], [["b", ""], 1], [["c"], 1]]
+	every case in cases {
+		touches := [{"verb": "deploy", "namespace": name, "environment": ""} | some name in case[0]]
+		asking := _asking({})
+		jobs := {id: {"touches": touches} | some id, _ in asking.job}
+		doc := object.union(asking, {"attestation_coverage": coverage, "job": jobs})
+		count(data.controls.attestations.provenance_attested.failures) == case[1] with input as doc
+	}
+}
+
 test_fail_the_other_version_than_a_policy_asks_for if {
 	doc := _asking({})
 	some failure in data.controls.attestations.provenance_attested.failures with input as doc
