@@ -24,6 +24,11 @@ GET kubernetes://production/api/v1/namespaces?limit=500:
     spec:
       finalizers: [kubernetes]
   - metadata:
+      name: prod-orders
+      labels: {kubernetes.io/metadata.name: prod-orders}
+    spec:
+      finalizers: [kubernetes]
+  - metadata:
       name: prod-shop
       labels: {kubernetes.io/metadata.name: prod-shop}
     spec:
@@ -33,6 +38,194 @@ GET kubernetes://production/api/v1/pods?limit=500:
   kind: PodList
   metadata: {}
   items:
+  - metadata:
+      name: orders-7c5b9d6f48-aaaaa
+      namespace: prod-orders
+      generation: 1
+      labels: {app: orders, pod-template-hash: 7c5b9d6f48}
+      ownerReferences:
+      - {apiVersion: apps/v1, kind: ReplicaSet, name: orders-7c5b9d6f48, uid: 00000000-0000-0000-0000-000000000000, controller: true}
+    spec:
+      containers:
+      - name: orders
+        image: ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30
+        ports:
+        - {name: http, containerPort: 8080, protocol: TCP}
+        resources: {}
+        readinessProbe:
+          httpGet: {path: /healthz, port: http, scheme: HTTP}
+          timeoutSeconds: 1
+          periodSeconds: 10
+          successThreshold: 1
+          failureThreshold: 3
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
+        imagePullPolicy: IfNotPresent
+      restartPolicy: Always
+      terminationGracePeriodSeconds: 30
+      dnsPolicy: ClusterFirst
+      securityContext: {}
+      schedulerName: default-scheduler
+      tolerations:
+      - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 300}
+      - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 300}
+      priority: 0
+      enableServiceLinks: true
+      preemptionPolicy: PreemptLowerPriority
+    status:
+      phase: Running
+      containerStatuses:
+      - name: orders
+        state:
+          running: {startedAt: '2026-11-02T09:00:00Z'}
+        lastState: {}
+        ready: true
+        restartCount: 0
+        image: ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30
+        imageID: ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30
+        started: true
+      qosClass: BestEffort
+  - metadata:
+      name: orders-7c5b9d6f48-bbbbb
+      namespace: prod-orders
+      generation: 1
+      labels: {app: orders, pod-template-hash: 7c5b9d6f48}
+      ownerReferences:
+      - {apiVersion: apps/v1, kind: ReplicaSet, name: orders-7c5b9d6f48, uid: 00000000-0000-0000-0000-000000000000, controller: true}
+    spec:
+      containers:
+      - name: orders
+        image: ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30
+        ports:
+        - {name: http, containerPort: 8080, protocol: TCP}
+        resources: {}
+        readinessProbe:
+          httpGet: {path: /healthz, port: http, scheme: HTTP}
+          timeoutSeconds: 1
+          periodSeconds: 10
+          successThreshold: 1
+          failureThreshold: 3
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
+        imagePullPolicy: IfNotPresent
+      restartPolicy: Always
+      terminationGracePeriodSeconds: 30
+      dnsPolicy: ClusterFirst
+      securityContext: {}
+      schedulerName: default-scheduler
+      tolerations:
+      - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 300}
+      - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 300}
+      priority: 0
+      enableServiceLinks: true
+      preemptionPolicy: PreemptLowerPriority
+    status:
+      phase: Running
+      containerStatuses:
+      - name: orders
+        state:
+          running: {startedAt: '2026-11-02T09:00:00Z'}
+        lastState: {}
+        ready: true
+        restartCount: 0
+        image: ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30
+        imageID: ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30
+        started: true
+      qosClass: BestEffort
+  - metadata:
+      name: orders-7c5b9d6f48-ccccc
+      namespace: prod-orders
+      generation: 1
+      labels: {app: orders, pod-template-hash: 7c5b9d6f48}
+      ownerReferences:
+      - {apiVersion: apps/v1, kind: ReplicaSet, name: orders-7c5b9d6f48, uid: 00000000-0000-0000-0000-000000000000, controller: true}
+    spec:
+      containers:
+      - name: orders
+        image: ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30
+        ports:
+        - {name: http, containerPort: 8080, protocol: TCP}
+        resources: {}
+        readinessProbe:
+          httpGet: {path: /healthz, port: http, scheme: HTTP}
+          timeoutSeconds: 1
+          periodSeconds: 10
+          successThreshold: 1
+          failureThreshold: 3
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
+        imagePullPolicy: IfNotPresent
+      restartPolicy: Always
+      terminationGracePeriodSeconds: 30
+      dnsPolicy: ClusterFirst
+      securityContext: {}
+      schedulerName: default-scheduler
+      tolerations:
+      - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 300}
+      - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 300}
+      priority: 0
+      enableServiceLinks: true
+      preemptionPolicy: PreemptLowerPriority
+    status:
+      phase: Running
+      containerStatuses:
+      - name: orders
+        state:
+          running: {startedAt: '2026-11-02T09:00:00Z'}
+        lastState: {}
+        ready: true
+        restartCount: 0
+        image: ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30
+        imageID: ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30
+        started: true
+      qosClass: BestEffort
+  - metadata:
+      name: orders-7c5b9d6f48-ddddd
+      namespace: prod-orders
+      generation: 1
+      labels: {app: orders, pod-template-hash: 7c5b9d6f48}
+      ownerReferences:
+      - {apiVersion: apps/v1, kind: ReplicaSet, name: orders-7c5b9d6f48, uid: 00000000-0000-0000-0000-000000000000, controller: true}
+    spec:
+      containers:
+      - name: orders
+        image: ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30
+        ports:
+        - {name: http, containerPort: 8080, protocol: TCP}
+        resources: {}
+        readinessProbe:
+          httpGet: {path: /healthz, port: http, scheme: HTTP}
+          timeoutSeconds: 1
+          periodSeconds: 10
+          successThreshold: 1
+          failureThreshold: 3
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
+        imagePullPolicy: IfNotPresent
+      restartPolicy: Always
+      terminationGracePeriodSeconds: 30
+      dnsPolicy: ClusterFirst
+      securityContext: {}
+      schedulerName: default-scheduler
+      tolerations:
+      - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 300}
+      - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 300}
+      priority: 0
+      enableServiceLinks: true
+      preemptionPolicy: PreemptLowerPriority
+    status:
+      phase: Running
+      containerStatuses:
+      - name: orders
+        state:
+          running: {startedAt: '2026-11-02T09:00:00Z'}
+        lastState: {}
+        ready: true
+        restartCount: 0
+        image: ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30
+        imageID: ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30
+        started: true
+      qosClass: BestEffort
   - metadata:
       name: shop-84b6c5d9f7-aaaaa
       namespace: prod-shop
@@ -343,6 +536,7 @@ GET kubernetes://production/api/v1/serviceaccounts?limit=500:
   metadata: {}
   items:
   - metadata: {name: default, namespace: kyverno}
+  - metadata: {name: default, namespace: prod-orders}
   - metadata: {name: default, namespace: prod-shop}
   - metadata: {name: deployer, namespace: prod-shop}
   - metadata: {name: default, namespace: prod}
@@ -408,6 +602,23 @@ GET kubernetes://production/apis/admissionregistration.k8s.io/v1/validatingwebho
       objectSelector: {}
       sideEffects: NoneOnDryRun
       timeoutSeconds: 10
+      admissionReviewVersions: [v1]
+    - name: ivpol.validate.kyverno.svc-fail
+      clientConfig:
+        service: {namespace: kyverno, name: kyverno-svc, path: /ivpol/validate/orders-released-images, port: 443}
+        caBundle: LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0tCk1JSUJSekNCN2FBREFnRUNBaFIwV3FyOFdCZzViMktGTG1zRUt0SHpwZDMxY2pBS0JnZ3Foa2pPUFFRREFqQVkKTVJZd0ZBWURWUVFEREEwcUxtdDVkbVZ5Ym04dWMzWmpNQ0FYRFRJMk1ERXdNVEF3TURBd01Gb1lEekl4TWpZdwpNVEF4TURBd01EQXdXakFZTVJZd0ZBWURWUVFEREEwcUxtdDVkbVZ5Ym04dWMzWmpNRmt3RXdZSEtvWkl6ajBDCkFRWUlLb1pJemowREFRY0RRZ0FFZjM1aVJUejNOQVo1bHdJckV3Y0V2bndqckVHVFBJb0JJTDk4SkpZRGxZMkMKajVlcVVNbjFDcHRpcTJud3ozbGpvMTl0M3RaeTZXdGVpa3hNRjhhZ1U2TVRNQkV3RHdZRFZSMFRBUUgvQkFVdwpBd0VCL3pBS0JnZ3Foa2pPUFFRREFnTkpBREJHQWlFQTFBWEo5NWp5TldXWjU0SFI3SHptc0ZKcWw1SysyU0FVClM4bE9ESVVWQTFzQ0lRQ0hFT1d5WVplUlpBbkk5NVlKV0ZQV21rQ1BXckJUOXp3RWVQMWgwNHB5emc9PQotLS0tLUVORCBDRVJUSUZJQ0FURS0tLS0tCg==
+      rules:
+      - operations: [CREATE, UPDATE]
+        apiGroups: ['']
+        apiVersions: [v1]
+        resources: [pods, pods/ephemeralcontainers]
+        scope: '*'
+      failurePolicy: Fail
+      matchPolicy: Equivalent
+      namespaceSelector: {}
+      objectSelector: {}
+      sideEffects: NoneOnDryRun
+      timeoutSeconds: 30
       admissionReviewVersions: [v1]
 GET kubernetes://production/apis/apps/v1: {resources: [{name: controllerrevisions}, {name: daemonsets}, {name: deployments}, {name: replicasets}, {name: statefulsets}]}
 GET kubernetes://production/apis/apps/v1/daemonsets?limit=500: {apiVersion: apps/v1, kind: DaemonSetList, metadata: {}, items: []}
@@ -484,6 +695,42 @@ GET kubernetes://production/apis/apps/v1/replicasets?limit=500:
   kind: ReplicaSetList
   metadata: {}
   items:
+  - metadata:
+      name: orders-7c5b9d6f48
+      namespace: prod-orders
+      generation: 1
+      labels: {app: orders, pod-template-hash: 7c5b9d6f48}
+      ownerReferences:
+      - {apiVersion: argoproj.io/v1alpha1, kind: Rollout, name: orders, uid: 00000000-0000-0000-0000-000000000000, controller: true}
+    spec:
+      replicas: 4
+      selector:
+        matchLabels: {app: orders, pod-template-hash: 7c5b9d6f48}
+      template:
+        metadata:
+          labels: {app: orders, pod-template-hash: 7c5b9d6f48}
+        spec:
+          containers:
+          - name: orders
+            image: ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30
+            ports:
+            - {name: http, containerPort: 8080, protocol: TCP}
+            resources: {}
+            readinessProbe:
+              httpGet: {path: /healthz, port: http, scheme: HTTP}
+              timeoutSeconds: 1
+              periodSeconds: 10
+              successThreshold: 1
+              failureThreshold: 3
+            terminationMessagePath: /dev/termination-log
+            terminationMessagePolicy: File
+            imagePullPolicy: IfNotPresent
+          restartPolicy: Always
+          terminationGracePeriodSeconds: 30
+          dnsPolicy: ClusterFirst
+          securityContext: {}
+          schedulerName: default-scheduler
+    status: {replicas: 4, readyReplicas: 4, availableReplicas: 4, observedGeneration: 1}
   - metadata:
       name: shop-84b6c5d9f7
       namespace: prod-shop
@@ -584,6 +831,25 @@ GET kubernetes://production/apis/argoproj.io/v1alpha1/analysistemplates?limit=50
   items:
   - apiVersion: argoproj.io/v1alpha1
     kind: AnalysisTemplate
+    metadata: {name: orders-error-rate, namespace: prod-orders}
+    spec:
+      args:
+      - {name: hash}
+      metrics:
+      - count: 4
+        failureLimit: 1
+        interval: 30s
+        name: error-rate
+        provider:
+          prometheus:
+            address: http://prometheus.monitoring:9090
+            query: |
+              (sum(rate(http_requests_total{namespace="prod-orders",pod=~"orders-{{args.hash}}-.*",status=~"5.."}[1m])) or vector(0))
+              /
+              sum(rate(http_requests_total{namespace="prod-orders",pod=~"orders-{{args.hash}}-.*"}[1m]))
+        successCondition: len(result) > 0 && result[0] < 0.01
+  - apiVersion: argoproj.io/v1alpha1
+    kind: AnalysisTemplate
     metadata: {name: error-rate, namespace: prod-shop}
     spec:
       metrics:
@@ -622,6 +888,45 @@ GET kubernetes://production/apis/argoproj.io/v1alpha1/rollouts?limit=500:
   kind: RolloutList
   metadata: {}
   items:
+  - apiVersion: argoproj.io/v1alpha1
+    kind: Rollout
+    metadata: {generation: 1, name: orders, namespace: prod-orders}
+    spec:
+      replicas: 4
+      selector:
+        matchLabels: {app: orders}
+      strategy:
+        canary:
+          maxUnavailable: 0
+          steps:
+          - {setWeight: 25}
+          - pause: {duration: 1m}
+          - analysis:
+              args:
+              - name: hash
+                valueFrom: {podTemplateHashValue: Latest}
+              templates:
+              - {templateName: orders-error-rate}
+          - {setWeight: 50}
+          - pause: {duration: 1m}
+          - analysis:
+              args:
+              - name: hash
+                valueFrom: {podTemplateHashValue: Latest}
+              templates:
+              - {templateName: orders-error-rate}
+      template:
+        metadata:
+          labels: {app: orders}
+        spec:
+          containers:
+          - image: ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30
+            name: orders
+            ports:
+            - {containerPort: 8080, name: http, protocol: TCP}
+            readinessProbe:
+              httpGet: {path: /healthz, port: http}
+    status: {availableReplicas: 4, currentPodHash: 7c5b9d6f48, currentStepIndex: 6, observedGeneration: '1', phase: Healthy, readyReplicas: 4, replicas: 4, stableRS: 7c5b9d6f48, updatedReplicas: 4}
   - apiVersion: argoproj.io/v1alpha1
     kind: Rollout
     metadata: {generation: 1, name: shop, namespace: prod-shop}
@@ -846,11 +1151,85 @@ GET kubernetes://production/apis/kyverno.io/v2/policyexceptions?limit=500: {apiV
 GET kubernetes://production/apis/kyverno.io/v2alpha1: {resources: [{name: globalcontextentries}]}
 GET kubernetes://production/apis/kyverno.io/v2beta1: {resources: [{name: cleanuppolicies}, {name: clustercleanuppolicies}, {name: clusterpolicies}, {name: globalcontextentries}, {name: policies}, {name: policyexceptions}]}
 GET kubernetes://production/apis/policies.kyverno.io/v1: {resources: [{name: deletingpolicies}, {name: generatingpolicies}, {name: imagevalidatingpolicies}, {name: mutatingpolicies}, {name: namespaceddeletingpolicies}, {name: namespacedgeneratingpolicies}, {name: namespacedimagevalidatingpolicies}, {name: namespacedmutatingpolicies}, {name: namespacedvalidatingpolicies}, {name: policyexceptions}, {name: validatingpolicies}]}
-GET kubernetes://production/apis/policies.kyverno.io/v1/imagevalidatingpolicies?limit=500: {apiVersion: policies.kyverno.io/v1, kind: ImageValidatingPolicyList, metadata: {}, items: []}
+GET kubernetes://production/apis/policies.kyverno.io/v1/imagevalidatingpolicies?limit=500:
+  apiVersion: policies.kyverno.io/v1
+  kind: ImageValidatingPolicyList
+  metadata: {}
+  items:
+  - apiVersion: policies.kyverno.io/v1
+    kind: ImageValidatingPolicy
+    metadata: {generation: 1, name: orders-released-images}
+    spec:
+      attestations:
+      - intoto: {type: 'https://cyclonedx.org/bom'}
+        name: sbom
+      - intoto: {type: 'https://slsa.dev/provenance/v0.2'}
+        name: provenance
+      attestors:
+      - cosign:
+          ctlog: {url: 'https://rekor.sigstore.dev'}
+          keyless:
+            identities:
+            - {issuer: 'https://token.actions.githubusercontent.com', subject: 'https://github.com/my-org/orders/.github/workflows/release.yml@refs/heads/main'}
+        name: release
+      - cosign:
+          ctlog: {url: 'https://rekor.sigstore.dev'}
+          keyless:
+            identities:
+            - {issuer: 'https://token.actions.githubusercontent.com', subject: 'https://github.com/slsa-framework/slsa-github-generator/.github/workflows/generator_container_slsa3.yml@refs/tags/v2.1.0'}
+        name: generator
+      failurePolicy: Fail
+      matchConstraints:
+        namespaceSelector:
+          matchLabels: {kubernetes.io/metadata.name: prod-orders}
+        resourceRules:
+        - apiGroups: ['']
+          apiVersions: [v1]
+          operations: [CREATE, UPDATE]
+          resources: [pods, pods/ephemeralcontainers]
+      matchImageReferences:
+      - {glob: ghcr.io/my-org/*}
+      validationActions: [Deny]
+      validationConfigurations: {mutateDigest: true, required: true, verifyDigest: true}
+      validations:
+      - {expression: '(images.containers + images.initContainers + images.ephemeralContainers).all(image, verifyImageSignatures(image, [attestors.release]) > 0)', message: The release workflow did not sign the image.}
+      - {expression: '(images.containers + images.initContainers + images.ephemeralContainers).all(image, verifyAttestationSignatures(image, attestations.sbom, [attestors.release]) > 0)', message: The image has no SBOM from the release workflow.}
+      - {expression: '(images.containers + images.initContainers + images.ephemeralContainers).all(image, verifyAttestationSignatures(image, attestations.provenance, [attestors.generator]) > 0 && extractPayload(image, attestations.provenance).predicate.builder.id == ''https://github.com/slsa-framework/slsa-github-generator/.github/workflows/generator_container_slsa3.yml@refs/tags/v2.1.0'' && extractPayload(image, attestations.provenance).predicate.invocation.configSource.uri == ''git+https://github.com/my-org/orders@refs/heads/main'')', message: The image has no provenance for `main` of my-org/orders.}
+      webhookConfiguration: {timeoutSeconds: 30}
+    status:
+      conditionStatus:
+        conditions:
+        - {lastTransitionTime: '2026-11-02T09:00:00Z', message: Webhook configured., reason: Succeeded, status: 'True', type: WebhookConfigured}
+        ready: true
 GET kubernetes://production/apis/policies.kyverno.io/v1/namespacedimagevalidatingpolicies?limit=500: {apiVersion: policies.kyverno.io/v1, kind: NamespacedImageValidatingPolicyList, metadata: {}, items: []}
 GET kubernetes://production/apis/policies.kyverno.io/v1/namespacedvalidatingpolicies?limit=500: {apiVersion: policies.kyverno.io/v1, kind: NamespacedValidatingPolicyList, metadata: {}, items: []}
 GET kubernetes://production/apis/policies.kyverno.io/v1/policyexceptions?limit=500: {apiVersion: policies.kyverno.io/v1, kind: PolicyExceptionList, metadata: {}, items: []}
-GET kubernetes://production/apis/policies.kyverno.io/v1/validatingpolicies?limit=500: {apiVersion: policies.kyverno.io/v1, kind: ValidatingPolicyList, metadata: {}, items: []}
+GET kubernetes://production/apis/policies.kyverno.io/v1/validatingpolicies?limit=500:
+  apiVersion: policies.kyverno.io/v1
+  kind: ValidatingPolicyList
+  metadata: {}
+  items:
+  - apiVersion: policies.kyverno.io/v1
+    kind: ValidatingPolicy
+    metadata: {generation: 1, name: orders-rollouts-only}
+    spec:
+      failurePolicy: Fail
+      matchConstraints:
+        namespaceSelector:
+          matchLabels: {kubernetes.io/metadata.name: prod-orders}
+        resourceRules:
+        - apiGroups: [apps]
+          apiVersions: [v1]
+          operations: [CREATE, UPDATE]
+          resources: [deployments]
+      validationActions: [Deny]
+      validations:
+      - {expression: 'false', message: Use a Rollout instead of a Deployment.}
+    status:
+      conditionStatus:
+        conditions:
+        - {lastTransitionTime: '2026-11-02T09:00:00Z', message: Webhook configured., reason: Succeeded, status: 'True', type: WebhookConfigured}
+        ready: true
 GET kubernetes://production/apis/policies.kyverno.io/v1alpha1: {resources: [{name: deletingpolicies}, {name: generatingpolicies}, {name: imagevalidatingpolicies}, {name: mutatingpolicies}, {name: policyexceptions}, {name: validatingpolicies}]}
 GET kubernetes://production/apis/policies.kyverno.io/v1beta1: {resources: [{name: deletingpolicies}, {name: generatingpolicies}, {name: imagevalidatingpolicies}, {name: mutatingpolicies}, {name: namespaceddeletingpolicies}, {name: namespacedgeneratingpolicies}, {name: namespacedimagevalidatingpolicies}, {name: namespacedmutatingpolicies}, {name: namespacedvalidatingpolicies}, {name: policyexceptions}, {name: validatingpolicies}]}
 GET kubernetes://production/apis/policy.sigstore.dev/v1alpha1: {resources: [{name: clusterimagepolicies}, {name: trustroots}]}
@@ -916,6 +1295,10 @@ GET kubernetes://production/apis/rbac.authorization.k8s.io/v1/rolebindings?limit
   kind: RoleBindingList
   metadata: {}
   items:
+  - metadata: {name: deployer, namespace: prod-orders}
+    subjects:
+    - {kind: User, apiGroup: rbac.authorization.k8s.io, name: orders-deployer@my-prod.iam.gserviceaccount.com}
+    roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: deployer}
   - metadata: {name: deployer, namespace: prod-shop}
     subjects:
     - {kind: ServiceAccount, name: deployer, namespace: prod-shop}
@@ -929,6 +1312,17 @@ GET kubernetes://production/apis/rbac.authorization.k8s.io/v1/roles?limit=500:
   kind: RoleList
   metadata: {}
   items:
+  - metadata: {name: deployer, namespace: prod-orders}
+    rules:
+    - verbs: [get, list, watch, create, patch, update, delete]
+      apiGroups: [argoproj.io]
+      resources: [rollouts, analysistemplates]
+    - verbs: [get, list, watch, create, patch, update, delete]
+      apiGroups: ['']
+      resources: [services, secrets]
+    - verbs: [get, list, watch]
+      apiGroups: ['', apps, argoproj.io]
+      resources: [pods, replicasets, deployments, analysisruns, experiments]
   - metadata: {name: deployer, namespace: prod-shop}
     rules:
     - verbs: [get, list, watch, create, patch, update, delete]

@@ -17,7 +17,7 @@ from tests.cluster.server import Cluster
 DEMO = auditing.FIXTURES / "demo"
 ANSWERS = Path(__file__).with_name("demo-answers.yaml")
 """What is recorded: `python -m tests.regenerate answers` lays it beside what GitHub and the registry answer."""
-_RELEASED = {"pay": "prod", "shop": "prod-shop"}
+_RELEASED = {"pay": "prod", "shop": "prod-shop", "orders": "prod-orders"}
 """Chart -> the namespace that a pipeline installs it in."""
 _DIGESTS = {
     "ghcr.io/my-org/pay:v1.4.0": "sha256:b9545ff7f3c9244af4c18e9d6e91903120330cab582b85bde69f3644dede527c",
@@ -30,7 +30,8 @@ _SINCE = "2026-11-02T09:00:00Z"
 
 def objects() -> list[dict[str, Any]]:
     """What is applied."""
-    written = [manifest for path in sorted((DEMO / "prod-cluster").glob("*.yaml")) for manifest in recording.read(path)]
+    paths = sorted([*DEMO.glob("prod-cluster/*.yaml"), *DEMO.glob("my-org/orders/cluster/*.yaml")])
+    written = [manifest for path in paths for manifest in recording.read(path)]
     added = recording.read(recording.HERE / "installed.yaml")
     found = recording.changed([*written, *_released(), *added], recording.read(recording.HERE / "demo.yaml"))
     running = (

@@ -1,15 +1,16 @@
 """The demo organization on GitHub.
 
-The rules of `pay` and `mail` apply to everyone, and those of `shop` do not apply to administrators. In `shop`, the owner
+The rules of `pay`, `mail` and `orders` apply to everyone, and those of `shop` do not apply to administrators. In `shop`, the owner
 ada merged her own pull request without approval and with an unusual title, and pushed to `main` once. The branch
-`redesign` is two months old, and people who start a deployment can approve it. In `pay` and `mail`, there are no
-findings. Most tests need only `pay` and `shop`. `demo()` adds `mail`, whose pipelines are GitHub Actions workflows.
-It was deployed twice in the audit period, each time with an independent approval.
+`redesign` is two months old, and people who start a deployment can approve it. The other repositories have no
+findings. Most tests need only `pay` and `shop`. `demo()` adds `mail` and `orders`, whose pipelines are GitHub Actions
+workflows. `mail` is public. Each of their deployments had an independent approval.
 """
 
 from __future__ import annotations
 
 import copy
+import json
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -75,6 +76,12 @@ MAIL = """
 2026-10-06 eli   cleo ci: deploy to production after an approval     | .github/workflows/deploy.yml
 2026-10-21 eli   cleo ci: release by workflow                        | .github/workflows/release.yml
 2026-11-10 sam   bo   docs: say how a release goes                   | docs/releasing.md
+2026-11-18 sam   eli  ci: deploy a preview on a comment              | .github/workflows/preview.yml
+"""
+ORDERS = """
+2026-10-13 cleo  eli  ci: release by workflow                        | .github/workflows/release.yml
+2026-10-27 sam   dina feat: store orders                             | migrations/001_orders.sql
+2026-10-30 sam   bo   docs: describe the migration policy            | docs/db-migrations.md
 """
 
 
@@ -87,13 +94,40 @@ def demo() -> World:
     shop.stored["secrets", "repository"] = {"ROBOT_TOKEN": ""}
     made.apps["github-actions"] = App("github-actions", ACTIONS, "my-org", {"checks": "write", "metadata": "read"})
     mail = _repository(made, "mail", MAIL, checks=("test", "test"), app="github-actions")
+    mail.private = False
     mail.environments = [Environment("production", 72, ["sre-team"], refs=["main"], administrators_bypass=False)]
-    first, second, third = (pull.landed[-1] for pull in mail.pulls.values())
+    first, second, third, _ = (pull.landed[-1] for pull in mail.pulls.values())
     deployments.deploy(mail, "sam", "cleo", "2026-10-08T09:00:00Z", commit=first)
     deployments.deploy(mail, "sam", "cleo", "2026-11-02T09:00:00Z", commit=second)
     deployments.start(mail, "bo", "2026-11-11T08:00:00Z", commit=third, workflow=2)  # builds the image
     deployments.deploy(mail, "bo", "cleo", "2026-11-11T09:00:00Z", commit=third)
+    _add_orders(made)
     return made
+
+
+def _add_orders(made: World) -> None:
+    """Add the repository of docs/release-workflow.md, with the settings in its folder `.github/settings`."""
+    orders = _repository(made, "orders", ORDERS, checks=("checks", "checks"), app="github-actions")
+    orders.keys, orders.protections = [], []
+    orders.rulesets = [
+        Ruleset(number, **json.loads((DEMO / f"my-org/orders/.github/settings/{name}.json").read_bytes()))
+        for number, name in enumerate(("main", "release-tags"), 41)
+    ]
+    reviewers = {"stage": [], "production-database": ["dba"], "production": ["sre-team"]}
+    orders.environments = [
+        Environment(name, number, teams, refs=["main"], administrators_bypass=False)
+        for number, (name, teams) in enumerate(reviewers.items(), 73)
+    ]
+    orders.stored["secrets", "repository"] = {"SLACK_WEBHOOK": ""}
+    orders.stored["secrets", "stage"] = {"STAGE_DATABASE_URL": ""}
+    orders.stored["secrets", "production-database"] = {"PROD_DATABASE_URL": ""}
+    first, _, last = (pull.landed[-1] for pull in orders.pulls.values())
+    for time, commit in (("2026-10-14T09:00:00Z", first), ("2026-11-01T11:58:00Z", last)):
+        run = deployments.start(orders, "bo", time, commit=commit)
+        for environment, approver in (("production-database", "dina"), ("production", "eli")):
+            job = deployments.wait(orders, run, environment)
+            deployments.review(orders, run, approver, environment)
+            deployments.finish(orders, run, job)
 
 
 def world() -> World:

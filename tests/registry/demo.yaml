@@ -29,3 +29,22 @@ ghcr.io/my-org/mail:
       source: https://github.com/my-org/mail
       commit: 6bef57d2a431729c78d6ad34e23217c3df1a6829
       run: https://github.com/my-org/mail/actions/runs/5003/attempts/1
+# The release workflow of `orders` built it from the commit of pull request 3.
+ghcr.io/my-org/orders:
+  - {image: v1.1.0}
+  - workflow: v1.1.0
+    identity: &release https://github.com/my-org/orders/.github/workflows/release.yml@refs/heads/main
+    run: &run https://github.com/my-org/orders/actions/runs/5002/attempts/1
+  - {workflow: v1.1.0, identity: *release, run: *run, what: sbom}
+  - workflow: v1.1.0
+    identity: &generator https://github.com/slsa-framework/slsa-github-generator/.github/workflows/generator_container_slsa3.yml@refs/tags/v2.1.0
+    run: *run
+    kind: https://slsa.dev/provenance/v0.2
+    says:
+      builder: {id: *generator}
+      buildType: https://github.com/slsa-framework/slsa-github-generator/container@v1
+      invocation:
+        configSource:
+          uri: git+https://github.com/my-org/orders@refs/heads/main
+          digest: {sha1: 634f93071be2117b2b79f61e294b9db276285431}
+          entryPoint: .github/workflows/release.yml
