@@ -1,4 +1,4 @@
-"""Data that is part of the package: the built-in policies and the example organization.
+"""Data that is part of the package: the built-in policies, the example organization and its guide.
 
 In a checkout, it is in folders of the repository. In a wheel, it is in the package.
 """
@@ -22,11 +22,11 @@ BUILD_HASH_FILE = "_build_hash.txt"
 
 
 def data_folder(name: str) -> Path:
-    """Return the folder `policies` or `demo`."""
+    """Return the folder `policies`, `demo` or `docs`."""
     inside = _PACKAGE / "_data" / name
     if inside.is_dir():
         return inside
-    return _PACKAGE.parent / {"policies": "policies", "demo": "fixtures/demo"}[name]
+    return _PACKAGE.parent / ("fixtures/demo" if name == "demo" else name)
 
 
 @functools.cache

@@ -70,7 +70,14 @@ def command(control: str, subject: str, waiver: bool, document: Path | None, sto
     With duties.two_people_at_least and a service, such as pay, the output is every path to production.
 
     With FILE:LINE, as printed in a report, the output is every finding at this location.
+
+    With release-workflow and a section, such as sign, the output is this part of a complete release workflow.
     """
+    if control == "release-workflow":
+        from auditor.cli.release_guide import read_guide
+
+        common.print_document([terminal.encode_for_stdout(read_guide(subject)).encode()])
+        return 0
     if document is not None and demo:
         raise UsageError("--report and --demo cannot be combined.", "Remove one of the options.")
     runtime, location = common.open_runtime(demo=demo), _parse_location(control)

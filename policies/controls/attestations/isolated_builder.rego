@@ -42,6 +42,7 @@
 #       slsa-provenance:
 #         agent: {profile: provenance}
 #     GitHub Actions: |
+#       # for a complete example, run: auditor explain release-workflow attest
 #       jobs:
 #         image:
 #           uses: my-org/image-builder/.github/workflows/build.yml@<40 hexadecimal digits>

@@ -38,6 +38,7 @@
 #       promote:
 #         needs: [build, trivy-image, cosign-sign, attest-sbom, attest-slsa]
 #     GitHub Actions: |
+#       # for a complete example, run: auditor explain release-workflow build
 #       jobs:
 #         promote:
 #           needs: [build, scan, sign, attest]
@@ -76,6 +77,11 @@ failures contains {"subject": id, "message": message, "at": publish.at, "absent"
 # The promotion cannot wait for a job that does not exist.
 _first(what, jobs, origin, name) := "" if {
 	_is_done(what, jobs, origin, name)
+} else := sprintf("Publish the release tag last. First, fix the finding of `%v`. %v", [
+	_controls[what], data.lib.fixes.guide("build"),
+]) if {
+	some job in jobs
+	data.lib.ci.is_github(job)
 } else := sprintf("First, add a job for this step (`auditor explain %v`).", [_controls[what]])
 
 _controls := {

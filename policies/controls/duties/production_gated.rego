@@ -50,6 +50,7 @@
 #             approver_groups: [release-approvers, sre]
 #             required: 2
 #     GitHub Actions: |
+#       # for a complete example, run: auditor explain release-workflow approve
 #       # then, under Settings > Environments > production: add required reviewers,
 #       # limit the deployment branches, and store the secrets only there
 #       jobs:

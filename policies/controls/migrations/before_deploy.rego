@@ -47,6 +47,7 @@
 #       deploy-prod:
 #         needs: [preflight, migrate-prod]
 #     GitHub Actions: |
+#       # for a complete example, run: auditor explain release-workflow migrate
 #       jobs:
 #         migrate:
 #           environment: production

@@ -46,6 +46,7 @@
 #             source: ghcr.io/my-org/my-app@${{ needs.build.outputs.digest }}
 #             target: ghcr.io/my-org/my-app:${TAG}
 #     GitHub Actions: |
+#       # for a complete example, run: auditor explain release-workflow build
 #       jobs:
 #         release:
 #           needs: [build, scan, sign]

@@ -112,7 +112,8 @@ failures contains {
 
 _chart := concat(" ", [
 	"Replace this Deployment in the chart with a Rollout, or add a Rollout with `workloadRef`.",
-	"Settings of the job cannot do this. For the steps, run `auditor explain rollouts.canary_steps`.",
+	"The cluster then needs Argo Rollouts.",
+	data.lib.fixes.guide("chart"),
 ])
 
 _pass := "Add this option to the command that deploys the chart. Remove options that set another value."

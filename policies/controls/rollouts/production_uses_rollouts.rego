@@ -60,11 +60,31 @@ subjects contains id if some id, _ in data.lib.rollouts.production
 
 subjects contains id if some id, _ in _deployments
 
-failures contains {"subject": id, "message": message, "at": object.at, "absent": ["rollout"]} if {
+failures contains {
+	"subject": id, "message": message, "at": object.at, "absent": ["rollout"],
+	"fix": _fix, "example": _rollout(replace(object.name, "release-name", "{{ .Release.Name }}")),
+} if {
 	some id, object in _deployments
 	object.rolled_out == "at_once"
 	message := sprintf("No Rollout or Canary manages Deployment `%v`.", [object.name])
 }
+
+_fix := concat(" ", [
+	"Add this Rollout in the namespace of the Deployment. The cluster needs Argo Rollouts.",
+	"The Rollout scales the Deployment to 0, so remove `replicas` there and point autoscalers to the Rollout.",
+	data.lib.fixes.guide("chart"),
+])
+
+_rollout(name) := sprintf(
+	`apiVersion: argoproj.io/v1alpha1
+kind: Rollout
+metadata: {name: "%v"}
+spec:
+  replicas: FILL_IN_NUMBER
+  workloadRef: {apiVersion: apps/v1, kind: Deployment, name: "%v", scaleDown: onsuccess}
+  strategy: {canary: {steps: [{setWeight: 10}, {pause: {duration: 10m}}]}}`,
+	[name, name],
+)
 
 _deployments[id] := workload if {
 	some id, workload in input.workload

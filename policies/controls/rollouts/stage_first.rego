@@ -53,6 +53,7 @@
 #         script:
 #           - curl -fsS --retry 5 https://my-app.stage.example.com/healthz
 #     GitHub Actions: |
+#       # for a complete example, run: auditor explain release-workflow deploy
 #       jobs:
 #         deploy-stage:
 #           needs: [build, promote]

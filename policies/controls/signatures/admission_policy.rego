@@ -48,7 +48,8 @@
 #     iso27001-2022: [A.8.19]
 #     nis2-2024-2690: [6.9.2]
 #   remediation: |
-#     Add a policy that verifies production images and rejects those without a valid signature.
+#     Add a policy that verifies production images and rejects those without a valid signature. For the
+#     signatures of GitHub Actions, run `auditor explain release-workflow admission-policy`.
 #   remediation_examples:
 #     Kyverno: |
 #       apiVersion: policies.kyverno.io/v1 # requires Kyverno 1.19 or newer

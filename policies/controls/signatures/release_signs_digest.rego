@@ -52,6 +52,7 @@
 #           key-content: ${{ COSIGN_PRIVATE_KEY }}
 #           key-password: ${{ COSIGN_PASSWORD }}
 #     GitHub Actions: |
+#       # for a complete example, run: auditor explain release-workflow sign
 #       jobs:
 #         sign:
 #           needs: [build, scan]
