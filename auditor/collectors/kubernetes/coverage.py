@@ -152,7 +152,9 @@ class Coverage:
         return self._overlapping[key]
 
     def _near_misses(self, view: NamespaceView, escape: str) -> list[NearMiss]:
+        """Return why rules do not protect the namespace. Rules for other namespaces count only if it has none."""
         near_misses: list[NearMiss] = []
+        elsewhere: list[NearMiss] = []
         for rule in self.rules:
             extents = [
                 self._extent(rule, view, operation, modern)
@@ -175,15 +177,16 @@ class Coverage:
             reasons = list(dict.fromkeys([reason.text for reason in extent.why] + missed + list(extent.doubts)))
             where: At = extent.why[0].at if extent.why else rule.at
             if rule.is_written or not any(
-                set(reasons) <= set(miss.reasons) for miss in near_misses
+                set(reasons) <= set(miss.reasons) for miss in near_misses + elsewhere
             ):  # report a problem of the admission controller once
                 is_partial = any(reason.attestations_only for reason in extent.why)
-                near_misses.append(
+                (elsewhere if rule.is_written and extent.is_for_other_namespaces else near_misses).append(
                     NearMiss(
                         rule=rule.id, reasons=reasons, cause="attestations_only" if is_partial else UNSET, at=where
                     )
                 )
-        return near_misses
+        written = {rule.id for rule in self.rules if rule.is_written}
+        return near_misses if any(miss.rule in written for miss in near_misses) else elsewhere + near_misses
 
     def admits_unverified(self, exemption: PossibleExemption, view: NamespaceView, pattern: str) -> bool | None:
         """Return whether an exemption admits an unverified image of the pattern, alone or together with other

@@ -147,13 +147,16 @@ def _evaluate(
     certain_everywhere, possible = True, True
     by: dict[str, None] = {}
     misses: list[Remark] = []
+    elsewhere: list[Remark] = []  # rules for other namespaces
     doubts: list[str] = []
     for modern in kyverno.modes():
         certain, perhaps = False, False
         for rule in rules:
             extent = rule.covers(view, operation, modern=modern)
             if extent.high < ALWAYS:
-                misses += _near_miss(rule, extent, view, operation)
+                (elsewhere if extent.is_for_other_namespaces else misses).extend(
+                    _near_miss(rule, extent, view, operation)
+                )
                 continue
             lifted, maybe, exemption = _active_exemption(rule, exemptions, view, operation)
             if lifted and exemption is not None:
@@ -170,7 +173,7 @@ def _evaluate(
         certain_everywhere, possible = certain_everywhere and certain, possible and perhaps
     if possible and not certain_everywhere and len(kyverno.modes()) > 1:
         doubts.append("the effective action depends on the Kyverno version, which is unknown")
-    return _Result(certain_everywhere, possible, list(by), misses, doubts)
+    return _Result(certain_everywhere, possible, list(by), misses or elsewhere, doubts)
 
 
 def _near_miss(rule: AdmissionRule, extent: Applicability, view: NamespaceView, operation: str) -> list[Remark]:

@@ -22,6 +22,8 @@ class Reason(Struct, frozen=True):
     at: At
     other_kind: bool = False
     """Whether the policy selects other kinds of objects."""
+    other_namespace: bool = False
+    """Whether the policy selects other namespaces."""
     partial: bool = False
     """Whether the rule is not meant to reject every object."""
     attestations_only: bool = False
@@ -42,6 +44,10 @@ class Applicability(Struct, frozen=True):
     def known(self) -> bool:
         return self.low == self.high
 
+    @property
+    def is_for_other_namespaces(self) -> bool:
+        return self.high == NEVER and any(reason.other_namespace for reason in self.why)
+
     def combine(self, other: Applicability, select: Callable[[int, int], int]) -> Applicability:
         """Return the selected limits of two ranges, with the reasons and doubts of both."""
         low, high = select(self.low, other.low), select(self.high, other.high)
@@ -52,8 +58,8 @@ YES = Applicability(ALWAYS, ALWAYS)
 NO = Applicability(NEVER, NEVER)
 
 
-def never(text: str, at: At, *, other_kind: bool = False) -> Applicability:
-    return Applicability(NEVER, NEVER, (Reason(text, at, other_kind=other_kind),))
+def never(text: str, at: At, *, other_kind: bool = False, other_namespace: bool = False) -> Applicability:
+    return Applicability(NEVER, NEVER, (Reason(text, at, other_kind=other_kind, other_namespace=other_namespace),))
 
 
 def sometimes(text: str, at: At, *, partial: bool = False) -> Applicability:

@@ -101,11 +101,8 @@ def selected_objects(constraints: Node, view: NamespaceView, obj: Object, noun: 
     parts: list[Applicability] = []
     if selector is not None and not selector.is_null and not is_empty(selector):
         extent = match_labels(selector, view)
-        why: tuple[Reason, ...] = (
-            ()
-            if extent.low
-            else never(f"its `namespaceSelector` does not select namespace `{view.name}`", obj.at(selector)).why
-        )
+        text = f"its `namespaceSelector` does not select namespace `{view.name}`"
+        why = () if extent.low else (Reason(text, obj.at(selector), other_namespace=True),)
         parts.append(Applicability(extent.low, extent.high, why, extent.doubts))
     if of_objects is not None and not of_objects.is_null and not is_empty(of_objects):
         parts.append(sometimes(f"its `objectSelector` selects only {noun} with certain labels", obj.at(of_objects)))

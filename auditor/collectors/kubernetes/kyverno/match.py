@@ -143,7 +143,9 @@ def _filter(
                 ()
                 if extent.low
                 else never(
-                    f"its `namespaceSelector` does not select namespace `{view.name}`", location_of(selector)
+                    f"its `namespaceSelector` does not select namespace `{view.name}`",
+                    location_of(selector),
+                    other_namespace=True,
                 ).why,
                 extent.doubts,
             )
@@ -159,7 +161,7 @@ def _name_namespaces(namespaces: list[str]) -> str:
 def _match_namespace_names(namespaces: list[str], view: NamespaceView, at: At) -> Applicability:
     matched = match_names(namespaces, view)
     if matched == NEVER:
-        return never(f"it matches {_name_namespaces(namespaces)}, not `{view.name}`", at)
+        return never(f"it matches {_name_namespaces(namespaces)}, not `{view.name}`", at, other_namespace=True)
     if matched == SOMETIMES:
         return sometimes(f"it matches {_name_namespaces(namespaces)}, not all of `{view.name}`", at)
     return YES
