@@ -46,5 +46,5 @@ ghcr.io/my-org/orders:
       invocation:
         configSource:
           uri: git+https://github.com/my-org/orders@refs/heads/main
-          digest: {sha1: 634f93071be2117b2b79f61e294b9db276285431}
+          digest: {sha1: 0595fd7ea226cd0668b84f614cc0d2680f18dd41}
           entryPoint: .github/workflows/release.yml
