@@ -23,7 +23,7 @@ from auditor.policy import catalogue, evaluation
 from auditor.reports import text as terminal
 from tests import answering, auditing, fact_table, trap_table
 from tests.cluster import demo as demo_cluster
-from tests.registry import keyless, recipes
+from tests.registry import recipes
 
 ROOT = auditing.ROOT
 FORMATS = {
@@ -141,7 +141,7 @@ def files(what: str) -> dict[Path, str]:
     if what == "demo":
         return renderings()
     if what == "answers":
-        return answers() | {auditing.FIXTURES / "demo/keys/trusted_root.jsonl": keyless.trusted_root()}
+        return answers()
     import importlib
 
     report = demo()

@@ -46,16 +46,16 @@ _NUMBER = _der(0x02, b"\x01")
 
 
 class Authority:
-    """A certificate authority with its own transparency log. With a `seed`, its output is always the same."""
+    """A certificate authority with its own transparency log."""
 
-    def __init__(self, name: str = "toy", *, seed: int = 0) -> None:
-        self.key, self.log = (
-            ec.derive_private_key(seed + number, ec.SECP256R1()) if seed else ec.generate_private_key(ec.SECP256R1())
-            for number in range(2)
-        )
+    def __init__(self, name: str = "toy") -> None:
+        self.key, self.log = ec.generate_private_key(ec.SECP256R1()), ec.generate_private_key(ec.SECP256R1())
         self.name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
-        own = self._certificate(self.name, self.key, T - timedelta(days=30), timedelta(days=3650))
-        self.root = self._issue(own.add_extension(x509.BasicConstraints(ca=True, path_length=None), critical=True))
+        self.root = (
+            self._certificate(self.name, self.key, T - timedelta(days=30), timedelta(days=3650))
+            .add_extension(x509.BasicConstraints(ca=True, path_length=None), critical=True)
+            .sign(self.key, hashes.SHA256())
+        )
         self.log_id = hashlib.sha256(self.log.public_key().public_bytes(DER, INFO)).digest()
 
     def _certificate(self, subject: x509.Name, key: Any, start: datetime, lasts: timedelta) -> x509.CertificateBuilder:
@@ -64,30 +64,18 @@ class Authority:
             .subject_name(subject)
             .issuer_name(self.name)
             .public_key(key.public_key())
-            .serial_number(key.public_key().public_numbers().x >> 128)
+            .serial_number(x509.random_serial_number())
             .not_valid_before(start)
             .not_valid_after(start + lasts)
         )
 
-    def _issue(self, builder: x509.CertificateBuilder) -> x509.Certificate:
-        """Sign a certificate without randomness, for which older versions of `cryptography` have no option."""
-        content = builder.sign(self.key, hashes.SHA256()).tbs_certificate_bytes
-        signed = _der(0x03, b"\0", base64.b64decode(signature(self.key, content)))
-        return x509.load_der_x509_certificate(_der(0x30, content, _der(0x30, _oid("2a8648ce3d040302")), signed))
-
     def leaf(
-        self,
-        key: Any,
-        *,
-        identity: str = WORKFLOW,
-        issuer: str = ISSUER,
-        usage: Any = ExtendedKeyUsageOID.CODE_SIGNING,
-        run: str = RUN,
+        self, key: Any, *, identity: str = WORKFLOW, issuer: str = ISSUER, usage: Any = ExtendedKeyUsageOID.CODE_SIGNING
     ) -> Any:
         """Return a certificate that is valid for ten minutes from T."""
         known_by = x509.UnrecognizedExtension(x509.ObjectIdentifier("1.3.6.1.4.1.57264.1.1"), issuer.encode())
-        run_link = x509.UnrecognizedExtension(
-            x509.ObjectIdentifier("1.3.6.1.4.1.57264.1.21"), bytes([0x0C, len(run)]) + run.encode()
+        run = x509.UnrecognizedExtension(
+            x509.ObjectIdentifier("1.3.6.1.4.1.57264.1.21"), bytes([0x0C, len(RUN)]) + RUN.encode()
         )
         used = dict.fromkeys(
             [
@@ -102,13 +90,14 @@ class Authority:
             ],
             False,
         )
-        return self._issue(
+        return (
             self._certificate(x509.Name([]), key, T, timedelta(minutes=10))
             .add_extension(x509.SubjectAlternativeName([x509.UniformResourceIdentifier(identity)]), critical=True)
             .add_extension(x509.ExtendedKeyUsage([usage]), critical=False)
             .add_extension(x509.KeyUsage(digital_signature=True, **used), critical=True)
             .add_extension(known_by, critical=False)
-            .add_extension(run_link, critical=False)
+            .add_extension(run, critical=False)
+            .sign(self.key, hashes.SHA256())
         )
 
     def entry(
@@ -157,7 +146,7 @@ class Authority:
         """Return the entry for this timestamp authority in a trusted root."""
         usage = x509.ExtendedKeyUsage([ExtendedKeyUsageOID.TIME_STAMPING])
         own = self._certificate(self.name, self.key, T - timedelta(days=30), timedelta(days=3650))
-        certificate = self._issue(own.add_extension(usage, critical=True))
+        certificate = own.add_extension(usage, critical=True).sign(self.key, hashes.SHA256())
         held = {"certificates": [{"rawBytes": _base64(certificate.public_bytes(DER))}]}
         return {"certChain": held, "validFor": {"start": "2026-01-01T00:00:00Z"}}
 

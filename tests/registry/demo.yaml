@@ -29,22 +29,22 @@ ghcr.io/my-org/mail:
       source: https://github.com/my-org/mail
       commit: 6bef57d2a431729c78d6ad34e23217c3df1a6829
       run: https://github.com/my-org/mail/actions/runs/5003/attempts/1
-# The release workflow of `orders` built it from the commit of pull request 3.
+# The release workflow of `orders` built it from the commit of pull request 3. As for `mail`, the release key replaces
+# the keyless signatures, because verify.html cannot verify those in the evidence bundle of the demo.
 ghcr.io/my-org/orders:
   - {image: v1.1.0}
-  - workflow: v1.1.0
-    identity: &release https://github.com/my-org/orders/.github/workflows/release.yml@refs/heads/main
-    run: &run https://github.com/my-org/orders/actions/runs/5002/attempts/1
-  - {workflow: v1.1.0, identity: *release, run: *run, what: sbom}
-  - workflow: v1.1.0
-    identity: &generator https://github.com/slsa-framework/slsa-github-generator/.github/workflows/generator_container_slsa3.yml@refs/tags/v2.1.0
-    run: *run
+  - {sign: v1.1.0}
+  - {attest: v1.1.0, what: sbom}
+  - attest: v1.1.0
+    what: provenance
     kind: https://slsa.dev/provenance/v0.2
     says:
-      builder: {id: *generator}
+      builder:
+        id: https://github.com/slsa-framework/slsa-github-generator/.github/workflows/generator_container_slsa3.yml@refs/tags/v2.1.0
       buildType: https://github.com/slsa-framework/slsa-github-generator/container@v1
       invocation:
         configSource:
           uri: git+https://github.com/my-org/orders@refs/heads/main
           digest: {sha1: 0595fd7ea226cd0668b84f614cc0d2680f18dd41}
           entryPoint: .github/workflows/release.yml
+      metadata: {buildInvocationID: 5002-1}

@@ -18,7 +18,6 @@ from typing import Any
 
 import msgspec
 
-from tests.registry import keyless
 from tests.registry.writing import CYCLONEDX, RELEASE, ROGUE, SLSA, Shelf, envelope, provenance, sbom, statement
 
 NAME = "registry.yaml"
@@ -120,15 +119,6 @@ class _Repository:
         if url_safe:
             made["payload"] = base64.urlsafe_b64encode(payload.encode()).decode()
         self.shelf.enclose(place, made, kind)
-
-    def workflow(self, name: str, *, identity: str, run: str, what: str = "", kind: str = "", says: Any = None) -> None:
-        """A workflow signs an image without a key. With `what: sbom`, or with the type `kind` of the predicate that
-        it `says`, the workflow attests the image instead."""
-        digest = self.known[name]
-        if what or kind:
-            keyless.attest(self.shelf, digest, kind or CYCLONEDX, says or sbom(digest), identity=identity, run=run)
-        else:
-            keyless.sign(self.shelf, digest, identity=identity, run=run)
 
     def tag(self, tag: str, *, names: str = "") -> None:
         """The tag is pushed again, or taken away."""

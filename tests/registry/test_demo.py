@@ -7,6 +7,7 @@ from tests import auditing
 from tests.cli.conftest import auditor
 from tests.registry import recipes
 from tests.registry.test_real import push, running
+from tests.test_release_workflow import GENERATOR
 
 __all__ = ["auditor"]
 DEMO = auditing.FIXTURES / "demo"
@@ -14,7 +15,7 @@ MAIL_BUILDER = "https://github.com/my-org/mail/.github/workflows/release.yml@ref
 
 
 def test_the_images_of_the_demo(auditor, tmp_path, monkeypatch):
-    """`pay` and `mail` pass, and `shop` fails as in the demo; the trace of `pay` ends where nobody was asked."""
+    """`pay`, `mail` and `orders` pass, and `shop` fails as in the demo; the trace of `pay` ends where nobody was asked."""
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     monkeypatch.setenv("DOCKER_CONFIG", str(tmp_path))
     listed = re.findall(r"- (ghcr.io/\S+)", (DEMO / "auditor.yaml").read_text())
@@ -27,7 +28,7 @@ def test_the_images_of_the_demo(auditor, tmp_path, monkeypatch):
 organization: my-org
 scope:
   signers: [{{name: release, public_key: cosign.pub}}]
-  builders: [https://gocdnext.example.com/builders/gocdnext-agent, {MAIL_BUILDER}]
+  builders: [https://gocdnext.example.com/builders/gocdnext-agent, {MAIL_BUILDER}, {GENERATOR}]
 sources:
   registry: {{images: {json.dumps(listed)}, hosts: {{ghcr.io: {{url: "http://{address}"}}}}}}
 """)
