@@ -75,6 +75,12 @@ def test_findings_of_other_namespaces_name_their_own_policy(report):
     assert [message for message in messages if "Policy `orders-" in message] == []
 
 
+def test_the_recorded_provenance_names_the_current_commit():
+    """A change to a file of the service changes its commit. Update tests/registry/demo.yaml, and run `make demo`."""
+    commit = compliant.demo().repositories["my-org/orders"].branches["main"]
+    assert re.findall(r"sha1: (\w+)", (auditing.ROOT / "tests/registry/demo.yaml").read_text()) == [commit]
+
+
 def test_the_script_applies_the_audited_settings(tmp_path):
     """A substitute for `gh` records the requests of apply.sh. They create what the fake GitHub has."""
     (tmp_path / "gh").write_text(
