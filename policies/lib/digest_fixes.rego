@@ -51,7 +51,7 @@ _set(id, touch, setting, digest) := {
 
 _before(steps) := "" if steps == ""
 
-_before(steps) := sprintf("    steps: # after the push%v\n# in the step that deploys:\n", [steps]) if steps != ""
+_before(steps) := sprintf("    steps: # after the push%v\n# in the deployment:\n", [steps]) if steps != ""
 
 _prefix(touch, setting, image) := sprintf("--set %v.digest=", [_value(setting)]) if {
 	touch.tool == "helm"

@@ -71,10 +71,10 @@ _with_blocked(id, advice, approvals) := advice if {
 # Sentences about the jobs and people that a rule for pull requests would block.
 _blocked(id, approvals) := concat("", [_pushing_jobs(id), _few_writers(id, approvals)])
 
-_pushing_jobs(id) := sprintf(" %v can then not push to this branch, and must open a pull request.", [
-	data.lib.words.code(input.branch[id].pushing_jobs),
-]) if {
+_pushing_jobs(id) := sprintf(" %v must then open a pull request instead of pushing.", [jobs]) if {
 	count(data.lib.hosting.reviews(id)) == 0
+	is_array(input.branch[id].pushing_jobs)
+	jobs := data.lib.words.code(input.branch[id].pushing_jobs)
 } else := ""
 
 _few_writers(id, approvals) := sprintf(" A merge then needs %v people with write access, not %v.", [

@@ -208,7 +208,7 @@ _pasted(fields) := fixes if {
 }
 
 test_fail_with_a_fix_for_the_issuer_and_the_cloud if {
-	subject := "repo:OWNER/NAME:ref:refs/heads/main"
+	subject := "repo:FILL_IN_REPOSITORY:ref:refs/heads/main"
 	google := _pasted({"product": "GitHub Actions"})
 	google == {sprintf(`attribute_condition = "assertion.sub == '%v'"`, [subject])}
 	azure := _pasted({"product": "GitHub Actions", "cloud": "azure"})

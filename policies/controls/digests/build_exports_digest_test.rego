@@ -84,7 +84,7 @@ test_fail_fix_names_job_and_image if {
 }
 
 test_fail_step_output_is_no_job_output if {
-	build := object.union(data.lib.sample_test.build, {"digest_output": ""})
+	build := object.union(data.lib.sample_test.build, {"digest_output": "", "step": "push"})
 	doc := data.lib.github_sample_test.with_job("deploy.yml", "build", [], {
 		"builds": [build],
 		"tag_creations": [data.lib.sample_test.tag],

@@ -134,5 +134,5 @@ test_fail_fix_of_another_image_is_its_own_digest if {
 	proxy := object.union(_container(""), {"image": "ghcr.io/my-org/proxy:v2"})
 	doc := _with_fact("chart", "o/r/charts/my-app", {"containers": [_container(_digest), proxy]})
 	some failure in data.controls.digests.chart_renders_digest.failures with input as doc
-	contains(failure.example, "image: ghcr.io/my-org/proxy:v2@sha256:")
+	contains(failure.example, "image: ghcr.io/my-org/proxy:v2@FILL_IN_DIGEST")
 }

@@ -260,7 +260,7 @@ test_fail_fix_is_for_the_tool if {
 	touches := object.union(_deploying([_setting("tag", _source("tag", ""))]), {})
 	some touch in touches.job["o/r#prod/deploy-prod"].touches
 	other := {"job": {"o/r#prod/deploy-prod": {"touches": [object.union(touch, {"tool": "kubectl"})]}}}
-	contains(_fixes(other), "my-app@${{ needs.preflight.outputs.digest }}")
+	contains(_fixes(other), "@${{ needs.preflight.outputs.digest }}")
 }
 
 test_fail_fix_is_the_job_that_is_missing_first if {

@@ -119,7 +119,7 @@ test_pass_shared_workflow_with_approval if count(_github(_shared({}))) == 0
 test_fail_shared_workflow_without_approval if {
 	some failure in _github(_shared({"gates": []}))
 	failure.absent == []
-	contains(failure.fix, "(`on: workflow_dispatch`)")
+	startswith(failure.fix, "Add required reviewers to environment `production`.")
 }
 
 test_unknown_shared_workflow_with_unread_rules if {

@@ -78,7 +78,7 @@ test_pass_environment_with_reviewers if {
 test_fail_job_without_environment if {
 	doc := data.lib.github_sample_test.deploying({"environment": "", "gates": []})
 	some failure in data.controls.duties.production_gated.failures with input as doc
-	contains(failure.fix, "Add `environment: production` to job `deploy`, give it required reviewers")
+	contains(failure.fix, "Add environment `production` with required reviewers to job `deploy`.")
 	failure.example == "jobs:\n  deploy:\n    environment: production"
 	named := object.union(doc, {"scope": {"production": {"environments": ["prod*", "live"]}}})
 	some other in data.controls.duties.production_gated.failures with input as named
@@ -94,16 +94,16 @@ test_fail_called_workflow_uses_its_input if {
 test_fail_environment_without_reviewers if {
 	doc := data.lib.github_sample_test.deploying({"environment": "live", "gates": []})
 	some failure in data.controls.duties.production_gated.failures with input as doc
-	startswith(failure.fix, "Add required reviewers to environment `live`, limit its deployment branches, and")
-	endswith(failure.fix, "under Settings > Environments > live of o/r.")
+	startswith(failure.fix, "Add required reviewers to environment `live`.")
+	contains(failure.fix, "under Settings > Environments > live of o/r.")
 }
 
 test_fail_fix_binds_the_credentials_to_the_environment if {
 	touch := {"verb": "deploy", "namespace": "", "environment": "", "cluster": "", "production": "assumed"}
 	every authentication, parts in {
 		"identity": ["", "trust policy"],
-		"secret": ["API_KEY", "store `API_KEY` only in this environment"],
-		"none": ["", "store the deployment's credentials only"],
+		"secret": ["API_KEY", "Store `API_KEY` only in this environment"],
+		"none": ["", "Store the credentials of the deployment only"],
 	} {
 		doc := data.lib.github_sample_test.deploying({
 			"environment": "", "gates": [], "authentication": authentication,

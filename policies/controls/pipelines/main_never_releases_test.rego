@@ -119,13 +119,16 @@ test_pass_release_please if {
 test_fail_each_merge_is_deployed if {
 	some failure in _github({"gates": []})
 	failure.absent == []
-	startswith(failure.fix, "Add an environment with required reviewers to job `deploy`")
+	startswith(failure.fix, "Add required reviewers to environment `production`.")
 }
 
 test_fail_each_merge_is_released if {
 	publish := data.lib.sample_test.publish("latest", "moving", "build")
 	some failure in _github({"gates": [], "touches": [], "publishes": [publish]})
-	failure.example == "with:\n  tags: ghcr.io/my-org/my-app:${{ github.sha }}"
+	startswith(failure.fix, "Remove the tag `latest` from job `deploy`.")
+	release := data.lib.sample_test.publish("v1.0.0", "release", "build")
+	some other in _github({"gates": [], "touches": [], "publishes": [release]})
+	startswith(other.fix, "Run job `deploy` only manually")
 }
 
 test_unknown_reviewers_unread if {

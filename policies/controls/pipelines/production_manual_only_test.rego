@@ -142,7 +142,7 @@ test_fail_nobody_decides if {
 	some failure in _github([_event("push", "push")], {"gates": []})
 	failure.message == "A push can start pipeline `deploy.yml`, which changes production without an approval."
 	failure.absent == []
-	failure.example == "on: workflow_dispatch"
+	startswith(failure.fix, "Add required reviewers to environment `production`.")
 	some other in _github([_event("event", "deployment")], {"gates": []})
 	startswith(other.message, "Event `deployment` can start")
 }
@@ -165,7 +165,7 @@ test_fail_sender_starts_automatically if {
 		failure.message == sprintf("%v, through job `o/app#ci.yml/notify`, can start pipeline `deploy.yml`, %v", [
 			text, "which changes production without an approval.",
 		])
-		failure.fix == "Use an environment with required reviewers in each production job of `o/r#deploy.yml`."
+		startswith(failure.fix, "Add required reviewers to environment `production`.")
 		failure.at == _dispatch(cause).at
 	}
 }

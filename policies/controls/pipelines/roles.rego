@@ -109,16 +109,14 @@ failures contains {
 	absent := ["pipeline.starts", "job.checks", "repository.other_pipelines"]
 }
 
-# The examples are for gocdnext.
+# The examples are for gocdnext.  Without pipelines, reports select those of the remediation.
 _advice(id, role) := role if {
-	_uses_gocdnext(id)
-} else := {"fix": role.fix, "example": ""}
-
-_uses_gocdnext(id) if {
-	some path, pipeline in input.pipeline
-	data.lib.scope.repository_of(path) == id
-	data.lib.ci.is_gocdnext(pipeline)
-}
+	products := {data.lib.ci.system(pipeline) |
+		some path, pipeline in input.pipeline
+		data.lib.scope.repository_of(path) == id
+	}
+	products == {"gocdnext"}
+} else := {"fix": "", "example": ""}
 
 # Repositories that have workflows of GitHub Actions, and no pipelines of another CI system.
 _using_github contains id if {

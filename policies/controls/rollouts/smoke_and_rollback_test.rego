@@ -191,7 +191,7 @@ test_fail_no_step_tests_the_service if {
 	touch := object.union(data.lib.sample_test.deploy("prod", data.lib.sample_test.built), {"name": "my-app"})
 	doc := data.lib.github_sample_test.deploying({"touches": [touch]})
 	some failure in data.controls.rollouts.smoke_and_rollback.failures with input as doc
-	startswith(failure.fix, "Add a step that tests the service after the rollout.")
+	startswith(failure.fix, "Add a smoke test and a rollback to job `deploy`.")
 	startswith(failure.example, "jobs:\n  deploy:\n    steps:")
 }
 
@@ -200,5 +200,5 @@ test_fail_example_for_kubectl if {
 	touch := object.union(deploy, {"tool": "kubectl", "command": "set image"})
 	doc := data.lib.github_sample_test.deploying({"touches": [touch]})
 	some failure in data.controls.rollouts.smoke_and_rollback.failures with input as doc
-	contains(failure.example, "kubectl rollout undo deployment/my-app -n prod")
+	contains(failure.example, "kubectl rollout undo deployment/FILL_IN_NAME -n prod")
 }

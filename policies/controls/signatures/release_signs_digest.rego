@@ -162,15 +162,16 @@ failures contains {"subject": resource, "message": message, "at": publish.at, "a
 }
 
 # If another job scans the image, the signature needs a job after it, as in the remediation.
-_advice(image) := data.lib.workflow_images.steps(job, image.image, "sign") if {
-	job := input.job[image.origin]
+_advice(image) := advice if {
+	advice := data.lib.workflow_images.steps(input.job[image.origin], image.image, "sign")
 	count(_scanners(image.pipeline, image.origin) - {image.origin}) == 0
 } else := {"fix": data.lib.releases.output_first(job), "example": ""} if {
 	job := input.job[image.origin]
 	_output(job, image.image) == ""
-} else := data.lib.gocdnext.signing_job(job, image.image, _output(job, image.image)) if {
+} else := advice if {
 	job := input.job[image.origin]
 	data.lib.ci.is_gocdnext(job)
+	advice := data.lib.gocdnext.signing_job(job, image.image, _output(job, image.image))
 } else := {"fix": "", "example": ""}
 
 _output(job, image) := [build.digest_output | some build in job.builds; build.image == image][0]

@@ -271,7 +271,7 @@ test_fail_workflow_without_a_signature if {
 		"tag_creations": [data.lib.sample_test.tag],
 	})
 	some failure in data.controls.signatures.release_signs_digest.failures with input as doc
-	contains(failure.example, "IMAGE: ghcr.io/my-org/my-app@${{ needs.build.outputs.digest }}")
+	contains(failure.example, `sign --yes "ghcr.io/my-org/my-app@${{ steps.pushed.outputs.digest }}"`)
 	contains(failure.example, "id-token: write")
 }
 
