@@ -31,11 +31,19 @@ withhold(id, job, credential) := concat(" ", [
 	credential.name, _store,
 ]) if {
 	credential.through == "workflow"
+	_workflow(credential.used_by) == _workflow(id)
+} else := sprintf("In `env` of this workflow, replace `%v` with a value that cannot change production. %v", [
+	credential.name, _store,
+]) if {
+	credential.through == "workflow"
 } else := sprintf("Remove `%v` from job `%v`, or give the job a secret that cannot change production. %v", [
 	credential.name, data.lib.fixes.name(id), _store,
 ]) if {
 	data.lib.ci.is_github(job)
 } else := data.lib.ci.withhold_secret(id, job, credential.name)
+
+# The workflow file in the ID of a job.
+_workflow(id) := regex.replace(id, `(#[^ /]*).*$`, "$1")
 
 _all := {"context": "`toJSON(secrets)`", "inherit": "`secrets: inherit`"}
 

@@ -11,7 +11,7 @@ deploy(id, touch, setting) := {"fix": _kamal, "example": ""} if {
 } else := {"fix": fix, "example": _template(_value(setting))} if {
 	charts := _tagged(id)
 	count(charts) > 0
-	fix := sprintf("First, make the chart `%v` use the digest if one is set.", [charts[0]])
+	fix := sprintf("First, make the chart `%v` use the digest if one is set. %v", [charts[0], _keep])
 } else := _set(id, touch, setting, digests[0]) if {
 	digests := array.concat(_verified(id), [_digest(id, build) | some build in _builds(id, setting)])
 	count(digests) > 0
@@ -19,6 +19,8 @@ deploy(id, touch, setting) := {"fix": _kamal, "example": ""} if {
 	pushed := _builds(id, setting)[0]
 	advice := data.lib.ci.digest_output(input.job[pushed.job], pushed.build)
 } else := {"fix": _release, "example": ""}
+
+_keep := "Keep your own expressions for the repository and the tag."
 
 _next := "The next audit shows how to deploy this digest."
 
@@ -37,17 +39,26 @@ _value(setting) := found[0][1] if {
 
 _template(value) := replace(
 	`image: "{{ .Values.VALUE.repository }}
-  {{- with .Values.VALUE.digest }}@{{ . }}{{ else }}:{{ .Values.VALUE.tag }}{{ end }}"`,
+  {{- with .Values.VALUE.digest }}@{{ . }}{{ else }}:
+  {{- .Values.VALUE.tag | default $.Chart.AppVersion }}{{ end }}"`,
 	"VALUE", value,
 )
 
 _set(id, touch, setting, digest) := {
 	"fix": concat("", [
-		sprintf("Deploy this digest instead of the tag in job `%v`.", [data.lib.fixes.name(id)]),
+		sprintf("Deploy this digest in job `%v`.%v", [data.lib.fixes.name(id), _instead(touch, setting)]),
 		digest.first, _needs(id, digest.job),
 	]),
 	"example": concat("", [_before(digest.steps), _prefix(touch, setting, digest.image), digest.value]),
 }
+
+_instead(touch, setting) := " Remove the option for the tag." if {
+	touch.tool == "helm"
+} else := " The command sets no image yet: put it in the manifest or task definition that you deploy." if {
+	setting.key == ""
+} else := sprintf(" `%v` takes only a tag, so first make it take a whole reference.", [setting.key]) if {
+	setting.form == "tag"
+} else := ""
 
 _before(steps) := "" if steps == ""
 

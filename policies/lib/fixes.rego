@@ -10,6 +10,12 @@ name(id) := parts[count(parts) - 1] if parts := split(id, "/")
 # A sentence that refers to a section of docs/release-workflow.md.
 guide(part) := sprintf("For a complete example, run `auditor explain release-workflow %v`.", [part])
 
+# The fix for a command that exists, but cannot fail its job.
+must_fail := concat(" ", [
+	"Let this command fail its job.",
+	"Remove what ignores its failure, such as `continue-on-error` or `|| true`. For a pipe, set `shell: bash`.",
+])
+
 # An example: a waiver for one resource, which expires within a year.
 waiver(control, subject) := sprintf(
 	`waivers:

@@ -74,18 +74,20 @@ _secrets(job, touch) := {touch.credential | touch.credential != ""} | {key.name 
 	not key.name in {login.role | some login in object.get(job, "cloud_logins", [])}
 }
 
-_other_users(id, job, names) := sprintf(" Job `%v` then needs a secret of its own.", [min(others)]) if {
-	others := {data.lib.pipelines.name(other_id) |
+_other_users(id, job, names) := sprintf(" %v %v.", [_other_jobs, data.lib.words.code(shown)]) if {
+	others := {regex.replace(data.lib.pipelines.name(other_id), ` \([^/]*\)`, "") |
 		some other_id, other in input.job
 		data.lib.scope.repository_of(other_id) == data.lib.scope.repository_of(id)
 		other.at != job.at
-		not data.lib.jobs.production[other_id]
 		is_array(other.secrets)
 		some secret in other.secrets
 		secret.name in names
 	}
 	count(others) > 0
+	shown := array.slice(sort(others), 0, 5)
 } else := ""
+
+_other_jobs := "Other jobs then need this environment or a secret of their own, such as"
 
 # An environment for production branches rejects the runs of the same job for pull requests.
 _skip_requests(job) := {

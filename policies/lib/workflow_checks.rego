@@ -77,8 +77,8 @@ _commands := {
 
 _javascript(install, tool) := {
 	"lint": "npx --yes oxlint --deny-warnings",
-	"tests": sprintf("%v && %v run test", [install, tool]),
-	"build": sprintf("%v && %v run build", [install, tool]),
+	"tests": sprintf("%v && %v run test # a script in package.json", [install, tool]),
+	"build": sprintf("%v && %v run build # a script in package.json", [install, tool]),
 }
 
 _python(tests) := {

@@ -6,7 +6,7 @@ package lib.workflow_rollbacks
 smoke_steps(job, touch) := sprintf(
 	`jobs:
   %v:
-    steps: # after the deployment
+    steps: # after the deployment, with its condition if it has one
       - id: smoke-test
         run: curl -fsS --retry 5 --retry-all-errors https://FILL_IN_HOST/
       - if: failure() && steps.smoke-test.outcome == 'failure'
@@ -18,8 +18,8 @@ _rollback(touch) := sprintf("helm rollback %v%v --wait", [_name(touch), _namespa
 	touch.tool == "helm"
 } else := sprintf("kubectl rollout undo deployment/%v%v", [_name(touch), _namespace(touch)]) if {
 	touch.tool == "kubectl"
-} else := sprintf("%v # with the options that select the application", [_hosts[touch.tool].command]) if {
-	_hosts[touch.tool]
+} else := sprintf("%v # options of the deployment, such as %v", [host.command, host.options]) if {
+	host := _hosts[touch.tool]
 } else := sprintf("FILL_IN_COMMAND # deploy the previous version with %v", [touch.tool])
 
 # The key of a host is usually only in `env` or `with` of the step that deploys.
@@ -29,17 +29,25 @@ _login(touch) := sprintf("\n        env:\n          %v: ${{ secrets.%v }}", [var
 	count(keys) > 0
 } else := ""
 
+# Without the options that select the application, these commands could roll back another one.
 _fly := {
-	"command": `flyctl deploy --image "$(flyctl releases --json | jq -er '.[1].ImageRef')"`,
-	"variable": "FLY_API_TOKEN",
+	"command": concat(" ", [
+		"flyctl deploy FILL_IN_OPTIONS --image",
+		`"$(flyctl releases FILL_IN_OPTIONS --json | jq -er '.[1].ImageRef')"`,
+	]),
+	"options": "--config", "variable": "FLY_API_TOKEN",
 }
 
 _hosts := {
 	"fly": _fly,
 	"flyctl": _fly,
-	"heroku": {"command": "heroku releases:rollback", "variable": "HEROKU_API_KEY"},
-	"vercel": {"command": "npx vercel rollback --yes", "variable": "VERCEL_TOKEN"},
-	"wrangler": {"command": "npx wrangler rollback --yes", "variable": "CLOUDFLARE_API_TOKEN"},
+	"heroku": _host("heroku releases:rollback", "--app", "HEROKU_API_KEY"),
+	"vercel": _host("npx vercel rollback --yes", "--scope", "VERCEL_TOKEN"),
+	"wrangler": _host("npx wrangler rollback --yes", "--env", "CLOUDFLARE_API_TOKEN"),
+}
+
+_host(command, options, variable) := {
+	"command": concat(" ", [command, "FILL_IN_OPTIONS"]), "options": options, "variable": variable,
 }
 
 # A command that waits for a Deployment.

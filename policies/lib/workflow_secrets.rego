@@ -14,10 +14,10 @@ hide(disclosure) := [
 	variables := [variable | some text, variable in _variables; _runs(disclosure, text)]
 	count(variables) > 0
 } else := [
-	sprintf("Pass `%v` as in this example, and keep the other options.", [disclosure.secret]),
+	sprintf("Pass `%v` as in this example, with the other arguments of your command.", [disclosure.secret]),
 	sprintf("%v\nrun: |\n  %v", [_env("SECRET", disclosure.secret), commands[0]]),
 ] if {
-	commands := [command | some text, command in _commands; _runs(disclosure, text)]
+	commands := array.concat(_headers(disclosure), [_docker_login | _runs(disclosure, "docker login")])
 	count(commands) > 0
 } else := [
 	concat(" ", [
@@ -51,7 +51,10 @@ _variables := {
 	"vercel --token": "VERCEL_TOKEN",
 }
 
-_commands := {
-	"curl Bearer": `curl --header @<(printf 'Authorization: Bearer %s' "$SECRET") ...`,
-	"docker login": `printf '%s' "$SECRET" | docker login --password-stdin ...`,
-}
+_docker_login := `printf '%s' "$SECRET" | docker login --password-stdin FILL_IN_OPTIONS`
+
+_headers(disclosure) := [sprintf(`curl --header @<(printf '%v %%s' "$SECRET") FILL_IN_OPTIONS`, [header]) |
+	_runs(disclosure, "curl")
+	some found in regex.find_all_string_submatch_n(`([A-Za-z-]+:|Bearer|Bot) \$`, disclosure.command, 1)
+	header := regex.replace(found[1], `^(Bearer|Bot)$`, "Authorization: $1")
+]

@@ -32,11 +32,13 @@
 #     iso27001-2022: [A.8.9, A.8.19]
 #     nis2-2024-2690: [6.3.1]
 #   remediation: |
-#     In the template, use the digest if a deployment sets one.
+#     In the template, use the digest if a deployment sets one. Keep your own expressions for the repository
+#     and the tag.
 #   remediation_examples:
 #     Helm template: |
 #       image: "{{ .Values.image.repository }}
-#         {{- with .Values.image.digest }}@{{ . }}{{ else }}:{{ .Values.image.tag }}{{ end }}"
+#         {{- with .Values.image.digest }}@{{ . }}{{ else }}:
+#         {{- .Values.image.tag | default $.Chart.AppVersion }}{{ end }}"
 #   examples:
 #     passes: |
 #       image: "{{ .Values.image.repository }}@{{ .Values.image.digest }}"

@@ -142,7 +142,10 @@ _stop(id, check, pipeline) := [_always, ""] if {
 	data.lib.ci.is_github(pipeline)
 } else := [_fail, _example(id, check.of, pipeline)]
 
-_missing(kind, pipeline) := "Add this workflow, which runs the missing checks for each pull request." if {
+_missing(kind, pipeline) := concat(" ", [
+	"Add this workflow, which runs the missing checks for each pull request.",
+	"If your project builds or tests with other commands, use those.",
+]) if {
 	data.lib.ci.is_github(pipeline)
 } else := _add[kind]
 

@@ -174,6 +174,12 @@ _condition(found) := "Add `if: failure()` to the job that rolls back the deploym
 	data.lib.ci.is_github(input.job[found.job])
 	found.smoke.rolls_back == false
 	count(_later_rollbacks(found.job)) > 0
+} else := data.lib.fixes.must_fail if {
+	data.lib.ci.is_github(input.job[found.job])
+	found.smoke.fails == false
+} else := "Add a step with `if: failure()` after the smoke test, which deploys the previous version." if {
+	data.lib.ci.is_github(input.job[found.job])
+	found.smoke.rolls_back == false
 } else := ""
 
 _in_place(job, deployment) if {

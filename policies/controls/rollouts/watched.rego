@@ -99,7 +99,9 @@ failures contains {
 	)
 }
 
-failures contains {"subject": deployment.job, "message": message, "at": at, "absent": _absent} if {
+failures contains {
+	"subject": deployment.job, "message": message, "at": at, "absent": _absent, "fix": _repair(watch),
+} if {
 	some deployment in _deployments
 	count(_sound(deployment)) == 0
 	some watch in _watches[deployment]
@@ -229,6 +231,12 @@ _charts(deployment) := [input.chart[id] |
 	some release in _releases(deployment)
 	some id in data.lib.rollouts.charts(release)
 ]
+
+_repair(watch) := "Set `cancel-in-progress: false` in `concurrency`." if {
+	watch.touch.cause == "cancelled"
+} else := data.lib.fixes.must_fail if {
+	data.lib.ci.is_github(input.job[watch.job])
+} else := ""
 
 _weakness(touch) := "The job can end before the rollout" if {
 	touch.cause == "cancelled"
