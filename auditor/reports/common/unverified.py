@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from auditor.model.comparison import Comparison
 from auditor.model.report import Report, Result, lacks_gate_settings
+from auditor.reports.common import view
+from auditor.reports.common.shared import WHOLE_CONTROL
 from auditor.words import inflect, plural
 
 _CONTROL = "duties.production_gated"
@@ -16,6 +18,20 @@ def jobs(report: Report) -> list[Result]:
         for result in report.results
         if result.control == _CONTROL and result.enforced and lacks_gate_settings(result, report.gaps)
     ]
+
+
+def deployments(report: Report) -> list[Result]:
+    """Return one result for each production job, which states whether it needs an approval."""
+    results = (result for result in report.results if result.control == _CONTROL and result.status != "not_applicable")
+    return list({result.subject: result for result in results if result.subject != WHOLE_CONTROL}.values())
+
+
+def next_step(report: Report) -> str:
+    """Return how to read the settings on GitHub."""
+    hints = (gap.hint for gap in report.gaps if gap.unconfigured and gap.kind in ("job.gates", "service.exact"))
+    if view.configuration_path(report):
+        return next(filter(None, hints), "Add `github` to `sources` in auditor.yaml.")
+    return next(filter(None, hints), "Run `GITHUB_TOKEN=$(gh auth token) auditor audit`.")
 
 
 def describe_findings(report: Report, comparison: Comparison) -> str:

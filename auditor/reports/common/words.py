@@ -209,7 +209,7 @@ def _dedent(lines: list[str]) -> str:
     return "\n".join(line[margin:] for line in lines)
 
 
-_ASCII_REPLACEMENTS = str.maketrans("✕○◇✓–▸│·…■□", "x=o+->|-~#_")
+_ASCII_REPLACEMENTS = str.maketrans("✕○◇✓–▸│·…■□─┌▶", "x=o+->|-~#_-,>")
 """Replacements for signs in encodings that do not support them."""
 
 

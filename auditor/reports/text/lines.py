@@ -6,7 +6,7 @@ import shutil
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from rich.cells import cell_len
+from rich.cells import cell_len, set_cell_size
 from rich.console import Console
 from rich.text import Text
 
@@ -50,6 +50,11 @@ def cut(text: Text, width: int) -> Text:
     """Return the text with at most `width` columns, and with an ellipsis if it is longer."""
     text.truncate(max(width, 1), overflow="ellipsis")
     return text
+
+
+def elide(name: str, width: int) -> str:
+    """Return a name or a source line with at most `width` columns. If it is longer, it ends with three dots."""
+    return name if cell_len(name) <= width else set_cell_size(name, max(width - 3, 1)).rstrip() + "..."
 
 
 def lay_out(lines: Iterable[Line], width: int) -> Iterator[Text]:

@@ -1,0 +1,76 @@
+"""Fits a screen into a number of rows. No text is cut: a part that is too long is replaced by a shorter version."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from enum import IntEnum, auto
+
+from rich.cells import cell_len
+
+from auditor.reports.text.lines import EMPTY, Line, lay_out
+
+
+class Need(IntEnum):
+    """How much the reader needs a version of a part. Rows are assigned in this order."""
+
+    ALWAYS = auto()
+    """The version has a small, fixed size in every report."""
+    ANSWER = auto()
+    FIRST_FIX = auto()
+    PATHS = auto()
+    FIXES = auto()
+    LIMITS = auto()
+    SOURCE = auto()
+    CAUSE = auto()
+    SPACE = auto()
+    CRITICAL = auto()
+    WHOLE_FIX = auto()
+    MESSAGE = auto()
+    DETAIL = auto()
+    OTHER_FINDINGS = auto()
+    EXTRA = auto()
+
+
+Part = list[tuple[Need, list[Line]]]
+"""The versions of a part of the screen, from the shortest to the most complete. At most one of them is shown."""
+
+SPACE: Part = [(Need.SPACE, [EMPTY])]
+"""An empty line, if there is room."""
+
+
+def always(*lines: Line) -> Part:
+    """Return a part that is on every screen."""
+    return [(Need.ALWAYS, list(lines))]
+
+
+def height(lines: Iterable[Line], width: int) -> int:
+    """Return the number of rows that the lines fill on a terminal."""
+    return sum(count_rows(line.plain, width) for line in lay_out(lines, width))
+
+
+def count_rows(text: str, width: int) -> int:
+    """Return the number of rows into which a terminal breaks one line."""
+    return max(-(-cell_len(text) // width), 1)
+
+
+def fit(parts: Sequence[Part], width: int, rows: int) -> Iterator[Line]:
+    """Yield the most complete version of each part for which there is room."""
+    versions = sorted((need, index, level) for index, part in enumerate(parts) for level, (need, _) in enumerate(part))
+    chosen: dict[int, tuple[int, int]] = {}  # part -> version and its height
+    for need, index, level in versions:
+        current, used = chosen.get(index, (-1, 0))
+        lines = parts[index][level][1]
+        is_hopeless = sum(len(line.text) for line in lines) > (rows + used) * width
+        if level < current or (is_hopeless and need != Need.ALWAYS):
+            continue
+        size = height(lines, width)
+        if need == Need.ALWAYS or size - used <= max(rows, 0):
+            chosen[index] = level, size
+            rows -= size - used
+    for index, (level, _) in sorted(chosen.items()):
+        yield from parts[index][level][1]
+
+
+def first_that_fits(texts: Iterable[str], room: int) -> str:
+    """Return the first text with at most `room` columns, or "" if there is none."""
+    return next((text for text in texts if text and cell_len(text) <= room), "")

@@ -1,0 +1,171 @@
+"""The findings to fix first: the most important ones with their source lines, and the next ones in one line each."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from rich.cells import cell_len
+from rich.text import Text
+
+from auditor.model.report import Report
+from auditor.readers.text.images import shorten_digests
+from auditor.readers.text.regex import compile_lazily
+from auditor.reports.common import shared
+from auditor.reports.common.priorities import Priority
+from auditor.reports.common.words import escape_controls, one_line, split_code
+from auditor.reports.text import snippet
+from auditor.reports.text.fitting import SPACE, Need, Part, always, first_that_fits, height
+from auditor.reports.text.lines import EMPTY, Line, lay_out, unbroken
+from auditor.words import plural
+
+DETAILED = 3
+"""Number of entries that have their source line and fix."""
+MOST_LISTED = 8
+"""Maximum number of further entries on the first screen."""
+MOST_IN_FULL = 100
+"""Maximum number of further entries at the beginning of the complete report."""
+_SHORT_EXAMPLE = 6
+"""Maximum number of lines to paste on the first screen."""
+_SENTENCE = compile_lazily(r"(?<=[.:])\s+(?=[A-Z])")
+
+
+def parts(report: Report, entries: Sequence[Priority], width: int) -> Iterator[Part]:
+    """Yield the entries for the first screen."""
+    if not entries:
+        return
+    yield always(EMPTY, Line(Text("Fix first", "bold")))
+    for entry in entries[:DETAILED]:
+        yield SPACE if entry.number > 1 else [(Need.EXTRA, [EMPTY])]
+        yield from _entry_parts(report, entry, width)
+    if others := entries[DETAILED:]:
+        yield SPACE
+        yield _others_part(report, others, width)
+
+
+def complete(report: Report, entries: Sequence[Priority], width: int) -> Iterator[Line]:
+    """Yield the entries for the beginning of the complete report."""
+    if entries:
+        yield from (EMPTY, Line(Text("Fix first", "bold")))
+    for entry in entries[:DETAILED]:
+        yield EMPTY
+        yield from whole(report, entry, width)
+    if others := entries[DETAILED:]:
+        yield from (EMPTY, Line(Text("Then", "bold")))
+        yield from (_one_line(report, entry, width, len(str(len(entries)))) for entry in others[:MOST_IN_FULL])
+    if rest := others[MOST_IN_FULL:]:
+        yield Line(Text(f"and {_count(rest)}. Their findings follow.", "dim"), 2, 2)
+
+
+def whole(report: Report, entry: Priority, width: int) -> Iterator[Line]:
+    """Yield an entry with its source line, its whole fix, and the text to paste."""
+    yield _title(entry, one_line(entry.title))
+    yield from snippet.location(report, entry.finding, width)
+    yield from snippet.quote(report, entry.finding, width, _message(entry))
+    yield from _fix(entry, _prose(entry), width)
+    yield from _example(entry)
+
+
+def _entry_parts(report: Report, entry: Priority, width: int) -> Iterator[Part]:
+    """Yield the title, the location with its source line, and the fix."""
+    need = Need.FIRST_FIX if entry.number == 1 else Need.FIXES
+    title = _title(entry, one_line(entry.title))
+    short = _title(entry, _short_title(report, entry, width - 2))
+    yield [(Need.ALWAYS, [short]), (need if height([title], width) <= 3 else Need.DETAIL, [title])]
+
+    finding = entry.finding
+    where = snippet.location(report, finding, width)
+    quoted = snippet.quote(report, finding, width)
+    yield [
+        (need if height(where, width) <= 2 else Need.DETAIL, where),
+        (Need.SOURCE if height(where, width) <= 2 else Need.DETAIL, where + quoted),
+        (Need.MESSAGE, where + snippet.quote(report, finding, width, _message(entry))),
+    ]
+
+    prose, example = _prose(entry), _example(entry)
+    more = f"More in `explain {entry.number}`."
+    first, *rest = _SENTENCE.split(prose)
+    beginning = _fix(entry, first.removesuffix(":") + "." * first.endswith(":"), width, more if rest or example else "")
+    versions = [
+        (need, _fix(entry, f"The fix is in `explain {entry.number}`.", width)),
+        (need if height(beginning, width) <= 4 else Need.WHOLE_FIX, beginning),
+        (Need.WHOLE_FIX, _fix(entry, prose, width, f"Text to paste: `explain {entry.number}`." if example else "")),
+    ]
+    if 0 < len(example) <= _SHORT_EXAMPLE and height(example, width) == len(example):
+        versions.append((Need.EXTRA, _fix(entry, prose, width) + example))
+    yield versions
+
+
+def _title(entry: Priority, title: str) -> Line:
+    number = f"{entry.number} "
+    return Line(Text.assemble((number, "bold red"), (shorten_digests(title), "bold")), 0, len(number))
+
+
+def _short_title(report: Report, entry: Priority, room: int) -> str:
+    """Return the title if it fits, or else the risk of the control."""
+    titles = (shorten_digests(one_line(entry.title)), shared.headline(report, entry.result))
+    return first_that_fits(titles, room) or f"A finding with severity {entry.severity}"
+
+
+def _message(entry: Priority) -> str:
+    """Return the message of the finding, unless the title contains it."""
+    message = one_line(entry.finding.message)
+    return "" if message.removesuffix(".") in one_line(entry.title) else shorten_digests(message)
+
+
+def _prose(entry: Priority) -> str:
+    return " ".join(text for kind, text in split_code(entry.fix) if kind == "prose")
+
+
+def _example(entry: Priority) -> list[Line]:
+    """Return the text to paste. In reports of older versions, it is a part of the fix."""
+    blocks = [text for kind, text in split_code(entry.fix) if kind == "code"]
+    blocks += [escape_controls(entry.example).strip("\n")] if entry.example else []
+    indent = snippet.gutter(entry.finding) + 5
+    return [unbroken(line.expandtabs(4), indent, "green") for block in blocks for line in block.split("\n")]
+
+
+def _fix(entry: Priority, instruction: str, width: int, more: str = "") -> list[Line]:
+    """Return the instruction with its effect. The ID of the control is added if the last row has room for it."""
+    count = len(entry.results)
+    effects = [one_line(entry.effect), f"Resolves {count:,} findings." if count > 1 else ""]
+    text = Text.assemble(("= ", "bold green"), " ".join(filter(None, [instruction, *effects])))
+    line = Line(text.append(f" {more}" if more else "", "dim"), snippet.gutter(entry.finding) + 1, 2)
+    if len(text) < 10 * width:
+        *rows, last = lay_out([line], width)
+        if (space := width - last.cell_len - len(entry.result.control)) >= 2:
+            return [Line(row) for row in (*rows, last.append(" " * space).append(entry.result.control, "dim"))]
+    return [line]
+
+
+def _others_part(report: Report, others: Sequence[Priority], width: int) -> Part:
+    """Return the further entries. The critical ones get their rows first."""
+    critical = [entry for entry in others if entry.severity == "critical"][:MOST_LISTED]
+    candidates = [*critical, *(entry for entry in others[:MOST_LISTED] if entry.severity != "critical")][:MOST_LISTED]
+    rows = {entry.number: _one_line(report, entry, width, 2, shorten=True) for entry in candidates}
+    part = always(Line(Text(f"There are {_count(others)}." if len(others) > 1 else f"There is {_count(others)}.")))
+    for count in range(1, len(candidates) + 1):
+        numbers = sorted(entry.number for entry in candidates[:count])
+        only_critical = count <= len(critical)
+        lines = [Line(Text("Also critical" if only_critical else "Then", "bold")), *(rows[n] for n in numbers)]
+        if rest := [entry for entry in others if entry.number not in numbers]:
+            lines.append(Line(Text(f"and {_count(rest)}", "dim"), 3))
+        part.append((Need.CRITICAL if only_critical else Need.OTHER_FINDINGS, lines))
+    return part
+
+
+def _count(entries: Sequence[Priority]) -> str:
+    """Return `12 more fixes (2 critical)`."""
+    critical = sum(entry.severity == "critical" for entry in entries)
+    return plural(len(entries), "more fix", "more fixes") + (f" ({critical:,} critical)" if critical else "")
+
+
+def _one_line(report: Report, entry: Priority, width: int, digits: int, *, shorten: bool = False) -> Line:
+    """Return the number and title of an entry, with as much of its location as fits. `shorten`: use the risk of the
+    control if the title needs more than one row."""
+    room = width - digits - 1
+    title = _short_title(report, entry, room) if shorten else shorten_digests(one_line(entry.title))
+    where = shared.location(report, entry.finding)
+    is_file = entry.finding.at.line and not shared.is_live(report, entry.finding.at)
+    where = first_that_fits([where, where.rpartition("/")[2] if is_file else ""], room - cell_len(title) - 2)
+    text = Text.assemble((f"{entry.number:>{digits}} ", "bold red" if entry.severity == "critical" else "bold"), title)
+    return Line(text.append(" " * (room - cell_len(title + where)) + where if where else "", "cyan"), 0, digits + 1)

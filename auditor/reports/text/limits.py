@@ -1,0 +1,119 @@
+"""What limits the results on the first screen: what was not evaluated, what was assumed, and what is unknown."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from rich.cells import cell_len
+from rich.text import Text
+
+from auditor.model.evidence import PRODUCTION_JOB
+from auditor.model.report import MissingProduction, Report, Result, needs_unconfigured_source
+from auditor.reports.common import repeated, services, shared, unverified, view
+from auditor.reports.common.words import one_line, sentences
+from auditor.reports.text.fitting import Need, Part, height
+from auditor.reports.text.lines import Line
+from auditor.words import inflect, plural, shorten_list
+
+MOST_CAUSES = 3
+"""Maximum number of causes of unknown results."""
+
+_Limit = tuple[str, str]
+"""A limit as a count with a noun, and with its names."""
+
+
+def parts(report: Report, width: int) -> Iterator[Part]:
+    """Yield a line for each type of limit. Its shortest version counts all of them, and longer ones name them."""
+    for label, limits in (("Not evaluated", list(_not_evaluated(report))), ("Assumed", list(_assumed(report)))):
+        part: Part = []
+        for count in range(len(limits) + 1) if limits else ():
+            texts = [
+                named if number < count and cell_len(named) <= 2 * width else counted
+                for number, (counted, named) in enumerate(limits)
+            ]
+            line = Line(Text.assemble((f"{label}: ", "yellow"), "; ".join(texts), "."), 2, 2)
+            need = Need.LIMITS if count == 1 and height([line], width) <= 3 else Need.DETAIL
+            part.append((need if count else Need.ALWAYS, [line]))
+        yield part
+
+
+def _not_evaluated(report: Report) -> Iterator[_Limit]:
+    """Yield what the results do not cover, the most important first."""
+    if report.unsupported:
+        counted = plural(len(report.unsupported), "unsupported product")
+        verb = inflect(len(report.unsupported), "is", "are")
+        yield counted, f"{view.describe_unsupported(report)}, which {verb} not supported"
+    rows = services.rows(report)
+    if paths := list(dict.fromkeys(one_line(text) for row in rows for text in row.service.not_evaluated)):
+        yield plural(len(paths), "type of path", "types of paths"), "; ".join(paths)
+    if names := report.other_namespaces:
+        noun = inflect(len(names), "namespace")
+        yield f"{len(names):,} other {noun}", f"{noun} {view.other_namespaces(report)} (not production)"
+    skipped = {name: control for name, control in report.controls.items() if not control.assessed}
+    if skipped:
+        no_production = skipped.keys() & set((report.no_production or MissingProduction()).controls)
+        excluded = {name for name, control in skipped.items() if control.excluded_by or report.only} - no_production
+        groups = (
+            (len(no_production), "without production"),
+            (len(excluded), "not selected"),
+            (len(skipped) - len(no_production) - len(excluded), "without a data source (`auditor doctor`)"),
+        )
+        named = "; ".join(f"{plural(number, 'control')} {reason}" for number, reason in groups if number)
+        yield plural(len(skipped), "control"), named
+    if older := sum(assumption.older for assumption in report.assumed):
+        yield plural(older, "older migration"), f"{plural(older, 'migration')} from before the audit period"
+    if periods := len(view.shorter_periods(report)):
+        counted = f"a part of the audit period for {plural(periods, 'control')}"
+        yield counted, f"{counted}, because GitHub deletes older records"
+
+
+def _assumed(report: Report) -> Iterator[_Limit]:
+    """Yield the jobs that are assumed to change production, and the other assumptions."""
+    assumed = [assumption for assumption in report.assumed if not assumption.older]
+    if jobs := [assumption for assumption in assumed if assumption.what.startswith(PRODUCTION_JOB)]:
+        names = shorten_list([f"`{one_line(job.what.partition('#')[2])}`" for job in jobs], 2)
+        verb = inflect(len(jobs), "changes", "change")
+        yield f"{plural(len(jobs), 'job')} {verb} production", f"{names} {verb} production"
+    if others := [assumption for assumption in assumed if not assumption.what.startswith(PRODUCTION_JOB)]:
+        counted = f"{plural(len(others), 'setting')} that auditor.yaml does not declare"
+        if len(others) == 1:
+            yield counted, one_line(f"{others[0].what}: {others[0].value}")
+        else:
+            yield counted, counted + ("" if view.configuration_path(report) else " (`auditor init`)")
+
+
+def causes(report: Report, status: str) -> Part:
+    """Return the most frequent causes of the unknown results or the errors, with what to do. Results that only need the
+    settings on GitHub are left out if the screen names the command that reads them."""
+    step = unverified.next_step(report)
+    results = [
+        result
+        for result in report.results
+        if result.status == status
+        and result.enforced
+        and not (needs_unconfigured_source(result, report.gaps) and _cause(report, result).hint == step)
+    ]
+    patterns = repeated.Patterns(report)
+    groups: dict[str, list[Result]] = {}
+    for same in repeated.group_by(
+        report, results, lambda result: patterns.of_reason(result, result.reasons[0]) if result.reasons else None
+    ):
+        groups.setdefault(_cause(report, same[0]).reason, []).extend(same)
+    part: Part = []
+    lines: list[Line] = []
+    for same in sorted(groups.values(), key=len, reverse=True)[:MOST_CAUSES]:
+        cause = _cause(report, same[0])
+        counted = plural(len(same), "unknown result" if status == "unknown" else "error")
+        is_one = all(_cause(report, result).reason == cause.reason for result in same)
+        start = counted if len(same) == 1 else f"{counted} have one cause{'' if is_one else ', for example'}"
+        texts = [cause.reason, sentences([cause.reason, cause.hint])]
+        needs = [Need.EXTRA] * 2 if lines else [Need.CAUSE if status == "unknown" else Need.ANSWER, Need.CAUSE]
+        for need, text in zip(needs, texts, strict=True):
+            line = Line(Text.assemble((f"{start}: ", "yellow" if status == "unknown" else "red"), text), 0, 2)
+            part.append((need if len(text) <= 200 else max(need, Need.DETAIL), [*lines, line]))
+        lines = part[-1][1]
+    return part
+
+
+def _cause(report: Report, result: Result) -> shared.Cause:
+    return shared.unknown_reasons(report, result)[0]

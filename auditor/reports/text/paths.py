@@ -1,0 +1,153 @@
+"""The answer to the main question, with the cheapest path of each service as a row."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from rich.cells import cell_len
+from rich.text import Text
+
+from auditor.model.report import Report, Result, lacks_gate_settings
+from auditor.reports.common import services, unverified
+from auditor.reports.common.answer import answer
+from auditor.reports.common.stages import stages
+from auditor.reports.common.words import SIGNS, one_line
+from auditor.reports.text.fitting import SPACE, Need, Part, always, height
+from auditor.reports.text.lines import COLORS, EMPTY, Line, elide
+from auditor.words import plural
+
+MOST_ROWS = 5
+"""Maximum number of services, and of deployments."""
+_COLUMNS = ("change", "review", "job", "approval")
+_STYLES = {"person": "green", "open": "bold red", "automatic": "", "unknown": "yellow"}
+_SHORT_NAME = 14
+"""Width below which the name of a job is not shortened."""
+
+
+def parts(report: Report, width: int) -> Iterator[Part]:
+    """Yield the answer, the paths, and the deployments whose approval the files cannot prove."""
+    yield always(headline(report))
+    rows = services.rows(report)
+    if rows:
+        yield SPACE
+        yield [(Need.PATHS if count > 1 else Need.ANSWER, _table(rows, count, width)) for count in _counts(rows)]
+    if rows and (path := services.proof(report, rows[0].result)) is not None:
+        name = f"{_names(rows)[0]}: " if len(rows) > 1 else ""
+        yield [(Need.DETAIL, [Line(Text(name + one_line(path.summary)), 2)])]
+    if _needs_settings(report, rows):
+        yield _deployments(report, width)
+
+
+def headline(report: Report) -> Line:
+    """Return the answer in one sentence."""
+    found = answer(report)
+    color = COLORS.get(found.status or "", "yellow")
+    sentence = Text(one_line(found.headline).removesuffix(".") + ".", "bold")
+    sentence.highlight_words([one_line(found.emphasis)] if found.emphasis else [], color)
+    sign = SIGNS[found.status or "not_applicable"]
+    return Line(Text.assemble((f"{sign} ", f"bold {color}"), sentence, f" {one_line(found.detail)}".rstrip()), 0, 2)
+
+
+def _counts(items: Sequence[object]) -> range:
+    return range(1, min(len(items), MOST_ROWS) + 1)
+
+
+def _names(rows: Sequence[services.Row]) -> list[str]:
+    """Return the names of the first services, without their owner if all have the same."""
+    owners = {row.name.rpartition("/")[0] for row in rows}
+    return [one_line(row.name.rpartition("/")[2] if len(owners) == 1 else row.name) for row in rows[:MOST_ROWS]]
+
+
+def _people(row: services.Row) -> str:
+    """Return the number of people for a column: `1`, `1-2` or `1+`, and `0` if no person with write access is needed."""
+    least, most = row.service.least, row.service.most
+    return "0" if row.service.open_paths else str(most) if least == most else f"{least}-{most}" if most else f"{least}+"
+
+
+def _table(rows: Sequence[services.Row], count: int, width: int) -> list[Line]:
+    """Return the cheapest paths of the first services. Names that are too long for their column get their own row."""
+    shown, names = rows[:count], _names(rows)[:count]
+    cells = [
+        [(elide(one_line(stage.label), 40), _STYLES[stage.state]) for stage in stages(row.service.paths[0])[:4]]
+        if row.service.paths
+        else []
+        for row in shown
+    ]
+    sizes = [max([len(title), *(cell_len(row[n][0]) for row in cells if row)]) for n, title in enumerate(_COLUMNS)]
+    name_size = max(map(cell_len, names))
+    room = width - len("  ✕   people  ") - 3 * len(" ─ ") - len(" ─▶ prod") - sum(sizes) + sizes[2]
+    if name_size + min(sizes[2], _SHORT_NAME) > room:
+        name_size = 0
+    sizes[2] = max(min(sizes[2], room - name_size), 5)
+    titles = "   ".join(title.ljust(size) for title, size in zip(_COLUMNS, sizes, strict=True))
+    lines = [Line(Text(f"{'':{name_size + 4}}people  {titles}".rstrip(), "dim"), 2)]
+    for row, name, labels in zip(shown, names, cells, strict=True):
+        color = COLORS[row.result.status]
+        text = Text.assemble((f"{SIGNS[row.result.status]} ", color), (elide(name, width - 4), "bold"))
+        if not name_size:
+            lines.append(Line(text, 2))
+            text = Text()
+        text.append(" " * (name_size + 4 - text.cell_len)).append(f"{_people(row):<8}", color)
+        for number, ((label, style), size) in enumerate(zip(labels, sizes, strict=False)):
+            short = elide(label, size)
+            text.append(short, style).append(f" {'─' * (size - cell_len(short) + 1)}{'▶' * (number == 3)} ", "dim")
+        lines.append(Line(text.append("prod" if labels else "no path found"), 2, 2))
+    if others := rows[count:]:
+        failed = sum(row.result.status == "fail" for row in others)
+        unknown = sum(row.result.status == "unknown" for row in others)
+        counts = [f"{number:,} {word}" for number, word in ((failed, "failed"), (unknown, "unknown")) if number]
+        details = f" ({', '.join(counts)})" if counts else ""
+        lines.append(Line(Text(f"and {plural(len(others), 'more service')}{details}", "dim"), 4, 2))
+    return lines
+
+
+def _needs_settings(report: Report, rows: Sequence[services.Row]) -> bool:
+    """Return whether a token for GitHub would show more about the deployments."""
+    is_read = any(source.collector == "github" for source in report.sources.values())
+    has_workflows = any(source.collector == "github_actions" for source in report.sources.values())
+    return bool(unverified.jobs(report) or (rows and has_workflows and not is_read))
+
+
+def _deployments(report: Report, width: int) -> Part:
+    """Return the production jobs with what the files prove about each, and how to read the other evidence."""
+    order = {"fail": 0, "unknown": 1}
+    jobs = sorted(unverified.deployments(report), key=lambda result: order.get(result.status, 2))
+    count = len(unverified.jobs(report))
+    missing = f"{plural(count, 'job')} may run without an approval" if count else "branch rules and permissions"
+    limit = Text.assemble(("Not verified: ", "bold yellow"), f"{missing}. GitHub's settings were not read.")
+    step = Line(Text(one_line(unverified.next_step(report)), "bold"), 2)
+    end = [Line(limit, 2), step]
+    part = [(Need.ALWAYS, end[:1]), (Need.ANSWER if height([step], width) <= 3 else Need.DETAIL, end)]
+    triggers = {
+        f"{name}#{path.name}": path.trigger
+        for name in {job.container for job in jobs[:MOST_ROWS]} & report.services.keys()
+        for path in reversed(report.services[name].paths)
+        if path.type == "job"
+    }
+    for number in _counts(jobs):
+        counted = f" ({number} of {len(jobs):,})" if number < len(jobs) else ""
+        title = Line(Text(f"Deployments{counted}, according to the files", "dim"), 2)
+        rows = _deployment_rows(report, jobs[:number], triggers, width)
+        part.append((Need.PATHS if number <= 2 else Need.DETAIL, [EMPTY, title, *rows, *end]))
+    return part
+
+
+def _deployment_rows(report: Report, jobs: Sequence[Result], triggers: dict[str, str], width: int) -> Iterator[Line]:
+    """Yield each job with how it starts, and whether it needs an approval."""
+    is_one = len({job.container for job in jobs}) == 1 and len(report.services) <= 1
+    names = [one_line(job.subject.partition("#")[2] or job.subject if is_one else job.subject) for job in jobs]
+    facts = [
+        ", ".join(filter(None, [elide(one_line(triggers.get(job.subject, "")), 24), _approval(report, job)]))
+        for job in jobs
+    ]
+    size = max(min(max(map(cell_len, names)), width - 6 - max(map(cell_len, facts))), 12)
+    for job, name, fact in zip(jobs, names, facts, strict=True):
+        short = elide(name, size)
+        sign = (f"{SIGNS[job.status]} ", COLORS[job.status])
+        yield Line(Text.assemble(sign, short, " " * (size - cell_len(short) + 2), fact), 2, 2)
+
+
+def _approval(report: Report, job: Result) -> str:
+    if job.status in ("unknown", "error"):
+        return "approval not verified" if lacks_gate_settings(job, report.gaps) else "approval unknown"
+    return "needs an approval" if job.status == "pass" else "no approval needed"

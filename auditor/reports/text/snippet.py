@@ -1,0 +1,75 @@
+"""A source line with a marked span, as a compiler prints it."""
+
+from __future__ import annotations
+
+import re
+
+from rich.cells import cell_len
+from rich.text import Text
+
+from auditor.model.report import Finding, Report
+from auditor.readers.text.regex import compile_lazily
+from auditor.reports.common import shared
+from auditor.reports.common.words import escape_line
+from auditor.reports.text.lines import Line, elide
+
+_CODE = compile_lazily(r"`([^`]{2,200})`")
+_COMMENT = compile_lazily(r"\s+#\s.*")
+_ONLY_KEY = compile_lazily(r"\s*(?:- )?[\w.-]+:\s*")
+_CONTEXT = 12
+"""Number of characters before the span that a shortened line keeps."""
+
+
+def gutter(finding: Finding) -> int:
+    """Return the width of the column with line numbers."""
+    return max(len(str(finding.excerpt_start + len(finding.excerpt))), 2)
+
+
+def location(report: Report, finding: Finding, width: int) -> list[Line]:
+    """Return the line that names the file or the page of a finding."""
+    where, size = shared.location(report, finding), gutter(finding)
+    text = Text.assemble(("┌─ ", "dim"), (where, "cyan"))
+    if size + 4 + cell_len(where) > width >= cell_len(where):  # a link only works on one line
+        return [Line(Text(where, "cyan"))]
+    return [Line(text, size + 1, 3)]
+
+
+def quote(report: Report, finding: Finding, width: int, label: str = "") -> list[Line]:
+    """Return the line of a finding, and the marks below it with a label. Settings on a server have no line to quote."""
+    if shared.is_live(report, finding.at) or not finding.quoted_line.strip():
+        return [Line(Text(label), gutter(finding) + 1)] if label else []
+    size = gutter(finding)
+    room = width - size - 3
+    number, start, end = _find_span(finding)
+    source = finding.excerpt[number - finding.excerpt_start].rstrip()
+    before, span, after = (escape_line(part.expandtabs(4)) for part in (source[:start], source[start:end], source[end:]))
+    if cell_len(before + span + after) > room:
+        before = before.lstrip()
+    if cell_len(before + span) + min(len(after), 3) > room and len(before) > _CONTEXT + 3:
+        before = "..." + elide(before[-_CONTEXT:], _CONTEXT)
+    shown = Text(elide(escape_line(before + span + after), room))
+    offset = cell_len(before)
+    marks = "^" * max(min(cell_len(span), room - offset), 1)
+    shown.stylize("bold", len(before), len(before) + len(span))
+    bar = (f"{'':>{size}} │ ", "dim")
+    lines = [Line(Text.assemble((f"{number:>{size}} │ ", "dim"), shown, no_wrap=True))]
+    marked = Text.assemble(bar, " " * offset, (marks, "bold red"), no_wrap=True)
+    if label and marked.cell_len + 1 + cell_len(label) <= width:
+        return [*lines, Line(marked.append(f" {label}"))]
+    return [*lines, Line(marked), *([Line(Text(label), size + 1)] if label else [])]
+
+
+def _find_span(finding: Finding) -> tuple[int, int, int]:
+    """Return the line, start and end of the text to mark: what the message quotes, or else the rest of the line from the
+    column of the finding. A script or a step can contain the quoted text in one of its next lines."""
+    line, number = finding.quoted_line.rstrip(), finding.at.line
+    indent = len(line) - len(line.lstrip())
+    start = finding.at.column - 1 if indent < finding.at.column <= len(line) else indent
+    names = sorted(_CODE.findall(finding.message), key=len, reverse=True)
+    following = [] if _ONLY_KEY.fullmatch(line) else finding.excerpt[number - finding.excerpt_start + 1 :]
+    for offset, text in enumerate([line, *following]):
+        for name in names:
+            is_distinct = not offset or (len(text) - len(text.lstrip()) >= indent and not name.isalpha())
+            if is_distinct and (match := re.search(rf"(?<![\w.-]){re.escape(name)}(?![\w-])", text)):
+                return number + offset, match.start(), match.end()
+    return number, start, start + len(_COMMENT.sub("", line[start:]))
