@@ -1,0 +1,128 @@
+"""The answer of a report in one sentence, and its totals. All formats show the same ones."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from msgspec import Struct
+
+from auditor.model.control import SEVERITIES, Severity, Status
+from auditor.model.report import Report
+from auditor.reports.common import services, view
+from auditor.reports.common.words import KNOWN, one_line
+from auditor.words import capitalize, inflect, plural
+
+
+class Answer(Struct, frozen=True):
+    """Who can change production."""
+
+    status: Status | None
+    """Status for the sign and the color. None if nothing was evaluated."""
+    headline: str
+    """One sentence, without a full stop."""
+    emphasis: str
+    """The part of `headline` to highlight."""
+    detail: str
+    """Complete sentences that follow the headline. Can be empty."""
+
+
+class Totals(Struct, frozen=True):
+    """The numbers of results. `findings` and `existing` together are `summary.fail` of the JSON report."""
+
+    findings: int
+    severities: dict[Severity, int]
+    """Severity -> number of `findings`, the most severe first, without zeros."""
+    advice: int
+    """Number of `findings` that are not enforced."""
+    errors: int
+    unknown: int
+    waived: int
+    existing: int
+    passed: int
+    exit_code: int
+
+    @property
+    def parts(self) -> list[str]:
+        """Return the parts of a line of totals: `83 findings (11 critical, 56 high)`, `29 unknown`, `346 passed`."""
+        severe = ", ".join(f"{count:,} {name}" for name, count in self.severities.items() if name in SEVERITIES[2:])
+        others = {"existing": self.existing, "unknown": self.unknown, "waived": self.waived, "passed": self.passed}
+        return [
+            plural(self.findings, "finding") + (f" ({severe})" if severe else ""),
+            *([plural(self.errors, "error")] if self.errors else []),
+            *(f"{count:,} {name}" for name, count in others.items() if count),
+        ]
+
+
+def totals(report: Report) -> Totals:
+    """Return the totals of a report whose existing findings are marked, as all formats for people receive it."""
+    statuses = Counter(result.status for result in report.results)
+    failed = [result for result in report.results if result.status == "fail"]
+    severities = Counter(report.controls[result.control].severity for result in failed)
+    return Totals(
+        findings=len(failed),
+        severities={name: severities[name] for name in reversed(SEVERITIES) if severities[name]},
+        advice=sum(not result.enforced for result in failed),
+        errors=statuses["error"],
+        unknown=statuses["unknown"],
+        waived=statuses["waived"],
+        existing=statuses[KNOWN],
+        passed=statuses["pass"],
+        exit_code=report.exit_code,
+    )
+
+
+def answer(report: Report) -> Answer:
+    """Return who can change production. For a report without services, return what its controls found."""
+    rows = services.rows(report)
+    if not rows:
+        return _answer_without_services(report)
+    required, first = services.minimum(report), rows[0]
+    requirement = f"You require {required}."
+    if paths := first.service.open_paths:
+        who = one_line(paths[0].outsider or "")
+        same = [
+            row for row in rows if row.service.open_paths and row.service.open_paths[0].outsider == paths[0].outsider
+        ]
+        others = sum(0 < row.service.most < required for row in rows) - len(same)
+        more = f" {plural(others, 'other service needs', 'other services need')} too few people." if others else ""
+        detail = f"You require {services.describe_people(required)}.{more}"
+        return Answer(first.result.status, f"{who} can change production{_where(same, rows)}", who, detail)
+    if 0 < (most := first.service.most) < required:
+        who = "One person" if most == 1 else services.describe_people(most)
+        same = [row for row in rows if row.service.most == most]
+        return Answer(first.result.status, f"{who} can change production{_where(same, rows)}", who, requirement)
+    least = min(row.service.least for row in rows)
+    if unsettled := [row for row in rows if row.service.least < required]:
+        who = "one person" if least <= 1 else services.describe_people(least)
+        headline = f"It is unknown whether {who} can change production{_where(unsettled, rows)}"
+        return Answer("unknown", headline, "unknown", requirement)
+    number = f"at least {services.describe_people(least)}"
+    if any(row.result.status in ("unknown", "error") for row in rows):
+        return Answer("unknown", f"The evaluated paths to production need {number}", number, requirement)
+    return Answer("pass", f"Every change to production needs {number}", number, requirement)
+
+
+def _where(affected: list[services.Row], rows: list[services.Row]) -> str:
+    """Return ` in 1 of 3 services`, or "" if there is only one service."""
+    if len(rows) == 1:
+        return ""
+    return (
+        f" in all {len(rows):,} services"
+        if len(affected) == len(rows) > 2
+        else f" in {len(affected):,} of {len(rows):,} services"
+    )
+
+
+def _answer_without_services(report: Report) -> Answer:
+    word, sentence = view.verdict(report)
+    numbers = totals(report)
+    if report.exit_code == 4:
+        headline = "No production environment was found" if report.no_production else "There was nothing to evaluate"
+        return Answer(None, headline, "", sentence)
+    status: Status = (
+        "fail" if word == "Failed" else "error" if word == "Error" else "unknown" if word == "Unknown" else "pass"
+    )
+    if number := numbers.findings - numbers.advice:
+        count = plural(number, "finding")
+        return Answer(status, f"{count} {inflect(number, 'needs', 'need')} a fix", count, sentence)
+    return Answer(status, capitalize("no new finding" if numbers.existing else "no finding"), "", sentence)
