@@ -11,6 +11,7 @@ from auditor import api
 from auditor.api.alerts import Alerts
 from auditor.cli import common, options, output
 from auditor.model.notification import Destination
+from auditor.model.report import Report
 
 
 @click.command("audit")
@@ -68,6 +69,14 @@ def command(
         publish=publish,
         exit_zero=exit_zero,
         with_register=any(target.format in {"html", "json"} for target in targets),
-        on_report=lambda report: output.emit(report, targets, everything=everything),
+        on_report=lambda report: output.emit(
+            report, targets, everything=everything, later_rows=_later_rows(report, publish)
+        ),
     )
     return 0 if exit_zero else report.exit_code
+
+
+def _later_rows(report: Report, publish: tuple[Destination, ...]) -> int:
+    """Return how many rows the notes after the report need: about the saved run, the register of changes and each
+    publication."""
+    return (5 if report.history is not None else 0) + 2 * len(publish)

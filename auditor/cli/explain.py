@@ -1,4 +1,4 @@
-"""`auditor explain`: explain a control, or the findings of a resource or a location."""
+"""`auditor explain`: explain a numbered fix, a control, or the findings of a resource or a location."""
 
 from __future__ import annotations
 
@@ -32,6 +32,7 @@ from auditor.readers.text.files import git_root
 from auditor.reports import text
 from auditor.reports.common import services, shared
 from auditor.reports.common.baseline import mark_existing
+from auditor.reports.common.priorities import rank
 from auditor.reports.common.words import KNOWN, STATUS_NAMES, one_line
 from auditor.reports.text.summary import command_for
 from auditor.words import more_lines, plural
@@ -42,11 +43,12 @@ WAIVER_DAYS = 90
 """Number of days until a new waiver expires."""
 _CI_FOLDERS = {".gocdnext": "gocdnext", ".github/workflows": "GitHub Actions"}
 """Folder with pipelines -> CI system."""
+_NUMBER = re.compile(r"[0-9]{1,9}")
 _LOCATION = re.compile(r"(.*?\S):(\d+)(?::\d+)?")
 
 
 @click.command("explain")
-@click.argument("control", metavar="CONTROL|FILE:LINE")
+@click.argument("control", metavar="NUMBER|CONTROL|FILE:LINE")
 @click.argument("subject", default="")
 @common.with_globals("config", "color", "no_progress", "offline", "replay", "record", "as_of", "engine")
 @common.option("--waiver", is_flag=True, help="Print a waiver for the finding, to add to auditor.yaml.")
@@ -59,8 +61,22 @@ _LOCATION = re.compile(r"(.*?\S):(\d+)(?::\d+)?")
 )
 @options.store
 @common.option("--demo", is_flag=True, help="Explain findings of the example organization.")
-def command(control: str, subject: str, waiver: bool, document: Path | None, store: str | None, demo: bool) -> int:
+@click.option("--control", "controls", multiple=True, metavar="GLOB", help="Controls of the audit; can be repeated.")
+@options.probe
+def command(
+    control: str,
+    subject: str,
+    waiver: bool,
+    document: Path | None,
+    store: str | None,
+    demo: bool,
+    controls: tuple[str, ...],
+    **_: bool,
+) -> int:
     """Explain a control, or a finding and its fix.
+
+    With NUMBER, such as 1, the output is this entry of "Fix first", with all findings that it resolves. Use the same
+    options as for the audit.
 
     With CONTROL, such as duties.gate_quorum, the output is its requirement, examples and fix.
 
@@ -73,7 +89,14 @@ def command(control: str, subject: str, waiver: bool, document: Path | None, sto
     """
     if document is not None and demo:
         raise UsageError("--report and --demo cannot be combined.", "Remove one of the options.")
-    runtime, location = common.open_runtime(demo=demo), _parse_location(control)
+    runtime, location = common.open_runtime(demo=demo, controls=controls), _parse_location(control)
+    if _NUMBER.fullmatch(control):
+        if subject:
+            raise UsageError(
+                f"{control}: a number cannot be combined with SUBJECT.", f"Run `auditor explain {control}`."
+            )
+        report = (_audit("", runtime) if document is None else _read_report(document, store, "", runtime))[0]
+        return _explain_entry(mark_existing(report), int(control), waiver)
     if location is not None and subject:
         raise UsageError(f"{control}: a location cannot be combined with SUBJECT.", f"Run `auditor explain {control}`.")
     if control == PEOPLE_CONTROL and not (subject or waiver):
@@ -103,6 +126,24 @@ def command(control: str, subject: str, waiver: bool, document: Path | None, sto
             text.show_paths(report, row, console)
         else:
             text.show_results(report, results, console)
+    return 0
+
+
+def _explain_entry(report: Report, number: int, waiver: bool) -> int:
+    """Print an entry of "Fix first", or the waivers for its findings. Raises UsageError if there is no such entry."""
+    entries = rank(report)
+    if not entries:
+        raise UsageError(
+            f"There is no fix {number}, because no new finding affects the audit.",
+            "To list all results, run the audit with -v.",
+        )
+    if not 1 <= number <= len(entries):
+        allowed = "Use the number 1" if len(entries) == 1 else f"Use a number from 1 to {len(entries)}"
+        raise UsageError(f"There is no fix {number}.", f"{allowed}. To list the fixes, run the audit with -v.")
+    if waiver:
+        return _print_waivers(report, entries[number - 1].results)
+    with terminal.console() as console:
+        text.show_entry(report, entries[number - 1], console)
     return 0
 
 
@@ -159,7 +200,8 @@ def _audit(control: str, runtime: Runtime) -> tuple[Report, str, Path]:
     control does not exist, this is an error before the audit starts."""
     project = load_project(None, runtime)
     control = _resolve_id(control, project.library.controls) if control else ""
-    report = run_policies(collect_project(project, runtime), project.library, runtime)
+    probe = click.get_current_context().params["probe"]
+    report = run_policies(collect_project(project, runtime, probe=probe), project.library, runtime)
     return report, control, current_folder() if runtime.demo else project.configuration.root
 
 

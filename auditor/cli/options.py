@@ -20,9 +20,7 @@ report_formats = option(
     metavar="NAME[=FILE]",
     help=f"Report format, with an optional file; can be repeated. Formats: {', '.join(formats())}.",
 )
-all_findings = option(
-    "--all", "everything", is_flag=True, help="Show all findings, not only the most urgent ones (first report)."
-)
+all_findings = option("--all", "everything", is_flag=True, help="Show all findings, not only the most urgent ones.")
 probe = option("--probe", is_flag=True, help="Test whether clusters reject unsigned images (dry run).")
 store = option("--store", metavar="PLACE", help="Folder or bucket of the run store (default: `store` in auditor.yaml).")
 publish = option(

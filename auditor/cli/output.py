@@ -9,7 +9,7 @@ from msgspec import Struct
 
 from auditor.api.files import write_file
 from auditor.api.rendering import render_pieces
-from auditor.cli.common import print_document, print_error, print_note, setting
+from auditor.cli.common import print_document, print_error, print_note, printed_lines, setting
 from auditor.errors import NothingToUpload, UsageError
 from auditor.model.report import Report
 from auditor.reports import check_format, formats
@@ -55,17 +55,19 @@ def parse_targets(arguments: Sequence[str], names: Sequence[str] = ()) -> list[T
     return out
 
 
-def emit(report: Report, targets: Sequence[Target], *, everything: bool = False) -> None:
+def emit(report: Report, targets: Sequence[Target], *, everything: bool = False, later_rows: int = 0) -> None:
     """Render all formats, then write them. Raises AuditorError if a file cannot be written. An existing file is then
     unchanged.
 
-    `everything`: do not summarize less urgent controls in the first report of a repository.
+    `everything`: show all findings, not only the most urgent ones. `later_rows`: the number of rows that the first
+    screen leaves for the notes that the command prints afterwards.
     """
     presenter = Presenter(report, everything=everything)
     rendered: list[tuple[Target, Iterable[bytes]]] = []
     for target in targets:
         if target.format == "text" and target.file is None:
-            _print_text(presenter)
+            notes = [f"Wrote {other.file}." for other in targets if other.file]
+            _print_text(presenter, everything, notes, later_rows)
             continue
         try:
             rendered.append((target, render_pieces(presenter, target.format)))
@@ -87,11 +89,16 @@ def _verdict(report: Report) -> str:
     return headline(comparison) if comparison is not None and comparison.decides else summary_line(report)
 
 
-def _print_text(presenter: Presenter) -> None:
-    """Print the text report on the terminal."""
+def _print_text(presenter: Presenter, everything: bool, later_notes: list[str], later_rows: int) -> None:
+    """Print the text report on the terminal. The first screen leaves room for the messages on stderr."""
     from auditor.cli import terminal
     from auditor.reports import text
+    from auditor.reports.text.fitting import count_rows
+    from auditor.reports.text.summary import COLUMNS
 
-    report = presenter.present(text.presentation)
+    if setting("quiet"):
+        later_notes, later_rows = [], 0
+    used_rows = later_rows + sum(count_rows(line, COLUMNS) for line in [*printed_lines(), *later_notes])
+    report, verbose = presenter.present(text.presentation), everything or bool(setting("verbose"))
     with terminal.console() as console:
-        text.show(report, console, verbose=bool(setting("verbose")), explain=terminal.explain_command())
+        text.show(report, console, verbose=verbose, explain=terminal.explain_command(), used_rows=used_rows)

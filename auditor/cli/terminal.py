@@ -86,6 +86,8 @@ def explain_command() -> str:
             options += (
                 [] if name == "offline" else [str(value.absolute() if folder and isinstance(value, Path) else value)]
             )
+    options += [word for glob in arguments.get("controls") or () for word in ("--control", glob)]
+    options += ["--probe"] if arguments.get("probe") else []
     return (f"cd {shlex.quote(str(folder))} && " if folder else "") + shlex.join(["auditor", "explain", *options])
 
 

@@ -1,20 +1,19 @@
-"""The report as text. On a terminal, it is a short summary. Files, and terminals with `-v`, get all details."""
+"""The report as text. On a terminal, it is one screen. Files, and terminals with `-v` or `--all`, get all details."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import chain
 
 from rich.console import Console
 
 from auditor.model.report import Report, Result
-from auditor.reports.common import changes
 from auditor.reports.common.presentations import Presentation
+from auditor.reports.common.priorities import Priority
 from auditor.reports.common.services import Row
-from auditor.reports.text import differences, finding, full, lines, services, summary
+from auditor.reports.text import differences, finding, fixes, full, lines, services, summary
 
 suffix = ".txt"
-presentation = Presentation("shortened", previous_run=True)
+presentation = Presentation("marked", previous_run=True)
 
 WIDTH = 100
 """Width of the report in a file."""
@@ -34,33 +33,40 @@ def pieces(report: Report) -> Iterator[str]:
         yield line.plain + "\n"
 
 
-def show(report: Report, console: Console, *, verbose: bool = False, explain: str = EXPLAIN) -> None:
-    """Print the summary to the console. `verbose` prints all details. `explain` is the command that shows one finding,
-    without the control and the subject."""
+def show(
+    report: Report, console: Console, *, verbose: bool = False, explain: str = EXPLAIN, used_rows: int = 0
+) -> None:
+    """Print the first screen to the console. `verbose` prints all details. `explain` is the command that shows one
+    finding, without its arguments. `used_rows` is the number of rows that other messages of the command fill."""
     width = lines.width_of(console)
-    output = full.lines(report, width, explain) if verbose else summary.lines(report, width, explain)
-    if (new := changes.since_previous_run(report)) is not None:
-        output = chain(differences.since_previous_run(report, new, verbose=verbose), [lines.EMPTY], output)
-    elif report.comparison is not None:
-        comparison_lines = differences.lines(report, report.comparison, width, verbose=verbose)
-        output = chain(comparison_lines, [lines.EMPTY], output) if report.comparison.whole else comparison_lines
-    lines.show(output, console, width)
+    comparison = report.comparison
+    if verbose:
+        lines.show(_all_lines(report, width, explain), console, width)
+        return
+    if comparison is not None and comparison.decides:
+        lines.show(differences.lines(report, comparison, width, verbose=False), console, width)
+        if not comparison.whole:
+            return
+        lines.show([lines.EMPTY], console, width)
+    width = min(width, WIDTH if console.file.isatty() else summary.COLUMNS)
+    lines.show(summary.lines(report, width, explain, used_rows), console, width)
 
 
-def _all_lines(report: Report, width: int) -> Iterator[lines.Line]:
+def _all_lines(report: Report, width: int, explain: str = EXPLAIN) -> Iterator[lines.Line]:
     """Yield all details. For a comparison, yield only the differences, unless all results were requested."""
-    if report.comparison is None:
-        return full.lines(report, width, EXPLAIN)
-    if (new := changes.since_previous_run(report)) is not None:
-        return chain(
-            differences.since_previous_run(report, new, verbose=True), [lines.EMPTY], full.lines(report, width, EXPLAIN)
-        )
-    comparison_lines = differences.lines(report, report.comparison, width)
-    return (
-        chain(comparison_lines, [lines.EMPTY], full.lines(report, width, EXPLAIN))
-        if report.comparison.whole
-        else comparison_lines
-    )
+    comparison = report.comparison
+    if comparison is not None and comparison.decides:
+        yield from differences.lines(report, comparison, width)
+        if not comparison.whole:
+            return
+        yield lines.EMPTY
+    yield from full.lines(report, width, explain)
+
+
+def show_entry(report: Report, entry: Priority, console: Console) -> None:
+    """Print a numbered entry of the first screen with everything that the report contains about it."""
+    width = lines.width_of(console)
+    lines.show(fixes.explanation(report, entry, width), console, width)
 
 
 def show_results(report: Report, results: list[Result], console: Console) -> None:

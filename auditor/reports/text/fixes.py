@@ -7,19 +7,18 @@ from collections.abc import Iterator, Sequence
 from rich.cells import cell_len
 from rich.text import Text
 
+from auditor.model.record import group_by
 from auditor.model.report import Report
 from auditor.readers.text.images import shorten_digests
 from auditor.readers.text.regex import compile_lazily
-from auditor.reports.common import shared
-from auditor.reports.common.priorities import Priority
+from auditor.reports.common import services, shared, view
+from auditor.reports.common.priorities import FIRST, Priority, also_critical
 from auditor.reports.common.words import escape_controls, one_line, split_code
-from auditor.reports.text import snippet
+from auditor.reports.text import finding, snippet
 from auditor.reports.text.fitting import SPACE, Need, Part, always, first_that_fits, height
 from auditor.reports.text.lines import EMPTY, Line, lay_out, unbroken
 from auditor.words import plural
 
-DETAILED = 3
-"""Number of entries that have their source line and fix."""
 MOST_LISTED = 8
 """Maximum number of further entries on the first screen."""
 MOST_IN_FULL = 100
@@ -29,27 +28,27 @@ _SHORT_EXAMPLE = 6
 _SENTENCE = compile_lazily(r"(?<=[.:])\s+(?=[A-Z])")
 
 
-def parts(report: Report, entries: Sequence[Priority], width: int) -> Iterator[Part]:
+def parts(report: Report, entries: list[Priority], width: int) -> Iterator[Part]:
     """Yield the entries for the first screen."""
     if not entries:
         return
     yield always(EMPTY, Line(Text("Fix first", "bold")))
-    for entry in entries[:DETAILED]:
+    for entry in entries[:FIRST]:
         yield SPACE if entry.number > 1 else [(Need.EXTRA, [EMPTY])]
         yield from _entry_parts(report, entry, width)
-    if others := entries[DETAILED:]:
+    if len(entries) > FIRST:
         yield SPACE
-        yield _others_part(report, others, width)
+        yield _others_part(report, entries, width)
 
 
 def complete(report: Report, entries: Sequence[Priority], width: int) -> Iterator[Line]:
     """Yield the entries for the beginning of the complete report."""
     if entries:
         yield from (EMPTY, Line(Text("Fix first", "bold")))
-    for entry in entries[:DETAILED]:
+    for entry in entries[:FIRST]:
         yield EMPTY
         yield from whole(report, entry, width)
-    if others := entries[DETAILED:]:
+    if others := entries[FIRST:]:
         yield from (EMPTY, Line(Text("Then", "bold")))
         yield from (_one_line(report, entry, width, len(str(len(entries)))) for entry in others[:MOST_IN_FULL])
     if rest := others[MOST_IN_FULL:]:
@@ -61,8 +60,34 @@ def whole(report: Report, entry: Priority, width: int) -> Iterator[Line]:
     yield _title(entry, one_line(entry.title))
     yield from snippet.location(report, entry.finding, width)
     yield from snippet.quote(report, entry.finding, width, _message(entry))
-    yield from _fix(entry, _prose(entry), width)
+    yield from _fix(entry, one_line(entry.fix), width)
     yield from _example(entry)
+
+
+def explanation(report: Report, entry: Priority, width: int) -> Iterator[Line]:
+    """Yield an entry with all findings that it resolves. Each has its locations, and a fix that the entry lacks."""
+    yield from whole(report, entry, width)
+    control = report.controls[entry.result.control]
+    yield EMPTY
+    yield Line(Text.assemble(("Requirement: ", "bold"), one_line(control.summary or control.title)), 0, 2)
+    yield EMPTY
+    yield Line(Text(f"This fix resolves {plural(len(entry.results), 'finding')}:", "bold"))
+    shown_excerpts: finding.ShownExcerpts = set()
+    for name, results in group_by(entry.results, lambda result: result.control).items():
+        label = (f"{finding.label(report, results[0])}  ", "bold red")
+        yield from (EMPTY, Line(Text.assemble(label, view.headline(report, results), (f"  {name}", "dim")), 0, 2))
+        for result in view.merge_duplicates(results):
+            yield from finding.findings(report, result, shown_excerpts, width, [one_line(result.subject)])
+    texts = shared.fixes(report, entry.result) if services.service_of(report, entry.result) is None else []
+    if others := [text for text in texts if not _is_shown(text, entry)]:
+        yield EMPTY
+        yield from finding.fix(others)
+
+
+def _is_shown(fix: str, entry: Priority) -> bool:
+    """Return whether an entry contains all instructions of a fix, and all its text to paste."""
+    shown = one_line(f"{entry.fix} {entry.example}")
+    return all(one_line(text).rstrip(".:") in shown for _, text in split_code(fix))
 
 
 def _entry_parts(report: Report, entry: Priority, width: int) -> Iterator[Part]:
@@ -72,16 +97,15 @@ def _entry_parts(report: Report, entry: Priority, width: int) -> Iterator[Part]:
     short = _title(entry, _short_title(report, entry, width - 2))
     yield [(Need.ALWAYS, [short]), (need if height([title], width) <= 3 else Need.DETAIL, [title])]
 
-    finding = entry.finding
-    where = snippet.location(report, finding, width)
-    quoted = snippet.quote(report, finding, width)
+    where = snippet.location(report, entry.finding, width)
+    is_short = height(where, width) <= 2
     yield [
-        (need if height(where, width) <= 2 else Need.DETAIL, where),
-        (Need.SOURCE if height(where, width) <= 2 else Need.DETAIL, where + quoted),
-        (Need.MESSAGE, where + snippet.quote(report, finding, width, _message(entry))),
+        (need if is_short else Need.DETAIL, where),
+        (Need.SOURCE if is_short else Need.DETAIL, where + snippet.quote(report, entry.finding, width)),
+        (Need.MESSAGE, where + snippet.quote(report, entry.finding, width, _message(entry))),
     ]
 
-    prose, example = _prose(entry), _example(entry)
+    prose, example = one_line(entry.fix), _example(entry)
     more = f"More in `explain {entry.number}`."
     first, *rest = _SENTENCE.split(prose)
     beginning = _fix(entry, first.removesuffix(":") + "." * first.endswith(":"), width, more if rest or example else "")
@@ -112,16 +136,10 @@ def _message(entry: Priority) -> str:
     return "" if message.removesuffix(".") in one_line(entry.title) else shorten_digests(message)
 
 
-def _prose(entry: Priority) -> str:
-    return " ".join(text for kind, text in split_code(entry.fix) if kind == "prose")
-
-
 def _example(entry: Priority) -> list[Line]:
-    """Return the text to paste. In reports of older versions, it is a part of the fix."""
-    blocks = [text for kind, text in split_code(entry.fix) if kind == "code"]
-    blocks += [escape_controls(entry.example).strip("\n")] if entry.example else []
-    indent = snippet.gutter(entry.finding) + 5
-    return [unbroken(line.expandtabs(4), indent, "green") for block in blocks for line in block.split("\n")]
+    """Return the text to paste."""
+    source = escape_controls(entry.example).strip("\n").expandtabs(4)
+    return [unbroken(line, snippet.gutter(entry.finding) + 5, "green") for line in source.split("\n") if source]
 
 
 def _fix(entry: Priority, instruction: str, width: int, more: str = "") -> list[Line]:
@@ -137,10 +155,11 @@ def _fix(entry: Priority, instruction: str, width: int, more: str = "") -> list[
     return [line]
 
 
-def _others_part(report: Report, others: Sequence[Priority], width: int) -> Part:
-    """Return the further entries. The critical ones get their rows first."""
-    critical = [entry for entry in others if entry.severity == "critical"][:MOST_LISTED]
-    candidates = [*critical, *(entry for entry in others[:MOST_LISTED] if entry.severity != "critical")][:MOST_LISTED]
+def _others_part(report: Report, entries: list[Priority], width: int) -> Part:
+    """Return the further entries. The critical ones get their rows first, then one entry of each other control."""
+    others, critical = entries[FIRST:], also_critical(entries)[:MOST_LISTED]
+    by_control = group_by(others, lambda entry: entry.result.control).values()
+    candidates = [*critical, *(same[0] for same in by_control if same[0].severity != "critical")][:MOST_LISTED]
     rows = {entry.number: _one_line(report, entry, width, 2, shorten=True) for entry in candidates}
     part = always(Line(Text(f"There are {_count(others)}." if len(others) > 1 else f"There is {_count(others)}.")))
     for count in range(1, len(candidates) + 1):

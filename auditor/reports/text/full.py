@@ -11,19 +11,29 @@ from rich.text import Text
 from auditor.model.control import SEVERITIES, Aspect, Status
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
-from auditor.reports.common import repeated, shared, view
+from auditor.reports.common import changes, repeated, shared, unverified, view
+from auditor.reports.common.priorities import rank
+from auditor.reports.common.shared_causes import merge_causes
 from auditor.reports.common.words import ASPECT_NAMES, KNOWN, one_line, tally
-from auditor.reports.text import finding, heading, imported, other_results, services
+from auditor.reports.text import differences, finding, fixes, heading, imported, paths, services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
-from auditor.words import inflect, plural
+from auditor.words import inflect, plural, shorten_list
 
 
 def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
     """Yield the complete report. `explain` is the command that shows one result, without its control and subject."""
+    yield from (heading.title(report), EMPTY)
+    for part in paths.parts(report, width):
+        yield from part[-1][1]
+    yield from (EMPTY, heading.prerequisites(report))
+    if (comparison := changes.since_previous_run(report)) is not None:
+        yield from (EMPTY, *differences.since_previous_run(report, comparison, verbose=True))
+    yield from fixes.complete(report, rank(report), width)
+    yield EMPTY
     yield from heading.lines(report, width)
-    yield from other_results.unverified_gates(report)
-    yield from services.overview(report, width, explain, verbose=True)
-    controls = view.evaluated_controls(report)
+    yield from _unverified_gates(report)
+    yield from services.overview(report, width, explain)
+    controls = view.evaluated_controls(merge_causes(report))
     shown_excerpts: finding.ShownExcerpts = set()
     for statuses in (("fail", "error"), ("unknown",)):
         for control in sorted(
@@ -36,7 +46,7 @@ def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
     yield from _existing_lines(report)
     yield from _waived_lines(report)
     yield from _passed_lines(report, controls)
-    yield from imported.lines(report)
+    yield from [EMPTY, *imported.lines(report)] if report.imported else []
     yield from _not_evaluated_lines(report)
     for sentence in view.shorter_periods(report):
         yield EMPTY
@@ -44,7 +54,16 @@ def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
     yield from _assumption_lines(report)
     yield from _identification(report)
     yield EMPTY
-    yield from heading.totals(report, width)
+    yield from (heading.totals(report, width), heading.exit_code(report))
+
+
+def _unverified_gates(report: Report) -> Iterator[Line]:
+    """Yield the production jobs whose approval gate was not read, with the reason and the next step for the first."""
+    if results := unverified.jobs(report):
+        names = shorten_list([one_line(result.subject) for result in results], 2)
+        yield EMPTY
+        yield Line(Text.assemble(("NOT VERIFIED: ", "bold yellow"), f"{names} may run without an approval."), 0, 2)
+        yield Line(Text(shared.short_reasons(report, results[0])[0]), 2, 0)
 
 
 def _control(
@@ -71,14 +90,14 @@ def _control(
     if space < 2:
         yield Line(Text(right, "dim"), 2, 2)
     yield Line(Text(shared.headline(report, results[0])), 2, 2)
-    fixes: dict[tuple[str, ...], list[list[Result]]] = {}
+    by_fix: dict[tuple[str, ...], list[list[Result]]] = {}
     groups_of_repeated = repeated.group(report, view.merge_duplicates(results))
     repeats = {same[0].key: same for same in groups_of_repeated if len(same) > 1}
     single = [same[0] for same in groups_of_repeated if len(same) == 1]
     for alike in [*(same[:1] for same in repeats.values()), *_group_alike(report, single)]:
-        fixes.setdefault(tuple(shared.fixes(report, alike[0])) if alike[0].status == "fail" else (), []).append(alike)
+        by_fix.setdefault(tuple(shared.fixes(report, alike[0])) if alike[0].status == "fail" else (), []).append(alike)
     shown_fixes: set[str] = set()
-    for texts, groups in fixes.items():
+    for texts, groups in by_fix.items():
         for number, alike in enumerate(groups):
             if number or shown_fixes:
                 yield EMPTY

@@ -1,4 +1,4 @@
-"""The first and last lines of every text report: the scope, the verdict, a table of the control families, and the
+"""The lines around the findings of a text report: the scope, the prerequisites, the table of control families, and the
 totals."""
 
 from __future__ import annotations
@@ -7,35 +7,53 @@ from collections.abc import Iterator
 
 from rich.text import Text
 
-from auditor.model.control import Status
 from auditor.model.report import Report
-from auditor.reports.common import no_production, view
-from auditor.reports.common.words import AFTER_NUMBER, SIGNS, format_time, tally
+from auditor.reports.common import answer, no_production, view
+from auditor.reports.common.words import AFTER_NUMBER, SIGNS, format_time
 from auditor.reports.text.finding import status_label
+from auditor.reports.text.fitting import first_that_fits
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
-from auditor.words import inflect
+from auditor.words import inflect, plural
 
 TABLE_TITLE = "Control family (1 to 5: prerequisites)"
+_PREREQUISITES = {"1": "signatures", "2": "digests", "3": "migrations", "4": "rollouts", "5": "SBOM"}
+
+
+def title(report: Report) -> Line:
+    """Return what was audited, and when."""
+    is_one = sum(kind != "organization" for kind in report.containers.values()) == 1
+    name = view.audited_name(report)
+    details = [*([] if is_one and name in report.containers else [view.describe_containers(report)])]
+    details.append(format_time(report.as_of))
+    return Line(Text.assemble((name, "bold"), (f" · {' · '.join(details)}", "dim")), 0, 2)
+
+
+def prerequisites(report: Report) -> Line:
+    """Return the status of each prerequisite. `–` stands for not applicable, or not evaluated."""
+    text = Text("Prerequisites")
+    for number, name in _PREREQUISITES.items():
+        status = (report.prerequisites[number].status if number in report.prerequisites else None) or "not_applicable"
+        text.append(f"  {SIGNS[status]}", COLORS[status]).append(f" {name}", "dim" * (status == "not_applicable"))
+    return Line(text, 2, 2)
 
 
 def lines(report: Report, width: int) -> Iterator[Line]:
-    """Yield what was audited, the verdict, and a table of the control families."""
-    yield from _no_production(report)
+    """Yield the scope, the verdict, and a table of the control families."""
+    yield from missing_production(report)
     configuration = view.configuration_path(report)
     settings = f"with {configuration}" if configuration else "without auditor.yaml"
-    description = f": {view.describe_containers(report)}, evaluated as of {format_time(report.as_of)} {settings}"
-    yield Line(Text.assemble((view.audited_name(report), "bold"), description), 0, 2)
+    yield Line(Text.assemble(("Scope", "bold"), f": {view.describe_containers(report)}, evaluated {settings}"), 0, 2)
     for name, text in _scope(report):
         yield Line(Text.assemble((f"{name:<14}  ", "dim"), text), 2, 16 if width >= 60 else 2)
     yield EMPTY
     word, color, sentence = result(report)
     yield Line(Text.assemble((f"{word}: ", f"bold {color}"), sentence))
     sections = view.sections(report)
-    if not report.shown_step and any(section.assessed for section in sections):
+    if any(section.assessed for section in sections):
         yield from _families([section for section in sections if section.assessed or not report.only], width)
 
 
-def _no_production(report: Report) -> Iterator[Line]:
+def missing_production(report: Report) -> Iterator[Line]:
     """Yield what to add to `auditor.yaml` if no production environment was found."""
     if report.no_production is not None:
         yield Line(Text(no_production.sentence(report), "bold yellow"), 0, 2)
@@ -83,11 +101,11 @@ def _families(sections: list[view.Section], width: int) -> Iterator[Line]:
         if room >= longest:
             break
     room = max(8, min(longest, room))
-    title = Text(TABLE_TITLE if len(TABLE_TITLE) <= room + 3 else "Control family")
+    corner = Text(TABLE_TITLE if len(TABLE_TITLE) <= room + 3 else "Control family")
     above = "".join(f"  {heads[status]:>{sizes[status]}}" for status in statuses)
-    title.truncate(room + 3, overflow="ellipsis", pad=True)
+    corner.truncate(room + 3, overflow="ellipsis", pad=True)
     yield Line(
-        Text(f"{title.plain}{' ' * (12 if wide else 3)}{above}{'   Evaluated' if wide else ''}", "dim", no_wrap=True)
+        Text(f"{corner.plain}{' ' * (12 if wide else 3)}{above}{'   Evaluated' if wide else ''}", "dim", no_wrap=True)
     )
     for section in sections:
         line = Text(f"{section.number or '':>1}  ", no_wrap=True)
@@ -113,20 +131,17 @@ def _sign(section: view.Section) -> str:
     return status_label(section.status)
 
 
-def count_controls(report: Report, status: Status, enforced: bool = True) -> tuple[int, int]:
-    """Return the number of controls that have a result with this status, and the number of these results."""
-    control_ids = [
-        result.control for result in report.results if result.status == status and result.enforced == enforced
-    ]
-    return len(set(control_ids)), len(control_ids)
+def totals(report: Report, width: int) -> Line:
+    """Return the number of results by status, and the exit code. Severities are left out if the line is too long."""
+    numbers = answer.totals(report)
+    findings, *others = numbers.parts
+    critical = numbers.severities.get("critical")
+    shorter = plural(numbers.findings, "finding") + (f" ({critical:,} critical)" if critical else "")
+    advice = [f"{numbers.advice:,} of them advice"] if numbers.advice else []
+    texts = [" · ".join([first, *advice, *others, f"exit code {report.exit_code}"]) for first in (findings, shorter)]
+    return Line(Text(first_that_fits(texts, width) or texts[0]), 0, 2)
 
 
-def totals(report: Report, width: int) -> Iterator[Line]:
-    """Yield the number of results by status, and the exit code with its reason."""
-    total = f"Total: {tally(report.summary)}." if report.results else "Total: no results."
-    short = f"Exit code {report.exit_code} (--fail-on {report.fail_on})"
-    if report.exit_code == 1 and len(total) + 1 + len(short) <= width:
-        yield Line(Text.assemble(total, " ", (short, "bold")))
-        return
-    yield Line(Text(total), 0, 2)
-    yield Line(Text.assemble((f"Exit code {report.exit_code}: ", "bold"), view.explain_exit_code(report)), 0, 2)
+def exit_code(report: Report) -> Line:
+    """Return the reason for the exit code."""
+    return Line(Text(f"Exit code {report.exit_code}: {view.explain_exit_code(report)}."), 0, 2)

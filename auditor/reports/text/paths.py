@@ -68,7 +68,10 @@ def _table(rows: Sequence[services.Row], count: int, width: int) -> list[Line]:
     """Return the cheapest paths of the first services. Names that are too long for their column get their own row."""
     shown, names = rows[:count], _names(rows)[:count]
     cells = [
-        [(elide(one_line(stage.label), 40), _STYLES[stage.state]) for stage in stages(row.service.paths[0])[:4]]
+        [
+            (elide(one_line(stage.label), 40), _STYLES[stage.state])
+            for stage in stages(row.service.paths[0], row.service)[:4]
+        ]
         if row.service.paths
         else []
         for row in shown

@@ -15,7 +15,7 @@ from auditor.model.record import group_by
 from auditor.model.report import Report
 from auditor.reports.common import services, shared
 from auditor.reports.common.words import SIGNS, one_line
-from auditor.reports.text.lines import COLORS, EMPTY, Line, cut, unbroken
+from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
 from auditor.words import plural, shorten_list
 
 MOST_NAMES = 3
@@ -24,10 +24,10 @@ MOST_DETAILED = 3
 """If a service has more paths, those that are not proven are listed without their steps."""
 
 
-def overview(report: Report, width: int, explain: str, *, verbose: bool = False) -> Iterator[Line]:
+def overview(report: Report, width: int, explain: str) -> Iterator[Line]:
     """Yield the services by number. The length does not depend on the number of services. `explain` is the command
-    that shows the paths, without the control and the service. `verbose` adds what is not modeled."""
-    rows = services.overview(report)
+    that shows the paths, without the control and the service."""
+    rows = services.rows(report)
     if not rows:
         return
     yield EMPTY
@@ -42,13 +42,12 @@ def overview(report: Report, width: int, explain: str, *, verbose: bool = False)
         yield Line(line, 2, size + 4 if width >= 60 else 2)
         if group is shown[0] and (path := services.proof(report, first.result)) is not None:
             example = f"{one_line(first.name)}: " if len(group) > 1 else ""
-            yield Line(cut(Text(example + one_line(path.summary)), 3 * (width - 10)), 4)
+            yield Line(Text(example + one_line(path.summary)), 4)
     if others := sum(map(len, groups[len(shown) :])):
         yield Line(Text(f"and {plural(others, 'other service')}", "dim"), 2, 2)
     if sentence := services.describe_not_evaluated([row for row in rows if row.result.status == "pass"]):
         yield Line(Text(sentence, "dim"), 2, 2)
-    if verbose:
-        yield _not_modeled(rows, 2)
+    yield _not_modeled(rows, 2)
     command = f"{explain} {PEOPLE_CONTROL} {shlex.quote(one_line(rows[0].name))}"
     yield Line(Text(f"All paths: {command}", "dim"), 2, 2)
 

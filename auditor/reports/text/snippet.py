@@ -42,7 +42,9 @@ def quote(report: Report, finding: Finding, width: int, label: str = "") -> list
     room = width - size - 3
     number, start, end = _find_span(finding)
     source = finding.excerpt[number - finding.excerpt_start].rstrip()
-    before, span, after = (escape_line(part.expandtabs(4)) for part in (source[:start], source[start:end], source[end:]))
+    before, span, after = (
+        escape_line(part.expandtabs(4)) for part in (source[:start], source[start:end], source[end:])
+    )
     if cell_len(before + span + after) > room:
         before = before.lstrip()
     if cell_len(before + span) + min(len(after), 3) > room and len(before) > _CONTEXT + 3:

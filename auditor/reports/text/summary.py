@@ -1,93 +1,130 @@
-"""The short text report: the verdict, the critical findings with their fixes, and where to change the others. If there
-are no critical findings, some of high severity have their fixes. The length does not depend on the number of
-repositories."""
+"""The first screen: who can change production, what to fix first, and what limits the results. Its length does not
+depend on the report."""
 
 from __future__ import annotations
 
 import shlex
 from collections.abc import Iterator
 
+from rich.cells import cell_len
 from rich.text import Text
 
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.report import Report, Result
-from auditor.reports.common import first_steps, view
+from auditor.readers.text.regex import compile_lazily
+from auditor.reports.common import changes, no_production, services
+from auditor.reports.common.priorities import rank
 from auditor.reports.common.words import one_line
-from auditor.reports.text import by_location, critical, heading, imported, other_results, services
-from auditor.reports.text.lines import EMPTY, Line, lay_out, unbroken
+from auditor.reports.text import differences, fixes, heading, imported, limits, paths
+from auditor.reports.text.fitting import SPACE, Need, Part, always, first_that_fits, fit, height
+from auditor.reports.text.lines import EMPTY, Line, unbroken
+from auditor.words import capitalize
 
-LENGTH = 85
-"""Maximum number of lines, without the overview of the services."""
-FEWEST = 3
-"""Number of the most severe findings that always have their fix, even if the summary exceeds `LENGTH`."""
+ROWS, COLUMNS = 45, 80
+"""Size of the first screen. On a narrower terminal, it has more rows."""
+_SHELL_WORD = compile_lazily(r"""(?:'[^']*'|"[^"]*"|\S)+""")
 
 
-def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
-    """Yield the summary. `explain` is the command that shows one finding, without its control and subject."""
-    failed = [
-        control
-        for control in view.evaluated_controls(report)
-        if control.enforced
-        and control.status in ("fail", "error")
-        and not first_steps.is_later(report, control.definition)
+def lines(report: Report, width: int, explain: str, used_rows: int = 0) -> Iterator[Line]:
+    """Yield the first screen. `explain` is the command that shows one finding, without its argument. `used_rows` is the
+    number of rows that other messages of the command fill."""
+    entries = rank(report)
+    rows = services.rows(report)
+    if entries:
+        command = f"{explain} 1"
+    else:
+        command = f"{explain} {PEOPLE_CONTROL}" if rows else ""
+    parts = [
+        *_opening(report, width),
+        *limits.parts(report, width),
+        _no_production(report, width),
+        SPACE,
+        always(heading.prerequisites(report)),
+        *_previous_run(report, width),
+        *fixes.parts(report, entries, width),
+        always(EMPTY),
+        limits.causes(report, "error"),
+        limits.causes(report, "unknown"),
+        imported.part(report, width),
+        *_closing(report, width),
+        always(*_next_command(command, width)),
     ]
-    worst = sorted(
-        (control for control in failed if control.definition.severity == "critical"),
-        key=lambda control: control.definition.step,
+    return fit(parts, width, ROWS * max(COLUMNS, width) // width - used_rows)
+
+
+def _opening(report: Report, width: int) -> Iterator[Part]:
+    """Yield what was audited, and the answer."""
+    title = heading.title(report)
+    yield [(Need.ANSWER if height([title], width) <= 2 else Need.EXTRA, [title])]
+    yield SPACE
+    yield from paths.parts(report, width)
+
+
+def _no_production(report: Report, width: int) -> Part:
+    """Return what to add to `auditor.yaml` if no production environment was found."""
+    if report.no_production is None:
+        return []
+    what = "namespace" if report.no_production.only_namespaces else "environment"
+    short = f"No production {what} found. Set `scope.production` in auditor.yaml."
+    whole = list(heading.missing_production(report))[:-1]
+    is_copyable = all(cell_len(line) + 4 <= width for line in no_production.example(report).split("\n"))
+    return [
+        (Need.ALWAYS, [Line(Text(short, "bold yellow"), 2)]),
+        (Need.ANSWER, [EMPTY, *(line if is_copyable else _wrappable(line) for line in whole)]),
+    ]
+
+
+def _wrappable(line: Line) -> Line:
+    """Return the line so that it is wrapped. A list in the flow style of YAML can continue on an indented line."""
+    text = line.text.copy()
+    text.no_wrap = False
+    return Line(text, line.indent, 6) if line.text.no_wrap else line
+
+
+def _previous_run(report: Report, width: int) -> Iterator[Part]:
+    """Yield what changed since the previous run: the totals, and as many of the changes as fit."""
+    if (comparison := changes.since_previous_run(report)) is None:
+        return
+    first, *details = (
+        line if height([line], width) == 1 else _wrappable(line)
+        for line in differences.since_previous_run(report, comparison, verbose=False)
     )
-    high = [control for control in failed if control.definition.severity == "high"]
-    others = [control for control in failed if control.definition.severity in ("medium", "low")]
-    more = ""
-    if high and not worst:
-        more = "more "
-        worst = view.fix_first(high, FEWEST)
-        high = [control for control in high if control not in worst]
-    top = [*heading.lines(report, width), *other_results.unverified_gates(report)]
-    bottom = [
-        *_lower_severity_lines(others),
-        *other_results.lines(report),
-        *_deferred_control_lines(report),
-        *imported.lines(report, imported.FEW),
-        *_next_command_lines([*worst, *high, *others], explain),
-        *heading.totals(report, width),
+    more = Line(Text("To list all changes, add -v.", "dim"), 2)
+    yield SPACE
+    yield [
+        (Need.ALWAYS, [Line(Text("To compare with the previous run, add -v."))]),
+        (Need.ANSWER if height([first], width) <= 3 else Need.DETAIL, [first]),
+        *(
+            (Need.LIMITS if count <= 2 else Need.DETAIL, [first, *details[:count], *[more] * (count < len(details))])
+            for count in range(1, len(details) + 1)
+        ),
     ]
-    room = LENGTH - _length([*top, *bottom], width)
-    fewest = list(critical.lines(report, worst, width, FEWEST))
-    located = list(by_location.lines(report, high, width, max(room - _length(fewest, width) - 3, 1), more))
-    room -= _length(located, width)
-    shown = fewest
-    for most in range(FEWEST + 1, len(worst) + 1):
-        longer = list(critical.lines(report, worst, width, most))
-        if _length(longer, width) > room:
-            break
-        shown = longer
-    yield from [*top, *services.overview(report, width, explain), *shown, *located, *bottom]
 
 
-def _length(lines: list[Line], width: int) -> int:
-    return sum(1 for _ in lay_out(lines, width))
+def _closing(report: Report, width: int) -> Iterator[Part]:
+    """Yield the totals, and the reason for the exit code unless findings explain it."""
+    yield always(heading.totals(report, width))
+    if report.exit_code != 1:
+        yield [(Need.LIMITS, [heading.exit_code(report)])]
 
 
-def _lower_severity_lines(controls: list[view.EvaluatedControl]) -> Iterator[Line]:
-    """Yield the number of failed controls with medium and low severity. If there are only a few, also yield their
-    IDs."""
-    if controls:
-        names = ": " + ", ".join(map(critical.control_label, controls)) if len(controls) <= 3 else ""
-        yield Line(Text.assemble(("MEDIUM and LOW: ", "bold red"), critical.count_controls(controls), names), 0, 2)
-
-
-def _deferred_control_lines(report: Report) -> Iterator[Line]:
-    """Yield the number of less urgent controls that the first report of a repository does not show."""
-    if summary := first_steps.summarize_later(report):
-        yield Line(Text.assemble(("LATER: ", "bold"), f"{summary} To show them, add --all."), 0, 2)
-
-
-def _next_command_lines(failed: list[view.EvaluatedControl], explain: str) -> Iterator[Line]:
-    """Yield the command that shows all details, and an example of the command for one finding."""
-    yield EMPTY
-    hint = " For one finding and its fix, run for example:" if failed else ""
-    yield Line(Text(f"For all details, add -v.{hint}", "dim"), 0, 2)
-    if failed:
-        yield unbroken(command_for(failed[0].results[0], explain), 2)
+def _next_command(command: str, width: int) -> Iterator[Line]:
+    """Yield the command to run next, and the options that show everything. A long command continues after a
+    backslash."""
+    options = ["everything: -v · in a browser: --format html=FILE", "everything: -v"]
+    rest = first_that_fits(options, width - cell_len(f"Next: {command} · "))
+    if command and rest:
+        yield Line(Text.assemble(("Next: ", "dim"), (command, "bold"), (f" · {rest}", "dim")))
+        return
+    yield Line(Text(capitalize(options[0]), "dim"), 0, 2)
+    row = "Next:"
+    for word in _SHELL_WORD.findall(command):
+        if row != "Next:" and cell_len(f"{row} {word} \\") > width:
+            yield unbroken(f"{row} \\", 0, "bold")
+            row = " "
+        row += f" {word}"
+    if command:
+        yield unbroken(row, 0, "bold")
 
 
 def command_for(result: Result, explain: str) -> str:
