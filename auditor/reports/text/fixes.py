@@ -25,14 +25,16 @@ MOST_IN_FULL = 100
 """Maximum number of further entries at the beginning of the complete report."""
 _SHORT_EXAMPLE = 6
 """Maximum number of lines to paste on the first screen."""
-_SENTENCE = compile_lazily(r"(?<=[.:])\s+(?=[A-Z])")
+_SENTENCE = compile_lazily(r"(?<=\.)\s+(?=[A-Z])")
 
 
 def parts(report: Report, entries: list[Priority], width: int) -> Iterator[Part]:
     """Yield the entries for the first screen."""
     if not entries:
         return
-    yield always(EMPTY, Line(Text("Fix first", "bold")))
+    yield always(
+        EMPTY, Line(Text.assemble(("Fix first", "bold"), (" (`explain NUMBER` has the text to paste)", "dim")))
+    )
     for entry in entries[:FIRST]:
         yield SPACE if entry.number > 1 else [(Need.EXTRA, [EMPTY])]
         yield from _entry_parts(report, entry, width)
@@ -60,7 +62,7 @@ def whole(report: Report, entry: Priority, width: int) -> Iterator[Line]:
     yield _title(entry, one_line(entry.title))
     yield from snippet.location(report, entry.finding, width)
     yield from snippet.quote(report, entry.finding, width, _message(entry))
-    yield from _fix(entry, one_line(entry.fix), width)
+    yield from _fix(entry, [entry.fix, entry.effect], width)
     yield from _example(entry)
 
 
@@ -92,30 +94,35 @@ def _is_shown(fix: str, entry: Priority) -> bool:
 
 def _entry_parts(report: Report, entry: Priority, width: int) -> Iterator[Part]:
     """Yield the title, the location with its source line, and the fix."""
-    need = Need.FIRST_FIX if entry.number == 1 else Need.FIXES
     title = _title(entry, one_line(entry.title))
-    short = _title(entry, _short_title(report, entry, width - 2))
-    yield [(Need.ALWAYS, [short]), (need if height([title], width) <= 3 else Need.DETAIL, [title])]
+    short = _short_title(report, entry, width - 2)
+    first = _title(entry, short or f"A finding with severity {entry.severity}")
+    is_needed = not short and height([title], width) <= 3
+    yield [(Need.ALWAYS, [first]), (Need.FIXES if is_needed else Need.MESSAGE, [title])]
 
     where = snippet.location(report, entry.finding, width)
     is_short = height(where, width) <= 2
     yield [
-        (need if is_short else Need.DETAIL, where),
+        (Need.FIXES if is_short else Need.DETAIL, where),
         (Need.SOURCE if is_short else Need.DETAIL, where + snippet.quote(report, entry.finding, width)),
         (Need.MESSAGE, where + snippet.quote(report, entry.finding, width, _message(entry))),
     ]
 
-    prose, example = one_line(entry.fix), _example(entry)
-    more = f"More in `explain {entry.number}`."
-    first, *rest = _SENTENCE.split(prose)
-    beginning = _fix(entry, first.removesuffix(":") + "." * first.endswith(":"), width, more if rest or example else "")
+    fix, example = one_line(entry.fix), _example(entry)
+    instruction, *rest = _SENTENCE.split(fix)
+    more = f"More in `explain {entry.number}`." if rest else ""
+    count = len(entry.results)
+    effects = [entry.effect, f"Resolves {count:,} findings." if count > 1 else ""]
+    beginning, complete_fix = _fix(entry, [instruction], width, more), _fix(entry, [fix, *effects], width)
+    is_short = height(beginning, width) <= 5
     versions = [
-        (need, _fix(entry, f"The fix is in `explain {entry.number}`.", width)),
-        (need if height(beginning, width) <= 4 else Need.WHOLE_FIX, beginning),
-        (Need.WHOLE_FIX, _fix(entry, prose, width, f"Text to paste: `explain {entry.number}`." if example else "")),
+        (Need.FIXES, _fix(entry, [f"The fix is in `explain {entry.number}`."], width)),
+        (Need.FIXES if is_short else Need.WHOLE_FIX, beginning),
+        (Need.EFFECT if is_short else Need.WHOLE_FIX, _fix(entry, [instruction, *effects], width, more)),
+        (Need.WHOLE_FIX, complete_fix),
     ]
     if 0 < len(example) <= _SHORT_EXAMPLE and height(example, width) == len(example):
-        versions.append((Need.EXTRA, _fix(entry, prose, width) + example))
+        versions.append((Need.EXTRA, complete_fix + example))
     yield versions
 
 
@@ -125,9 +132,9 @@ def _title(entry: Priority, title: str) -> Line:
 
 
 def _short_title(report: Report, entry: Priority, room: int) -> str:
-    """Return the title if it fits, or else the risk of the control."""
+    """Return the title if it fits, or else the risk without the resource. Return "" if both are too long."""
     titles = (shorten_digests(one_line(entry.title)), shared.headline(report, entry.result))
-    return first_that_fits(titles, room) or f"A finding with severity {entry.severity}"
+    return first_that_fits(titles, room)
 
 
 def _message(entry: Priority) -> str:
@@ -142,17 +149,13 @@ def _example(entry: Priority) -> list[Line]:
     return [unbroken(line, snippet.gutter(entry.finding) + 5, "green") for line in source.split("\n") if source]
 
 
-def _fix(entry: Priority, instruction: str, width: int, more: str = "") -> list[Line]:
-    """Return the instruction with its effect. The ID of the control is added if the last row has room for it."""
-    count = len(entry.results)
-    effects = [one_line(entry.effect), f"Resolves {count:,} findings." if count > 1 else ""]
-    text = Text.assemble(("= ", "bold green"), " ".join(filter(None, [instruction, *effects])))
-    line = Line(text.append(f" {more}" if more else "", "dim"), snippet.gutter(entry.finding) + 1, 2)
-    if len(text) < 10 * width:
-        *rows, last = lay_out([line], width)
-        if (space := width - last.cell_len - len(entry.result.control)) >= 2:
-            return [Line(row) for row in (*rows, last.append(" " * space).append(entry.result.control, "dim"))]
-    return [line]
+def _fix(entry: Priority, sentences: list[str], width: int, more: str = "") -> list[Line]:
+    """Return the sentences of a fix. The ID of the control is added if the last row has room for it."""
+    text = Text.assemble(("= ", "bold green"), one_line(" ".join(sentences)), (f" {more}".rstrip(), "dim"))
+    *rows, last = lay_out([Line(text, snippet.gutter(entry.finding) + 1, 2, keeps_code=True)], width)
+    if (space := width - last.cell_len - cell_len(control := one_line(entry.result.control))) >= 2:
+        last.append(" " * space).append(control, "dim")
+    return [Line(row) for row in (*rows, last)]
 
 
 def _others_part(report: Report, entries: list[Priority], width: int) -> Part:
@@ -182,7 +185,7 @@ def _one_line(report: Report, entry: Priority, width: int, digits: int, *, short
     """Return the number and title of an entry, with as much of its location as fits. `shorten`: use the risk of the
     control if the title needs more than one row."""
     room = width - digits - 1
-    title = _short_title(report, entry, room) if shorten else shorten_digests(one_line(entry.title))
+    title = (shorten and _short_title(report, entry, room)) or shorten_digests(one_line(entry.title))
     where = shared.location(report, entry.finding)
     is_file = entry.finding.at.line and not shared.is_live(report, entry.finding.at)
     where = first_that_fits([where, where.rpartition("/")[2] if is_file else ""], room - cell_len(title) - 2)

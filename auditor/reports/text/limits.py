@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import accumulate
 
 from rich.cells import cell_len
 from rich.text import Text
@@ -17,6 +18,8 @@ from auditor.words import inflect, plural, shorten_list
 
 MOST_CAUSES = 3
 """Maximum number of causes of unknown results."""
+_NAMED_PATHS = 80
+"""Number of characters for the names of paths that were not evaluated."""
 
 _Limit = tuple[str, str]
 """A limit as a count with a noun, and with its names."""
@@ -31,7 +34,7 @@ def parts(report: Report, width: int) -> Iterator[Part]:
                 named if number < count and cell_len(named) <= 2 * width else counted
                 for number, (counted, named) in enumerate(limits)
             ]
-            line = Line(Text.assemble((f"{label}: ", "yellow"), "; ".join(texts), "."), 2, 2)
+            line = Line(Text.assemble((f"{label}: ", "yellow"), "; ".join(texts), "."), 2, 2, keeps_code=True)
             need = Need.LIMITS if count == 1 and height([line], width) <= 3 else Need.DETAIL
             part.append((need if count else Need.ALWAYS, [line]))
         yield part
@@ -45,7 +48,10 @@ def _not_evaluated(report: Report) -> Iterator[_Limit]:
         yield counted, f"{view.describe_unsupported(report)}, which {verb} not supported"
     rows = services.rows(report)
     if paths := list(dict.fromkeys(one_line(text) for row in rows for text in row.service.not_evaluated)):
-        yield plural(len(paths), "type of path", "types of paths"), "; ".join(paths)
+        paths.sort(key=len)
+        count = max(sum(size <= _NAMED_PATHS for size in accumulate(len(path) + 2 for path in paths)), 1)
+        more = [plural(len(paths) - count, "more type of path", "more types of paths")] if paths[count:] else []
+        yield plural(len(paths), "type of path", "types of paths"), "; ".join([*paths[:count], *more])
     if names := report.other_namespaces:
         noun = inflect(len(names), "namespace")
         yield f"{len(names):,} other {noun}", f"{noun} {view.other_namespaces(report)} (not production)"
@@ -106,11 +112,15 @@ def causes(report: Report, status: str) -> Part:
         counted = plural(len(same), "unknown result" if status == "unknown" else "error")
         is_one = all(_cause(report, result).reason == cause.reason for result in same)
         start = counted if len(same) == 1 else f"{counted} have one cause{'' if is_one else ', for example'}"
+        label = (f"{start}: ", "yellow" if status == "unknown" else "red")
         texts = [cause.reason, sentences([cause.reason, cause.hint])]
-        needs = [Need.EXTRA] * 2 if lines else [Need.CAUSE if status == "unknown" else Need.ANSWER, Need.CAUSE]
+        need = Need.ANSWER if status == "error" else Need.CAUSE if len(same) > 2 else Need.DETAIL
+        needs = [need, max(need, Need.WHOLE_FIX)]
+        if is_one and len(same) > 2 and cause.location and status == "unknown":
+            texts, needs = [f"see {cause.location}", *texts], [need, Need.MESSAGE, Need.WHOLE_FIX]
         for need, text in zip(needs, texts, strict=True):
-            line = Line(Text.assemble((f"{start}: ", "yellow" if status == "unknown" else "red"), text), 0, 2)
-            part.append((need if len(text) <= 200 else max(need, Need.DETAIL), [*lines, line]))
+            line = Line(Text.assemble(label, text), 0, 2, keeps_code=True)
+            part.append((Need.EXTRA if lines else need if len(text) <= 200 else Need.DETAIL, [*lines, line]))
         lines = part[-1][1]
     return part
 

@@ -10,6 +10,7 @@ from rich.cells import cell_len, set_cell_size
 from rich.console import Console
 from rich.text import Text
 
+from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common.words import KNOWN, encoding_for, replace_unencodable
 
 NARROWEST, WIDEST = 30, 140
@@ -24,6 +25,8 @@ COLORS = {
 }
 """Status -> color."""
 
+_CODE = compile_lazily(r"`[^`]*`")
+_SPACE_IN_CODE = "\u2420"
 _WRAPPER = Console(width=100, color_system=None, force_terminal=False, legacy_windows=False, _environ={})
 
 
@@ -36,6 +39,8 @@ class Line(NamedTuple):
     """Indentation in columns."""
     hang: int = 0
     """Additional indentation of continuation lines."""
+    keeps_code: bool = False
+    """Whether short code in backticks stays on one row, so that people can copy it."""
 
 
 EMPTY = Line(Text())
@@ -60,8 +65,8 @@ def elide(name: str, width: int) -> str:
 def lay_out(lines: Iterable[Line], width: int) -> Iterator[Text]:
     """Yield the lines as they are printed: wrapped and indented. A backslash is inserted before text that a CI system
     would interpret as a command."""
-    for line, indent, hang in lines:
-        for number, part in enumerate(_wrap(line, width - indent, hang)):
+    for line, indent, hang, keeps_code in lines:
+        for number, part in enumerate((_wrap_around_code if keeps_code else _wrap)(line, width - indent, hang)):
             part.rstrip()
             output = Text(" " * (indent + (hang if number else 0)) if part.plain else "")
             yield output.append("\\" if part.plain.lstrip().startswith("::") else "").append_text(part)
@@ -75,6 +80,17 @@ def _wrap(line: Text, width: int, hang: int) -> list[Text]:
     remaining = line[len(first_part.plain) :]
     remaining = remaining[len(remaining.plain) - len(remaining.plain.lstrip()) :]
     return [first_part, *remaining.wrap(_WRAPPER, width - hang)]
+
+
+def _wrap_around_code(line: Text, width: int, hang: int) -> list[Text]:
+    """Return the parts of a line like `_wrap`, without a break in short code."""
+    joined = _CODE.sub(
+        lambda code: code[0].replace(" ", _SPACE_IN_CODE) if len(code[0]) <= width * 0.6 else code[0], line.plain
+    )
+    parts = _wrap(Text(joined, line.style, spans=list(line.spans)), width, hang)
+    for part in parts:
+        part.plain = part.plain.replace(_SPACE_IN_CODE, " ")
+    return parts
 
 
 def _fits(text: str, width: int) -> bool:

@@ -35,6 +35,7 @@ def parts(report: Report, width: int) -> Iterator[Part]:
         name = f"{_names(rows)[0]}: " if len(rows) > 1 else ""
         yield [(Need.DETAIL, [Line(Text(name + one_line(path.summary)), 2)])]
     if _needs_settings(report, rows):
+        yield [(Need.DETAIL, [EMPTY])]
         yield _deployments(report, width)
 
 
@@ -114,11 +115,15 @@ def _needs_settings(report: Report, rows: Sequence[services.Row]) -> bool:
 def _deployments(report: Report, width: int) -> Part:
     """Return the production jobs with what the files prove about each, and how to read the other evidence."""
     order = {"fail": 0, "unknown": 1}
-    jobs = sorted(unverified.deployments(report), key=lambda result: order.get(result.status, 2))
+    jobs = sorted(
+        unverified.deployments(report),
+        key=lambda job: (order.get(job.status, 2), "prod" not in job.subject.lower().partition("#")[2]),
+    )
     count = len(unverified.jobs(report))
     missing = f"{plural(count, 'job')} may run without an approval" if count else "branch rules and permissions"
-    limit = Text.assemble(("Not verified: ", "bold yellow"), f"{missing}. GitHub's settings were not read.")
-    step = Line(Text(one_line(unverified.next_step(report)), "bold"), 2)
+    limit = Text.assemble(("Not verified: ", "yellow"), f"{missing}.")
+    hint = one_line(unverified.next_step(report))
+    step = Line(Text(f"To settle the rest, {hint[:1].lower()}{hint[1:]}", "bold"), 2, 2, keeps_code=True)
     end = [Line(limit, 2), step]
     part = [(Need.ALWAYS, end[:1]), (Need.ANSWER if height([step], width) <= 3 else Need.DETAIL, end)]
     triggers = {
@@ -129,9 +134,9 @@ def _deployments(report: Report, width: int) -> Part:
     }
     for number in _counts(jobs):
         counted = f" ({number} of {len(jobs):,})" if number < len(jobs) else ""
-        title = Line(Text(f"Deployments{counted}, according to the files", "dim"), 2)
+        title = Line(Text(f"The files show these deployments{counted}:", "dim"), 2)
         rows = _deployment_rows(report, jobs[:number], triggers, width)
-        part.append((Need.PATHS if number <= 2 else Need.DETAIL, [EMPTY, title, *rows, *end]))
+        part.append((Need.PATHS if number <= 2 else Need.MESSAGE if number == 3 else Need.DETAIL, [title, *rows, *end]))
     return part
 
 
@@ -153,4 +158,4 @@ def _deployment_rows(report: Report, jobs: Sequence[Result], triggers: dict[str,
 def _approval(report: Report, job: Result) -> str:
     if job.status in ("unknown", "error"):
         return "approval not verified" if lacks_gate_settings(job, report.gaps) else "approval unknown"
-    return "needs an approval" if job.status == "pass" else "no approval needed"
+    return "after an approval" if job.status == "pass" else "without an approval"

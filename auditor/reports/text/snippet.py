@@ -17,7 +17,7 @@ _CODE = compile_lazily(r"`([^`]{2,200})`")
 _COMMENT = compile_lazily(r"\s+#\s.*")
 _ONLY_KEY = compile_lazily(r"\s*(?:- )?[\w.-]+:\s*")
 _CONTEXT = 12
-"""Number of characters before the span that a shortened line keeps."""
+"""Minimum number of characters before the span that a shortened line keeps."""
 
 
 def gutter(finding: Finding) -> int:
@@ -47,8 +47,9 @@ def quote(report: Report, finding: Finding, width: int, label: str = "") -> list
     )
     if cell_len(before + span + after) > room:
         before = before.lstrip()
-    if cell_len(before + span) + min(len(after), 3) > room and len(before) > _CONTEXT + 3:
-        before = "..." + elide(before[-_CONTEXT:], _CONTEXT)
+    kept = max(room - cell_len(span + after) - 3, _CONTEXT)
+    if cell_len(before + span) + min(len(after), 3) > room and cell_len(before) > kept + 3:
+        before = "..." + elide(before[-kept:], kept)
     shown = Text(elide(escape_line(before + span + after), room))
     offset = cell_len(before)
     marks = "^" * max(min(cell_len(span), room - offset), 1)
@@ -58,7 +59,7 @@ def quote(report: Report, finding: Finding, width: int, label: str = "") -> list
     marked = Text.assemble(bar, " " * offset, (marks, "bold red"), no_wrap=True)
     if label and marked.cell_len + 1 + cell_len(label) <= width:
         return [*lines, Line(marked.append(f" {label}"))]
-    return [*lines, Line(marked), *([Line(Text(label), size + 1)] if label else [])]
+    return [*lines, Line(marked), *([Line(Text(label), size + 1, keeps_code=True)] if label else [])]
 
 
 def _find_span(finding: Finding) -> tuple[int, int, int]:
