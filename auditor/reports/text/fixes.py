@@ -98,7 +98,7 @@ def _entry_parts(report: Report, entry: Priority, width: int) -> Iterator[Part]:
     short = _short_title(report, entry, width - 2)
     first = _title(entry, short or f"A finding with severity {entry.severity}")
     is_needed = not short and height([title], width) <= 3
-    yield [(Need.ALWAYS, [first]), (Need.FIXES if is_needed else Need.MESSAGE, [title])]
+    yield [(Need.ALWAYS, [first]), (Need.FIXES if is_needed else Need.DETAIL, [title])]
 
     where = snippet.location(report, entry.finding, width)
     is_short = height(where, width) <= 2
@@ -163,22 +163,25 @@ def _others_part(report: Report, entries: list[Priority], width: int) -> Part:
     others, critical = entries[FIRST:], also_critical(entries)[:MOST_LISTED]
     by_control = group_by(others, lambda entry: entry.result.control).values()
     candidates = [*critical, *(same[0] for same in by_control if same[0].severity != "critical")][:MOST_LISTED]
-    rows = {entry.number: _one_line(report, entry, width, 2, shorten=True) for entry in candidates}
-    part = always(Line(Text(f"There are {_count(others)}." if len(others) > 1 else f"There is {_count(others)}.")))
+    digits = len(str(max((entry.number for entry in candidates), default=0)))
+    rows = {entry.number: _one_line(report, entry, width, digits, shorten=True) for entry in candidates}
+    part = always(Line(Text(f"{_count(others)}: add -v.", "dim"), 0, 2))
     for count in range(1, len(candidates) + 1):
-        numbers = sorted(entry.number for entry in candidates[:count])
-        only_critical = count <= len(critical)
-        lines = [Line(Text("Also critical" if only_critical else "Then", "bold")), *(rows[n] for n in numbers)]
-        if rest := [entry for entry in others if entry.number not in numbers]:
-            lines.append(Line(Text(f"and {_count(rest)}", "dim"), 3))
-        part.append((Need.CRITICAL if only_critical else Need.OTHER_FINDINGS, lines))
+        shown, is_critical = candidates[:count], count <= len(critical)
+        note = f" ({count} of {_count(others)})" if count < len(others) else ""
+        title = Line(Text.assemble(("Also critical" if is_critical else "Then", "bold"), (note, "dim")), 0, 2)
+        is_next = count <= FIRST and all(entry.severity in ("critical", "high") for entry in shown)
+        need = Need.CRITICAL if is_critical else Need.NEXT_FIXES if is_next else Need.OTHER_FINDINGS
+        part.append((need, [title, *(rows[number] for number in sorted(entry.number for entry in shown))]))
     return part
 
 
 def _count(entries: Sequence[Priority]) -> str:
-    """Return `12 more fixes (2 critical)`."""
+    """Return `12 more fixes, 2 of them critical`."""
     critical = sum(entry.severity == "critical" for entry in entries)
-    return plural(len(entries), "more fix", "more fixes") + (f" ({critical:,} critical)" if critical else "")
+    if critical == len(entries):
+        return plural(critical, "more critical fix", "more critical fixes")
+    return plural(len(entries), "more fix", "more fixes") + (f", {critical:,} of them critical" if critical else "")
 
 
 def _one_line(report: Report, entry: Priority, width: int, digits: int, *, shorten: bool = False) -> Line:

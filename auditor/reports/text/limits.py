@@ -117,10 +117,10 @@ def causes(report: Report, status: str) -> Part:
         need = Need.ANSWER if status == "error" else Need.CAUSE if len(same) > 2 else Need.DETAIL
         needs = [need, max(need, Need.WHOLE_FIX)]
         if is_one and len(same) > 2 and cause.location and status == "unknown":
-            texts, needs = [f"see {cause.location}", *texts], [need, Need.MESSAGE, Need.WHOLE_FIX]
+            texts, needs = [f"see {cause.location}", *texts], [need, Need.REASON, Need.WHOLE_FIX]
         for need, text in zip(needs, texts, strict=True):
             line = Line(Text.assemble(label, text), 0, 2, keeps_code=True)
-            part.append((Need.EXTRA if lines else need if len(text) <= 200 else Need.DETAIL, [*lines, line]))
+            part.append((Need.EXTRA if lines else need if len(text) <= 250 else Need.DETAIL, [*lines, line]))
         lines = part[-1][1]
     return part
 

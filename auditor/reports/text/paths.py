@@ -8,7 +8,7 @@ from rich.cells import cell_len
 from rich.text import Text
 
 from auditor.model.report import Report, Result, lacks_gate_settings
-from auditor.reports.common import services, unverified
+from auditor.reports.common import services, unverified, view
 from auditor.reports.common.answer import answer
 from auditor.reports.common.stages import stages
 from auditor.reports.common.words import SIGNS, one_line
@@ -28,14 +28,16 @@ def parts(report: Report, width: int) -> Iterator[Part]:
     """Yield the answer, the paths, and the deployments whose approval the files cannot prove."""
     yield always(headline(report))
     rows = services.rows(report)
+    needs_settings = _needs_settings(report, rows)
+    names = [""] if [row.name for row in rows] == [view.audited_name(report)] else _names(rows)
     if rows:
-        yield SPACE
-        yield [(Need.PATHS if count > 1 else Need.ANSWER, _table(rows, count, width)) for count in _counts(rows)]
+        yield [(Need.EXTRA, [EMPTY])] if needs_settings else SPACE
+        yield [(Need.PATHS if n > 1 else Need.ANSWER, _table(rows, names[:n], width)) for n in _counts(rows)]
     if rows and (path := services.proof(report, rows[0].result)) is not None:
-        name = f"{_names(rows)[0]}: " if len(rows) > 1 else ""
+        name = f"{names[0]}: " if len(rows) > 1 else ""
         yield [(Need.DETAIL, [Line(Text(name + one_line(path.summary)), 2)])]
-    if _needs_settings(report, rows):
-        yield [(Need.DETAIL, [EMPTY])]
+    if needs_settings:
+        yield SPACE
         yield _deployments(report, width)
 
 
@@ -65,9 +67,9 @@ def _people(row: services.Row) -> str:
     return "0" if row.service.open_paths else str(most) if least == most else f"{least}-{most}" if most else f"{least}+"
 
 
-def _table(rows: Sequence[services.Row], count: int, width: int) -> list[Line]:
+def _table(rows: Sequence[services.Row], names: list[str], width: int) -> list[Line]:
     """Return the cheapest paths of the first services. Names that are too long for their column get their own row."""
-    shown, names = rows[:count], _names(rows)[:count]
+    shown = rows[: len(names)]
     cells = [
         [
             (elide(one_line(stage.label), 40), _STYLES[stage.state])
@@ -80,15 +82,15 @@ def _table(rows: Sequence[services.Row], count: int, width: int) -> list[Line]:
     sizes = [max([len(title), *(cell_len(row[n][0]) for row in cells if row)]) for n, title in enumerate(_COLUMNS)]
     name_size = max(map(cell_len, names))
     room = width - len("  ✕   people  ") - 3 * len(" ─ ") - len(" ─▶ prod") - sum(sizes) + sizes[2]
-    if name_size + min(sizes[2], _SHORT_NAME) > room:
-        name_size = 0
+    is_long = name_size + min(sizes[2], _SHORT_NAME) > room
+    name_size = 0 if is_long else name_size
     sizes[2] = max(min(sizes[2], room - name_size), 5)
     titles = "   ".join(title.ljust(size) for title, size in zip(_COLUMNS, sizes, strict=True))
     lines = [Line(Text(f"{'':{name_size + 4}}people  {titles}".rstrip(), "dim"), 2)]
     for row, name, labels in zip(shown, names, cells, strict=True):
         color = COLORS[row.result.status]
         text = Text.assemble((f"{SIGNS[row.result.status]} ", color), (elide(name, width - 4), "bold"))
-        if not name_size:
+        if is_long and name:
             lines.append(Line(text, 2))
             text = Text()
         text.append(" " * (name_size + 4 - text.cell_len)).append(f"{_people(row):<8}", color)
@@ -96,7 +98,7 @@ def _table(rows: Sequence[services.Row], count: int, width: int) -> list[Line]:
             short = elide(label, size)
             text.append(short, style).append(f" {'─' * (size - cell_len(short) + 1)}{'▶' * (number == 3)} ", "dim")
         lines.append(Line(text.append("prod" if labels else "no path found"), 2, 2))
-    if others := rows[count:]:
+    if others := rows[len(names) :]:
         failed = sum(row.result.status == "fail" for row in others)
         unknown = sum(row.result.status == "unknown" for row in others)
         counts = [f"{number:,} {word}" for number, word in ((failed, "failed"), (unknown, "unknown")) if number]

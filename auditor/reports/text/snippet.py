@@ -13,7 +13,7 @@ from auditor.reports.common import shared
 from auditor.reports.common.words import escape_line
 from auditor.reports.text.lines import Line, elide
 
-_CODE = compile_lazily(r"`([^`]{2,200})`")
+_CODE = compile_lazily(r"`([^`]*)`")
 _COMMENT = compile_lazily(r"\s+#\s.*")
 _ONLY_KEY = compile_lazily(r"\s*(?:- )?[\w.-]+:\s*")
 _CONTEXT = 12
@@ -68,7 +68,7 @@ def _find_span(finding: Finding) -> tuple[int, int, int]:
     line, number = finding.quoted_line.rstrip(), finding.at.line
     indent = len(line) - len(line.lstrip())
     start = finding.at.column - 1 if indent < finding.at.column <= len(line) else indent
-    names = sorted(_CODE.findall(finding.message), key=len, reverse=True)
+    names = sorted((name for name in _CODE.findall(finding.message) if len(name) > 1), key=len, reverse=True)
     following = [] if _ONLY_KEY.fullmatch(line) else finding.excerpt[number - finding.excerpt_start + 1 :]
     for offset, text in enumerate([line, *following]):
         for name in names:
