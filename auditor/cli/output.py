@@ -78,7 +78,7 @@ def emit(report: Report, targets: Sequence[Target], *, everything: bool = False)
             write_file(target.file, pieces)
             print_note(f"Wrote {target.file}.")
     if all(target.file for target in targets):
-        print_note(_verdict(presenter.merged))
+        print_note(_verdict(presenter.marked))
 
 
 def _verdict(report: Report) -> str:

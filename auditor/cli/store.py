@@ -21,6 +21,7 @@ from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.durations import grace_period, parse_duration
 from auditor.readers.text.times import now, seconds_between
 from auditor.reports import json
+from auditor.reports.common import shared
 from auditor.reports.common.words import format_time, one_line
 from auditor.runs.provenance import describe_all
 from auditor.runs.register.storing import load_records
@@ -30,8 +31,6 @@ from auditor.words import inflect, plural
 
 VERDICTS = ("controlled", "failed", "could not judge", "unknown", "nothing in scope")
 """Exit code -> verdict in JSON output."""
-RESULTS = ("passed", "failed", "error", "unknown", "nothing to evaluate")
-"""Exit code -> result in text output."""
 MOST_PATHS = 20
 """Maximum number of paths that are listed for each type of problem."""
 MOST_AGE = 26 * 3600
@@ -68,7 +67,7 @@ def listing(store: str | None, form: str) -> int:
         size = "pruned" if run.month in pruned else _size(run.size)
         note = origin.warning or ("timestamped" if origin.timestamp else "")
         writer = one_line(origin.written_by + (f" ({note})" if note else ""))
-        time, result = format_time(run.as_of), RESULTS[run.exit_code]
+        time, result = format_time(run.as_of), shared.VERDICTS[run.exit_code]
         rows.append((str(run.number), time, result, _describe_changes(run), size, writer))
     if stored:
         _print_table(rows)

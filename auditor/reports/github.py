@@ -23,13 +23,11 @@ from auditor.model.report import Report, Result
 from auditor.reports.common import no_production, view
 from auditor.reports.common.annotations import ORDER, Annotation, annotate
 from auditor.reports.common.fallback_locations import FileLocation, FileLocator
-from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.shared import LEVELS, headline, severity, short_reasons, summary_line, worst_first
 from auditor.reports.common.words import STATUS_NAMES, escape_line, format_time, one_line, sentences
 from auditor.words import plural, shorten, shorten_list
 
 suffix = ".txt"
-presentation = Presentation("merged")
 
 MOST_OF_TYPE = 10
 """Maximum number of annotations of each type that GitHub keeps for a step."""

@@ -22,7 +22,6 @@ from auditor.model.control import family_order
 from auditor.model.report import Report, Result
 from auditor.reports.common import changes, view
 from auditor.reports.common.shared import (
-    coverage,
     describe_waiver,
     fixes,
     headline,
@@ -30,6 +29,7 @@ from auditor.reports.common.shared import (
     reasons,
     severity,
     short_reasons,
+    summary_line,
     unevaluated_aspects,
     worst_first,
 )
@@ -70,7 +70,7 @@ def render(report: Report) -> str:
     suites = [_suite(report, family, families[family]) for family in sorted(families, key=family_order)]
     kinds = [kind for cases in families.values() for kind, _ in cases]
     head = (
-        f"<testsuites name={_attribute(f'auditor {report.organization}: {coverage(report)}')} tests={_attribute(str(len(kinds)))}"
+        f"<testsuites name={_attribute(f'auditor {report.organization}: {summary_line(report)}')} tests={_attribute(str(len(kinds)))}"
         f" failures={_attribute(str(kinds.count('failure')))} errors={_attribute(str(kinds.count('error')))}>"
     )
     return "\n".join(['<?xml version="1.0" encoding="UTF-8"?>', head, *suites, "</testsuites>", ""])

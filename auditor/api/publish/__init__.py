@@ -13,7 +13,6 @@ from auditor.model.record import Record
 from auditor.model.report import Report
 from auditor.readers.http.errors import RequestError, TransportError
 from auditor.reports.common.baseline import mark_existing
-from auditor.reports.common.shared_causes import merge_causes
 
 
 class PublicationOutcome(Record, frozen=True, kw_only=True):
@@ -40,13 +39,9 @@ def publish(report: Report, destinations: list[Destination], code: int) -> Itera
     for destination in destinations:
         try:
             if destination == "comment":
-                yield PublicationOutcome(
-                    done=True, text=comments.send(server, target, merge_causes(mark_existing(report)))
-                )
+                yield PublicationOutcome(done=True, text=comments.send(server, target, mark_existing(report)))
             elif server.app:
-                yield PublicationOutcome(
-                    done=True, text=checks.send(server, target, merge_causes(mark_existing(report)), code)
-                )
+                yield PublicationOutcome(done=True, text=checks.send(server, target, mark_existing(report), code))
             else:
                 yield PublicationOutcome(done=True, text=uploads.send(server, target, report))
         except NothingToUpload as reason:

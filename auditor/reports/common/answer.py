@@ -6,11 +6,14 @@ from collections import Counter
 
 from msgspec import Struct
 
-from auditor.model.control import SEVERITIES, Severity, Status
+from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Severity, Status
 from auditor.model.report import Report
 from auditor.reports.common import services, view
 from auditor.reports.common.words import KNOWN, one_line
-from auditor.words import capitalize, inflect, plural
+from auditor.words import plural
+
+_STATUSES: dict[int, Status] = {0: "pass", 1: "fail", 3: "unknown"}
+"""Exit code -> status."""
 
 
 class Answer(Struct, frozen=True):
@@ -78,11 +81,8 @@ def answer(report: Report) -> Answer:
         return _answer_without_services(report)
     required, first = services.minimum(report), rows[0]
     requirement = f"You require {required}."
-    if paths := first.service.open_paths:
-        who = one_line(paths[0].outsider or "")
-        same = [
-            row for row in rows if row.service.open_paths and row.service.open_paths[0].outsider == paths[0].outsider
-        ]
+    if who := _outsider(first):
+        same = [row for row in rows if _outsider(row) == who]
         others = sum(0 < row.service.most < required for row in rows) - len(same)
         more = f" {plural(others, 'other service needs', 'other services need')} too few people." if others else ""
         detail = f"You require {services.describe_people(required)}.{more}"
@@ -92,37 +92,37 @@ def answer(report: Report) -> Answer:
         same = [row for row in rows if row.service.most == most]
         return Answer(first.result.status, f"{who} can change production{_where(same, rows)}", who, requirement)
     least = min(row.service.least for row in rows)
-    if unsettled := [row for row in rows if row.service.least < required]:
+    if least < required:
         who = "one person" if least <= 1 else services.describe_people(least)
-        headline = f"It is unknown whether {who} can change production{_where(unsettled, rows)}"
-        return Answer("unknown", headline, "unknown", requirement)
+        where = _where([row for row in rows if row.service.least == least], rows)
+        return Answer("unknown", f"It is unknown whether {who} can change production{where}", "unknown", requirement)
     number = f"at least {services.describe_people(least)}"
-    if any(row.result.status in ("unknown", "error") for row in rows):
-        return Answer("unknown", f"The evaluated paths to production need {number}", number, requirement)
+    if any(r.control == PEOPLE_CONTROL and r.status in ("unknown", "error") for r in report.results):
+        detail = f"{requirement} Not everything could be read, so other paths can exist."
+        return Answer("unknown", f"The evaluated paths to production need {number}", number, detail)
     return Answer("pass", f"Every change to production needs {number}", number, requirement)
+
+
+def _outsider(row: services.Row) -> str:
+    """Return who can change a service without write access, "" if nobody is proven to."""
+    return next((one_line(path.outsider or "") for path in row.service.open_paths), "")
 
 
 def _where(affected: list[services.Row], rows: list[services.Row]) -> str:
     """Return ` in 1 of 3 services`, or "" if there is only one service."""
-    if len(rows) == 1:
-        return ""
-    return (
-        f" in all {len(rows):,} services"
-        if len(affected) == len(rows) > 2
-        else f" in {len(affected):,} of {len(rows):,} services"
-    )
+    if len(affected) < len(rows):
+        return f" in {len(affected):,} of {len(rows):,} services"
+    return {1: "", 2: " in both services"}.get(len(rows), f" in all {len(rows):,} services")
 
 
 def _answer_without_services(report: Report) -> Answer:
-    word, sentence = view.verdict(report)
-    numbers = totals(report)
+    word, detail = view.verdict(report)
     if report.exit_code == 4:
         headline = "No production environment was found" if report.no_production else "There was nothing to evaluate"
-        return Answer(None, headline, "", sentence)
-    status: Status = (
-        "fail" if word == "Failed" else "error" if word == "Error" else "unknown" if word == "Unknown" else "pass"
-    )
-    if number := numbers.findings - numbers.advice:
-        count = plural(number, "finding")
-        return Answer(status, f"{count} {inflect(number, 'needs', 'need')} a fix", count, sentence)
-    return Answer(status, capitalize("no new finding" if numbers.existing else "no finding"), "", sentence)
+        return Answer(None, headline, "", detail)
+    numbers = totals(report)
+    if numbers.findings:
+        found = plural(numbers.findings, "finding")
+    else:
+        found = "no new findings" if numbers.existing else "no findings"
+    return Answer(_STATUSES.get(report.exit_code, "error"), f"{word}, with {found}", word, detail)

@@ -51,8 +51,10 @@ def _is_first_report(report: Report) -> bool:
 
 
 def is_later(report: Report, control: AskedControl) -> bool:
-    """Return whether the report only counts the findings and unknown results of a control."""
-    return 0 < report.shown_step < control.step
+    """Return whether the report only counts the findings and unknown results of a control. Critical controls and the
+    number of people are always shown."""
+    is_essential = control.severity == "critical" or "service" in control.reads.get("population", ())
+    return 0 < report.shown_step < control.step and not is_essential
 
 
 def split(report: Report) -> tuple[Report, Report]:
@@ -82,11 +84,9 @@ def summarize_later(report: Report) -> str:
     failed = [control for control in later if control.status in ("fail", "error")]
     findings = sum(control.counts.get("fail", 0) + control.counts.get("error", 0) for control in failed)
     unknown = sum(control.status == "unknown" for control in later)
-    critical = sum(control.definition.severity == "critical" for control in failed)
     return sentences(
         [
             f"{plural(len(failed), 'more control fails', 'more controls fail')} ({plural(findings, 'finding')})"
-            + (f", including {plural(critical, 'critical control')}" if critical else "")
             if failed
             else "",
             f"{plural(unknown, 'more control has', 'more controls have')} an unknown result" if unknown else "",

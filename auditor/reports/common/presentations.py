@@ -11,13 +11,12 @@ from auditor.model.report import Report
 from auditor.reports.common import first_steps
 from auditor.reports.common.baseline import mark_existing
 from auditor.reports.common.changes import without_previous_run
-from auditor.reports.common.shared_causes import merge_causes
 
 
 class Presentation(Struct, frozen=True):
     """The view of a report that a format receives."""
 
-    results: Literal["original", "marked", "merged", "shortened"] = "marked"
+    results: Literal["original", "marked", "shortened"] = "marked"
     """The last step of `Presenter` that applies. In `original`, existing findings are failures."""
     previous_run: bool = False
     """Whether the format shows the differences from the previous run. Other formats do not depend on the run store."""
@@ -35,16 +34,11 @@ class Presenter:
         return mark_existing(self.original)
 
     @cached_property
-    def merged(self) -> Report:
-        """Return the report with one finding for each cause."""
-        return merge_causes(self.marked)
-
-    @cached_property
     def shortened(self) -> Report:
         """Return the report with a summary of less urgent controls, if it is the first report of a repository."""
         comparison = self.original.comparison
         is_complete = self._everything or (comparison is not None and comparison.decides)
-        return self.merged if is_complete else first_steps.shorten(self.merged)
+        return self.marked if is_complete else first_steps.shorten(self.marked)
 
     def present(self, presentation: Presentation) -> Report:
         """Return the report for a format."""

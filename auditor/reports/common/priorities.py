@@ -3,28 +3,32 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Hashable, Iterable
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.model.control import SEVERITIES, Severity
-from auditor.model.facts.services import ProvenFix, Service
+from auditor.model.facts.services import ProductionPath, ProvenFix, Service
 from auditor.model.place import At
 from auditor.model.record import group_by
 from auditor.model.report import Finding, Report, Result
 from auditor.readers.text.images import shorten_digests
 from auditor.reports.common import same_fix, services, shared
-from auditor.reports.common.tiers import TIERS, Tier, directness, tier_of
-from auditor.reports.common.words import one_line, sentences, split_code
+from auditor.reports.common.stages import stages
+from auditor.reports.common.tiers import TIERS, Tier, Tiers
+from auditor.reports.common.words import join_similar, one_line, sentences, split_code
 from auditor.words import join_words, plural
 
 FIRST = 3
 """Number of entries that a first screen shows with their fixes."""
 _MOST_NAMED = 3
+_OTHER = 5
+"""Nearness of an entry that is on no proven path."""
 
 
 class Priority(Struct):
-    """A cause with its fix. `title` and `effect` are escaped; `fix` and `example` can have several lines, and are not."""
+    """A cause with its fix. `title`, `fix` and `effect` are on one line, without control characters."""
 
     number: int
     """Position, from 1."""
@@ -41,144 +45,214 @@ class Priority(Struct):
     example: str
     """Text to paste."""
     effect: str
-    """How many people a change needs after the fix, as a sentence. Empty if this is not proven."""
+    """What the fix means for the number of people, as a sentence. Empty if nothing is proven."""
     results: list[Result]
     """All findings that the fix resolves, including `result`."""
 
 
 def rank(report: Report, results: Iterable[Result] | None = None) -> list[Priority]:
     """Return the enforced findings by cause, the most important first. `results` replaces those of the report."""
+    tiers, names = Tiers(report), _Names(report)
     failed = [r for r in (report.results if results is None else results) if r.status == "fail" and r.enforced]
-    failed.sort(key=lambda result: (_weigh(report, tier_of(report, result), result), shared.rank_in_control(result)))
-    several = sum(kind == "repository" for kind in report.containers.values()) > 1
-    entries = [_describe(report, same, several) for same in same_fix.group(report, failed)]
-    steps: dict[int, list[Priority]] = {}
-    dropped = set()
-    for siblings in group_by(entries, lambda entry: entry.result.container).values():
-        for entry in siblings:
-            if (service := services.service_of(report, entry.result)) is not None:
-                plan = _plan(report, entry, service, siblings)
-                steps[id(plan[0])] = plan
-                dropped |= set() if any(step is entry for step in plan) else {id(entry)}
-    on_path = {id(step) for plan in steps.values() for step in plan}
-    entries = [entry for entry in entries if id(entry) not in dropped]
-    entries.sort(
-        key=lambda e: (_position(report, e.tier, e.result), id(e) not in on_path, -SEVERITIES.index(e.severity))
-    )
-    entries = _vary(entries)
+    failed.sort(key=lambda result: (tiers.weigh(result), shared.rank_in_control(result)))
+    entries = [_describe(report, tiers, names, group) for group in same_fix.group(report, failed)]
+    plans = [
+        _Plan(report, names, entry, service, siblings)
+        for siblings in group_by(entries, lambda entry: entry.result.container).values()
+        for entry in siblings
+        if (service := services.service_of(report, entry.result)) is not None
+    ]
+    nearness = {id(entry): plan.nearness(entry) for plan in plans for entry in plan.entries}
+
+    def order(entry: Priority) -> tuple[object, ...]:
+        near = nearness.get(id(entry), _OTHER)
+        near = min(near, _OTHER - 1) if entry.severity == "critical" else near
+        return tiers.position(entry.tier, entry.result), near, tiers.weigh(entry.result)[1:], -len(entry.results)
+
+    entries = sorted((entry for entry in entries if entry.results), key=order)
+    entries = _vary(report, entries, {id(plan.own): plan.control for plan in plans})
     for number, entry in enumerate(entries, 1):
         entry.number = number
-    for plan in steps.values():
-        _name_other_steps(plan)
+    for plan in plans:
+        plan.state_effect()
     return entries
 
 
 def also_critical(entries: list[Priority]) -> list[Priority]:
-    """Return the critical entries after the first three. Those of a control that is not shown yet come first."""
+    """Return the entries after the first three that are critical or let outsiders in. Those of a control that is not
+    shown yet come first."""
     seen = Counter(entry.result.control for entry in entries[:FIRST])
     later = []
     for entry in entries[FIRST:]:
-        if entry.severity == "critical":
-            later.append((seen[entry.result.control], entry))
+        if entry.severity == "critical" or entry.tier == "outsider":
+            later.append((0 if entry.tier == "outsider" else seen[entry.result.control], entry))
             seen[entry.result.control] += 1
     return [entry for _, entry in sorted(later, key=lambda pair: pair[0])]
 
 
-def _position(report: Report, tier: Tier, result: Result) -> int:
-    """Return the position of a tier. Hygiene that is critical or urgent counts as a prerequisite."""
-    control = report.controls[result.control]
-    is_urgent = control.severity == "critical" or (control.step == 1 and control.severity == "high")
-    return min(TIERS.index(tier), TIERS.index("prerequisite") if is_urgent else len(TIERS))
-
-
-def _weigh(report: Report, tier: Tier, result: Result) -> tuple[int, int, int, int, int, str]:
-    control = report.controls[result.control]
-    severity = -SEVERITIES.index(control.severity)
-    order = directness(result.control), control.step, control.prerequisite or 0
-    return _position(report, tier, result), severity, *order, result.control
-
-
-def _vary(entries: list[Priority]) -> list[Priority]:
-    """Return the entries with different controls in the first three, unless only minor entries could replace one."""
-    first: dict[str, Priority] = {}
+def _vary(report: Report, entries: list[Priority], controls: dict[int, str]) -> list[Priority]:
+    """Return the entries with different problems in the first three, unless only minor entries could replace one. Two
+    entries for outsiders can stay. `controls`: the controls of the fixes of services, by the `id` of their entries."""
+    first: dict[Hashable, Priority] = {}
     for entry in entries:
         is_minor = entry.tier in ("prerequisite", "hygiene") and entry.severity in ("low", "medium")
         if len(first) < FIRST and not is_minor:
-            first.setdefault(entry.result.control, entry)
+            control = controls.get(id(entry)) or entry.result.control
+            topic = report.controls[entry.result.control].prerequisite if entry.tier == "prerequisite" else control
+            first.setdefault((topic, len(first) == 1 and entry.tier == "outsider"), entry)
     chosen = set(map(id, first.values()))
     return [*first.values(), *(entry for entry in entries if id(entry) not in chosen)]
 
 
-def _describe(report: Report, same: list[Result], several: bool) -> Priority:
-    """Return the entry for results with one fix. `several`: whether titles name the repository."""
-    result = same[0]
+class _Names:
+    """Short names of resources."""
+
+    def __init__(self, report: Report) -> None:
+        repositories = [name for name, kind in report.containers.items() if kind == "repository"]
+        endings = Counter(name.rpartition("/")[2] for name in repositories)
+        self._repositories = {
+            name: one_line(ending if endings[ending := name.rpartition("/")[2]] == 1 else name)
+            for name in (repositories if len(repositories) > 1 else ())
+        }
+
+    @staticmethod
+    def within(result: Result) -> str:
+        """Return the name of a resource within its repository or cluster, "" for the repository or cluster itself."""
+        rest = result.subject.removeprefix(result.container)
+        name = rest[1:] if rest != result.subject and rest[:1] in ("", "#", "/", "@") else result.subject
+        return shorten_digests(one_line(name.removeprefix("image/")))
+
+    def title(self, risk: str, name: str, container: str) -> str:
+        """Return "RISK: `job` in repository". The repository is named only if there are several."""
+        where = " in ".join(filter(None, [name and f"`{name}`", self._repositories.get(container)]))
+        return f"{risk}: {where}" if where else risk
+
+    def suffix(self, container: str) -> str:
+        """Return " in repository", or "" if there is only one."""
+        return f" in {self._repositories[container]}" if container in self._repositories else ""
+
+
+def _describe(report: Report, tiers: Tiers, names: _Names, group: same_fix.Group) -> Priority:
+    result = group.results[0]
     control = report.controls[result.control]
-    finding = result.findings[0] if result.findings else Finding(message="", at=At(source=""))
-    texts = list(dict.fromkeys(each.fix or control.remediation for each in result.findings)) or [control.remediation]
-    blocks = split_code(texts[0])  # in reports of older versions, the text to paste is a part of the fix
-    prose = [text for kind, text in blocks if kind == "prose"][:1]
-    prose += [text for other in texts[1:] for kind, text in split_code(other)[:1] if kind == "prose"]
-    example = finding.example or next((text for kind, text in blocks if kind == "code"), "")
-    places = {each.at for each in result.findings}
-    repeats = [r for r in same if r.control == result.control and {each.at for each in r.findings} != places]
-    if others := [name for name in dict.fromkeys(map(_name, repeats)) if name != _name(result)]:
-        more = [f"{len(others) - _MOST_NAMED:,} more"] if len(others) > _MOST_NAMED else []
-        prose.append(f"Do the same for {join_words(others[:_MOST_NAMED] + more)}.")
-    is_repository = report.containers.get(result.container) == "repository"
-    where = [_name(result)] if result.subject != result.container or not is_repository else []
-    where += [one_line(result.container.rpartition("/")[2])] if several and is_repository else []
-    title = shared.headline(report, result) + (f": {' in '.join(where)}" if where else "")
-    severity = max((shared.severity(report, r) for r in same), key=SEVERITIES.index)
-    fix = sentences(text.removesuffix(":") for text in prose)
-    return Priority(0, tier_of(report, result), severity, title, result, finding, fix, example, "", same)
+    findings = result.findings or [Finding(message="", at=At(source=""))]
+    # In reports of older versions, the text to paste is a part of the fix.
+    fixes = [split_code(text) for text in dict.fromkeys(each.fix or control.remediation for each in findings)]
+    texts = [next((text.removesuffix(":") for kind, text in blocks if kind == "prose"), "") for blocks in fixes]
+    example = findings[0].example or next((text for kind, text in fixes[0] if kind == "code"), "")
+    if not findings[0].fix and len(control.remediation_examples) == 1:
+        example = next(iter(control.remediation_examples.values()))
+    name = names.within(result)
+    return Priority(
+        number=0,
+        tier=tiers.of(result),
+        severity=max((shared.severity(report, other) for other in group.results), key=SEVERITIES.index),
+        title=names.title(shared.headline(report, result), name.partition("#")[0].partition("|")[0], result.container),
+        result=result,
+        finding=findings[0],
+        fix=sentences([*join_similar(texts), _name_repeats(name, [names.within(other) for other in group.repeats])]),
+        example=example,
+        effect="",
+        results=group.results,
+    )
 
 
-def _name(result: Result) -> str:
-    """Return a short name of a resource in backticks, without its repository or cluster."""
-    name = result.subject
-    if name.startswith(result.container) and name[len(result.container) :][:1] in ("#", "/", "@"):
-        name = name[len(result.container) + 1 :]
-    return f"`{shorten_digests(one_line(name.partition('#')[0].partition('|')[0] or name))}`"
+def _name_repeats(first: str, names: list[str]) -> str:
+    """Return "Do the same for `a` and `b`", without the parts that a name shares with the first one."""
+    start = first[: first.rfind("#") + 1] or first[: first.rfind("/") + 1]
+    end = first[first.rfind("#") :] if "#" in first else ""
+    short = (name.removesuffix(end).removeprefix(start).partition("|")[0] for name in names if name != first)
+    others = [f"`{name}`" for name in dict.fromkeys(short)]
+    if len(others) > _MOST_NAMED:
+        others[_MOST_NAMED - 1 :] = [f"{len(others) - _MOST_NAMED + 1:,} more"]
+    return f"Do the same for {join_words(others)}" if others else ""
 
 
-def _plan(report: Report, entry: Priority, service: Service, siblings: list[Priority]) -> list[Priority]:
-    """Return the entries that contain the proven fixes of a service. The last one gets the finding of the service and
-    the effect. `entry`, the entry of the service, keeps the fixes that no other finding requires."""
-    plan: dict[int, Priority] = {}
-    own: list[ProvenFix] = []
-    for fix in service.fixes:
-        found = (s for s in siblings if s.result.control in (fix.control, same_fix.GATED))
-        step = next((s for s in found if any(same_fix.is_part_of(report, fix, r) for r in s.results)), entry)
-        plan.setdefault(id(step), step)
-        own += [fix] if step is entry else []
-        step.tier = min(step.tier, entry.tier, key=TIERS.index)
-    steps = sorted(plan.values(), key=lambda step: step is entry) or [entry]
-    if service.paths:
-        entry.title = entry.title.replace(shared.headline(report, entry.result), _title(service), 1)
-    if own:
-        entry.fix = " ".join(dict.fromkeys(fix.text for fix in own))
-    if service.fixes:
-        last = service.fixes[-1]
-        steps[-1].effect = (
-            f"Then a change needs {services.describe_interval(last.least, last.most)}."
-            if last.most or last.least > service.least
-            else "Then the number of people depends on settings that were not read."
-        )
-    if steps[-1] is not entry:
-        steps[-1].results.append(entry.result)
-    return steps
+class _Plan:
+    """The entries that contain the proven fixes of a service. The entry of the service keeps the fixes that no other
+    finding requires. If there are none, its finding moves to the entry of the last fix."""
+
+    def __init__(self, report: Report, names: _Names, own: Priority, service: Service, others: list[Priority]) -> None:
+        self.own, self.entries, self._service = own, others, service
+        candidates = sorted(others, key=lambda entry: entry.result.control != same_fix.GATED)
+        self._fixes: dict[int, list[ProvenFix]] = {}
+        self.steps: list[Priority] = []
+        for fix in service.fixes:
+            step = next((s for s in candidates if any(same_fix.includes(report, r, fix) for r in s.results)), own)
+            self.steps += [] if id(step) in self._fixes else [step]
+            self._fixes.setdefault(id(step), []).append(fix)
+        fixes = self._fixes.get(id(own), [])
+        self.control = fixes[0].control if fixes else ""
+        self.steps = self.steps or [own]
+        closing = (s for s in self.steps for fix in self._fixes.get(id(s), ()) if _closes(fix, service.paths[0]))
+        self._first = next(closing, self.steps[0])
+        if self._first.result.control == "branches.no_bypass" and service.paths[0].entry == "bypass":
+            risk = f"{stages(service.paths[0], service)[0].title} can bypass the rules of a production branch"
+            self._first.title = names.title(risk, names.within(self._first.result), own.result.container)
+        tier = own.tier
+        for step in self.steps:
+            is_outsider = any(_closes(fix, p) for fix in self._fixes.get(id(step), ()) for p in service.open_paths)
+            is_first = step is self.steps[0]  # the fixes for outsiders are the first ones
+            limit = tier if is_outsider or is_first else "one_person"
+            step.tier = limit if step is own else min(step.tier, limit, key=TIERS.index)
+        if service.fixes and not fixes:
+            last = self.steps[-1]
+            last.severity = max(last.severity, own.severity, key=SEVERITIES.index)
+            last.results, own.results = [*last.results, own.result], []
+        elif service.paths:
+            self._describe_own(names, fixes)
+
+    def _describe_own(self, names: _Names, fixes: list[ProvenFix]) -> None:
+        """Show the path that the first fix closes, and the location of this fix."""
+        own, paths = self.own, self._service.paths
+        path = next((path for path in paths if fixes and path.most and _closes(fixes[0], path)), paths[0])
+        who = path.outsider or ("One person" if path.most == 1 else services.describe_people(path.most))
+        who = "A third party" if path.actor == "third_party" else who
+        how = "with a machine account" if path.actor == "machine" else f"through `{path.name}`"
+        own.title = one_line(f"{who} can change production {how}") + names.suffix(own.result.container)
+        own.finding = replace(own.finding, message=path.summary)
+        if fixes:
+            own.fix = sentences(join_similar([one_line(fix.text) for fix in fixes]))
+            own.finding = _move(own.finding, fixes[0].at)
+
+    def nearness(self, entry: Priority) -> int:
+        """Return a sort key: the fix of the path that reports show, other findings on that path, then the other fixes."""
+        if entry is self._first:
+            return 0
+        if any(
+            result.control in path.closed_by and finding.at == path.at
+            for path in self._service.paths[:1]
+            for result in entry.results
+            for finding in result.findings
+        ):
+            return 1
+        return _OTHER if id(entry) not in self._fixes else 3 if entry is self.own else 2
+
+    def state_effect(self) -> None:
+        """State the effect in each entry, with the numbers of the other entries that it needs."""
+        service = self._service
+        for step in self.steps if service.fixes else ():
+            last, others = service.fixes[-1], sorted(other.number for other in self.steps if other is not step)
+            if len(others) > _MOST_NAMED:
+                names = plural(len(others), "other fix", "other fixes")
+            else:
+                names = f"{'fix' if len(others) == 1 else 'fixes'} {join_words([str(number) for number in others])}"
+            if last.least > service.least:
+                effect = f"a change needs {services.describe_interval(last.least, last.most)}"
+                step.effect = f"With {names}, {effect}." if others else f"Then {effect}."
+            else:
+                who = "one person" if service.most == 1 else services.describe_people(service.most)
+                step.effect = f"{f'With {names}, this' if others else 'This'} closes the proven paths for {who}."
 
 
-def _title(service: Service) -> str:
-    path = service.paths[0]
-    who = path.outsider or ("One person" if path.most == 1 else services.describe_people(path.most))
-    return one_line(f"{who} can change production through `{path.name}`")
+def _closes(fix: ProvenFix, path: ProductionPath) -> bool:
+    """Return whether a fix changes a line or setting that a path uses."""
+    return any(same_fix.contains(at, fix.at) for at in (path.at, *(step.at for step in path.steps)))
 
 
-def _name_other_steps(plan: list[Priority]) -> None:
-    """State in the effect of each entry which other entries it depends on."""
-    effect = plan[-1].effect.removeprefix("Then ")
-    for step in plan if len(plan) > 1 else ():
-        others = sorted(other.number for other in plan if other is not step)
-        names = f"fix {others[0]}" if len(others) == 1 else f"fixes {join_words([str(n) for n in others])}"
-        step.effect = f"Together with {names if len(others) <= _MOST_NAMED else plural(len(others), 'other fix', 'other fixes')}, {effect}"
+def _move(finding: Finding, at: At) -> Finding:
+    """Return a finding with another location. It keeps its excerpt only if this contains the line."""
+    moved = replace(finding, at=at)
+    return (
+        moved if at.source == finding.at.source and moved.quoted_line else replace(moved, excerpt=[], excerpt_start=0)
+    )

@@ -1,8 +1,8 @@
 """Results that repeat in many repositories. Text, Markdown and HTML show the first one, with the number of the others.
 
 Two results are the same if their messages, fixes and reasons differ only in the names of their resources. Findings at
-one location, such as a line of a shared workflow, can also differ in other names. The results and their counts do not
-change.
+one location, such as a line of a shared workflow, can also differ in other names. The findings that one admission policy
+or line of CODEOWNERS causes are grouped however few they are. The results and their counts do not change.
 """
 
 from __future__ import annotations
@@ -22,6 +22,9 @@ EXAMPLES = 3
 """Number of other resources that are named."""
 SEE_ALL = "To list all results, use `--format csv`."
 
+_EFFECTS = frozenset({"admission_coverage", "attestation_coverage", "workload_refusal", "risk_path", "rule_file"})
+"""Fact types that describe the effect of settings elsewhere: admission policies or CODEOWNERS. For other types, two
+findings at one location can have different causes."""
 _WORD = compile_lazily(r"[\w-]+")
 _CODE = compile_lazily(r"`[^`]*`")
 
@@ -37,10 +40,20 @@ def is_widespread(report: Report, results: Sequence[Result]) -> bool:
 
 def group(report: Report, results: Sequence[Result]) -> list[list[Result]]:
     """Return the results in groups, in the order of their first results. A result that does not repeat is alone."""
-    if not is_widespread(report, results):
-        return [[result] for result in results]
     patterns = Patterns(report)
-    return _group(report, results, [patterns.of_location, patterns.of_result])
+    keys = [patterns.of_location, patterns.of_result] if is_widespread(report, results) else []
+    groups: dict[Hashable, list[Result]] = {}
+    for number, same in enumerate(_group(report, results, keys)):
+        groups.setdefault((len(same) == 1 and setting_of(report, same[0])) or number, []).extend(same)
+    return list(groups.values())
+
+
+def setting_of(report: Report, result: Result) -> Hashable:
+    """Return a key that is equal for the findings that one setting causes for several resources. None for others."""
+    population = report.controls[result.control].reads.get("population", [])
+    if not result.findings or _EFFECTS.isdisjoint(kind.partition(".")[0] for kind in population):
+        return None
+    return _outcome(result), result.container, frozenset((finding.at, finding.risk) for finding in result.findings)
 
 
 def group_by(report: Report, results: Sequence[Result], key: Callable[[Result], Hashable]) -> list[list[Result]]:

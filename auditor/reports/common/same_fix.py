@@ -3,19 +3,24 @@ resolves all of its messages."""
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator
+from collections.abc import Hashable
+
+from msgspec import Struct
 
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import ProvenFix
 from auditor.model.place import At
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
-from auditor.reports.common.repeated import without_names
+from auditor.reports.common.repeated import setting_of, without_names
 
 GATED = "duties.production_gated"
-SCOPED = "credentials.scoped"
 UNREVIEWED_CODE = "pipelines.pr_never_publishes"
 _MIXED = "duties.only_production_pipeline_deploys"
+_OF_PIPELINES = ("pipelines.main_never_releases", "pipelines.production_manual_only")
+_SHARING_FIXES = frozenset({GATED, _MIXED, UNREVIEWED_CODE, "credentials.scoped", *_OF_PIPELINES})
+"""Controls whose fixes name their job or secret, so that equal fixes in a file are one edit. Other controls can share a
+fix that is only the first of several steps."""
 _OF_PRODUCTION_JOBS = frozenset(
     {
         "credentials.workload_identity",
@@ -29,110 +34,136 @@ _OF_PRODUCTION_JOBS = frozenset(
 """Controls that apply to a job only while it changes production."""
 
 
-def group(report: Report, results: list[Result]) -> list[list[Result]]:
-    """Return the results in groups, in their order. The fix of the first result of a group resolves all, if it is
-    repeated for the other resources of the same control."""
-    parents = list(range(len(results)))
+class Group(Struct):
+    """Results that the fix of the first one resolves."""
 
-    def root(number: int) -> int:
-        while parents[number] != number:
-            parents[number] = number = parents[parents[number]]
-        return number
-
-    firsts: dict[Hashable, int] = {}
-    for number, result in enumerate(results):
-        for key in _keys(report, result):
-            first, second = sorted((root(firsts.setdefault(key, number)), root(number)))
-            parents[second] = first
-    groups = [[results[n] for n in numbers] for numbers in group_by(range(len(results)), root).values()]
-    return _add_consequences(report, groups)
+    results: list[Result]
+    repeats: list[Result]
+    """Those of `results` for which the fix must be made again, with their own names."""
 
 
-def _keys(report: Report, result: Result) -> Iterator[Hashable]:
-    """Yield keys that are equal for results with the same fix."""
-    findings = result.findings
-    if not findings or result.control == PEOPLE_CONTROL:
-        return
-    # Prerequisites can have the same fix although it is only the first of several steps.
-    if all(finding.fix for finding in findings) and not report.controls[result.control].prerequisite:
-        yield result.container, frozenset((finding.at.source, finding.whole_fix) for finding in findings)
-    fixes = frozenset((finding.risk, without_names(finding.fix, result.subject)) for finding in findings)
-    if not is_open_to_outsiders(result):
-        yield result.control, result.container, fixes
-    source = report.sources.get(findings[0].at.source)
-    if source is not None and source.kind not in ("configuration", "default") and findings[0].at.line:
-        yield result.control, frozenset(finding.at for finding in findings), fixes
+def group(report: Report, results: list[Result]) -> list[Group]:
+    """Return the results in groups, in their order."""
+    consequences = _Consequences(report, results)
+    groups: list[Group] = []
+    by_key: dict[Hashable, Group] = {}
+    by_job: dict[str, Group] = {}
+    for result in sorted(results, key=lambda result: result.control != GATED):
+        same, repeated = _instructions(report, result), _pattern(result)
+        if found := _only([by_job[job] for job in consequences.causes(result)]):
+            found.results.append(result)
+            continue
+        if (found := _only([by_key.get(key) for key in same])) is None:
+            if found := by_key.get(repeated) or by_key.get(setting_of(report, result)):
+                found.repeats.append(result)
+            else:
+                groups.append(found := Group([], []))
+        found.results.append(result)
+        for key in filter(None, (*same, repeated, setting_of(report, result))):
+            by_key.setdefault(key, found)
+        if result.control == GATED:
+            by_job[result.subject] = found
+    order = {id(result): number for number, result in enumerate(results)}
+    return sorted(groups, key=lambda found: order[id(found.results[0])])
+
+
+def _only(groups: list[Group | None]) -> Group | None:
+    """Return the group if all entries are the same one."""
+    return groups[0] if groups and all(other is groups[0] for other in groups) else None
+
+
+def _instructions(report: Report, result: Result) -> list[Hashable]:
+    """Return a key for each message. It is equal for messages that the same edit resolves."""
+    keys: list[Hashable] = []
+    for finding in result.findings if result.control != PEOPLE_CONTROL else ():
+        source = report.sources.get(finding.at.source)
+        if finding.fix and result.control in _SHARING_FIXES and not is_open_to_outsiders(result):
+            keys.append((finding.at.source, finding.whole_fix))
+        else:  # many findings point to the line of auditor.yaml that declares production, or to a whole source
+            is_line = source is not None and source.kind not in ("configuration", "default") and finding.at.line > 0
+            keys.append(
+                (result.control, "" if is_line else result.subject, finding.at, finding.risk, finding.whole_fix)
+            )
+    return keys
+
+
+def _pattern(result: Result) -> Hashable:
+    """Return a key that is equal for the fixes of a control that differ only in the names of their resources. None if
+    a result needs its own entry."""
+    if not result.findings or result.control == PEOPLE_CONTROL or is_open_to_outsiders(result):
+        return None
+    fixes = frozenset((finding.risk, without_names(finding.fix, result.subject)) for finding in result.findings)
+    return result.control, result.container, fixes
 
 
 def is_open_to_outsiders(result: Result) -> bool:
-    """Return whether a finding shows how a person without write access runs code in a job."""
-    return any(finding.steps or (finding.risk and result.control == UNREVIEWED_CODE) for finding in result.findings)
+    """Return whether a finding shows how a person without write access runs code in a job. Only such findings of the
+    control have their own risk."""
+    return result.control == UNREVIEWED_CODE and any(finding.steps or finding.risk for finding in result.findings)
 
 
 def contains(outer: At, inner: At) -> bool:
-    """Return whether a location is the same as another one, or a part of it."""
+    """Return whether a location is on the same line as another one, or a part of it."""
     if outer.source != inner.source:
         return False
     return outer.line == inner.line or (bool(outer.pointer) and f"{inner.pointer}/".startswith(f"{outer.pointer}/"))
 
 
-def adds_environment(report: Report, result: Result) -> bool:
-    """Return whether the fix of a result adds an environment with required reviewers to a job of GitHub Actions."""
+def _adds_environment(report: Report, result: Result) -> bool:
+    """Return whether the fix of a result adds an environment with required reviewers to a job of GitHub Actions. The
+    other fixes of the control have no example."""
     if result.control != GATED or len(result.findings) != 1 or not result.findings[0].example:
         return False
     source = report.sources.get(result.findings[0].at.source)
     return source is not None and ".github/workflows/" in source.uri
 
 
-def is_part_of(report: Report, fix: ProvenFix, result: Result) -> bool:
+def includes(report: Report, result: Result, fix: ProvenFix) -> bool:
     """Return whether the fix of a result includes a proven fix of its service."""
-    if fix.control == SCOPED and adds_environment(report, result):
-        return contains(result.findings[0].at, fix.at)
+    if fix.control == "credentials.scoped" and _adds_environment(report, result):
+        job = result.findings[0].at
+        return contains(job, fix.at) or (job.source == fix.at.source and fix.at.pointer.startswith("/env/"))
     source = report.sources.get(fix.at.source)
-    is_setting = source is not None and source.kind == "live"
+    is_settings = source is not None and source.kind == "live" and result.control.startswith("branches.")
     return result.control == fix.control and any(
-        contains(finding.at, fix.at)
-        or contains(fix.at, finding.at)
-        or (is_setting and finding.at.source == fix.at.source)
-        for finding in result.findings
+        contains(at, fix.at) or contains(fix.at, at) or (is_settings and at.source == fix.at.source)
+        for at in (finding.at for finding in result.findings)
     )
 
 
-def _add_consequences(report: Report, groups: list[list[Result]]) -> list[list[Result]]:
-    """Move each result that the fix of a missing approval also resolves to the group of that fix."""
-    gated = {result.subject: (result, same) for same in groups for result in same if result.control == GATED}
-    if not gated:
-        return groups
-    jobs = group_by(
-        (r for r in report.results if r.control == GATED),
-        lambda r: r.subject.partition("#")[0] + "#" + r.subject.partition("#")[2].partition("/")[0],
-    )
-    in_pull_requests = {result.subject for result in report.results if result.control == UNREVIEWED_CODE}
-    fixes = {r.subject: r.findings[0].fix for same in groups for r in same if r.control == _MIXED and r.findings}
+class _Consequences:
+    """Findings that exist only because production jobs have no approval gate."""
 
-    def causes(result: Result) -> list[Result]:
-        """Return the missing approvals whose fixes together resolve a result."""
-        job = gated[result.subject][0] if result.subject in gated else None
-        if job is not None and result.control in _OF_PRODUCTION_JOBS:
-            # Both controls have the same fix only if it takes the production credentials away from the job.
-            return [job] if job.findings and fixes.get(job.subject) == job.findings[0].fix != "" else []
-        if job is not None and result.control == _MIXED and job.subject not in in_pull_requests:
-            is_job = adds_environment(report, job) and all(f.at == job.findings[0].at for f in result.findings)
-            return [job] if is_job else []
-        ungated = [r for r in jobs.get(result.subject, ()) if r.status != "pass"]
-        if not all(r.subject in gated and adds_environment(report, r) for r in ungated):
+    def __init__(self, report: Report, results: list[Result]) -> None:
+        self._report = report
+        self._ungated = {result.subject: result for result in results if result.control == GATED and result.findings}
+        self._mixed = {r.subject: r.findings[0].fix for r in report.results if r.control == _MIXED and r.findings}
+        self._in_pull_requests = {result.subject for result in report.results if result.control == UNREVIEWED_CODE}
+        unsettled = (result.subject for result in report.results if result.control == GATED and result.status != "pass")
+        self._jobs = group_by(unsettled, _pipeline_of)
+
+    def causes(self, result: Result) -> list[str]:
+        """Return the jobs whose fixes together resolve a result, [] if they do not."""
+        if (job := self._ungated.get(result.subject)) is not None and result.control != GATED:
+            at, fix = job.findings[0].at, job.findings[0].fix
+            if result.control in _OF_PRODUCTION_JOBS:
+                # The two controls have the same fix only if it takes the production credentials away from the job.
+                return [job.subject] if fix and fix == self._mixed.get(job.subject) else []
+            is_mixed = result.control == _MIXED and job.subject not in self._in_pull_requests
+            is_job = all(finding.at == at for finding in result.findings)
+            return [job.subject] if is_mixed and is_job and _adds_environment(self._report, job) else []
+        if result.control not in _OF_PIPELINES:
             return []
-        if result.control == "pipelines.main_never_releases":
-            covered = all(any(contains(r.findings[0].at, f.at) for r in ungated) for f in result.findings)
-            return ungated if covered else []
-        return ungated if result.control == "pipelines.production_manual_only" and result.aspect == "design" else []
+        names = self._jobs.get(result.subject, [])
+        jobs = [self._ungated[name] for name in names if name in self._ungated]
+        if len(jobs) < len(names) or not all(_adds_environment(self._report, job) for job in jobs):
+            return []
+        is_covered = result.control == "pipelines.production_manual_only" or all(
+            any(contains(job.findings[0].at, finding.at) for job in jobs) for finding in result.findings
+        )
+        return names if is_covered else []
 
-    moved = set()
-    for same in groups:
-        for result in list(same):
-            targets = {id(gated[job.subject][1]): gated[job.subject][1] for job in causes(result)}
-            if len(targets) == 1 and id(same) not in targets:
-                targets.popitem()[1].append(result)
-                moved.add((id(same), id(result)))
-    kept = ([result for result in same if (id(same), id(result)) not in moved] for same in groups)
-    return [same for same in kept if same]
+
+def _pipeline_of(job: str) -> str:
+    repository, _, name = job.partition("#")
+    return f"{repository}#{name.partition('/')[0]}"

@@ -81,9 +81,8 @@ def groups(found: list[Row]) -> list[list[Row]]:
 
 
 def overview(report: Report) -> list[Row]:
-    """Return the rows for a short report. The first report of a repository has none if all numbers are unknown."""
-    found = rows(report)
-    return [] if report.shown_step and all(row.result.status == "unknown" for row in found) else found
+    """Return the rows for a short report."""
+    return rows(report)
 
 
 def service_of(report: Report, result: Result) -> Service | None:

@@ -10,11 +10,21 @@ from urllib.parse import quote
 
 from auditor.model.control import SEVERITIES, Aspect, Severity, Status
 from auditor.model.place import At, SourceLine
-from auditor.model.record import Record
-from auditor.model.report import DRIFT_PREFIX, NOT_OBSERVED, AskedControl, Finding, Report, Result, WaiverLine
+from auditor.model.record import ORGANIZATION, Record
+from auditor.model.report import (
+    DRIFT_PREFIX,
+    NOT_OBSERVED,
+    AskedControl,
+    Finding,
+    Report,
+    Result,
+    WaiverLine,
+    needs_unconfigured_source,
+)
 from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import locations
 from auditor.reports.common.words import ALL_STATUSES, KNOWN, encode_text, one_line, sentences, tally
+from auditor.words import join_words
 
 WHOLE_CONTROL = "*"
 """Subject of a result that applies to the whole control."""
@@ -27,6 +37,9 @@ FAILED = frozenset({"fail", "waived", KNOWN})
 
 LEVELS = {"critical": "error", "high": "error", "medium": "warning", "low": "note"}
 """The level of annotations and alerts by severity."""
+
+VERDICTS = ("passed", "failed", "error", "unknown", "not evaluated")
+"""Exit code -> the verdict in all formats for people."""
 
 _AT_OR_ABOVE = {
     "critical": "critical",
@@ -51,7 +64,7 @@ class Cause(Record, frozen=True, kw_only=True):
 
     reason: str
     missing: str = ""
-    """Evidence that could not be read. Empty if the reason is no gap."""
+    """Resource whose evidence could not be read. Empty if the reason is no gap, or is about no single resource."""
     hint: str = ""
     """What to do. Empty if there is no hint."""
     location: str = ""
@@ -59,8 +72,8 @@ class Cause(Record, frozen=True, kw_only=True):
 
     @property
     def text(self) -> str:
-        """Return the reason with the missing evidence."""
-        return f"{self.missing} is unknown: {self.reason}" if self.missing else self.reason
+        """Return the reason with its resource."""
+        return f"{self.missing}: {self.reason}" if self.missing else self.reason
 
 
 def name_severities(fail_on: str) -> str:
@@ -234,18 +247,18 @@ def unknown_reasons(report: Report, result: Result) -> list[Cause]:
 
 
 def plain_reasons(report: Report, result: Result) -> list[Cause]:
-    """Return the reasons of an unknown result without the names of the missing fields."""
+    """Return the reasons of an unknown result without their resources."""
     causes = unknown_reasons(report, result)
     return list(dict.fromkeys(Cause(reason=c.reason, hint=c.hint, location=c.location) for c in causes))
 
 
 def explain_gap(report: Report, index: int) -> Cause:
-    """Return which evidence is missing, why, and what to do."""
+    """Return whose evidence is missing, why, and what to do."""
     gap = report.gaps[index]
     where = evidence_location(report, At(source=gap.source, line=gap.line)) if gap.source else ""
     return Cause(
         reason=one_line(gap.reason),
-        missing=f"{one_line(gap.kind)} of {one_line(gap.path)}",
+        missing="" if gap.path == ORGANIZATION else one_line(gap.path),
         hint=one_line(gap.hint),
         location=where,
     )
@@ -262,7 +275,7 @@ def reasons(report: Report, result: Result) -> list[str]:
 
 
 def short_reasons(report: Report, result: Result) -> list[str]:
-    """Return each reason on one line without the missing evidence, for texts that already name the resource."""
+    """Return each reason on one line without its resource, for texts that already name the resource."""
     return list(dict.fromkeys(sentences([cause.reason, cause.hint]) for cause in unknown_reasons(report, result)))
 
 
@@ -307,14 +320,35 @@ def count_evaluated(report: Report) -> tuple[int, int]:
 
 def verdict(report: Report) -> str:
     """Return the exit code in a word."""
-    if report.exit_code == 4 and report.no_production is not None:
-        return "no production environment found"
-    return {0: "passed", 1: "failed", 3: "unknown", 4: "nothing to evaluate"}.get(report.exit_code, "error")
+    return VERDICTS[report.exit_code] if 0 <= report.exit_code < len(VERDICTS) else "error"
+
+
+def explain_verdict(report: Report) -> str:
+    """Return why a run is not evaluated, or does not fail despite its findings. Empty for other runs."""
+    if report.exit_code == 4:
+        if report.no_production is not None:
+            return "It is unknown what belongs to production, so nothing there could be evaluated."
+        if any(needs_unconfigured_source(result, report.gaps) for result in report.results):
+            return "All results need a source that is not configured."
+        return "No control found a resource that it could evaluate."
+    existing = {entry.key for entry in report.known if entry.state == "known"}
+    reasons = {
+        "in the baseline"
+        if result.key in existing
+        else f"below `--fail-on {one_line(report.fail_on)}`"
+        if result.enforced
+        else "advice"
+        for result in (report.results if report.exit_code in (0, 3) else ())
+        if result.status == "fail"
+    }
+    return f"The findings do not fail the run, because they are {join_words(sorted(reasons), 'or')}." if reasons else ""
 
 
 def summary_line(report: Report) -> str:
     """Return `Failed: 12 failed, 4 passed. 40 of 52 controls evaluated.`"""
-    return f"{verdict(report).capitalize()}: {tally(report.summary)}. {coverage(report)}."
+    return sentences(
+        [f"{verdict(report).capitalize()}: {tally(report.summary)}", coverage(report), explain_verdict(report)]
+    )
 
 
 def coverage(report: Report) -> str:

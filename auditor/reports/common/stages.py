@@ -116,15 +116,11 @@ def _approval(path: ProductionPath, authors: set[str], service: Service | None) 
     if path.approvals and (others := {name for step in gates for name in step.people} - authors):
         number = describe_people(len(others))
         return _stage("approval", "person", number, f"Approval by {number}", gates)
+    if gates and not path.most:
+        return _stage("approval", "unknown", "unknown", "Approval unknown", gates)
     if gates:
         label, title = ("SELF", "No independent approval") if path.approvals else ("BYPASSED", "Approval bypassed")
-        return _stage(
-            "approval",
-            "open" if path.most else "unknown",
-            label if path.most else "unknown",
-            title if path.most else "Approval unknown",
-            gates,
-        )
+        return _stage("approval", "open", label, title, gates)
     same_job = [other for other in (service.paths if service else ()) if other.name == path.name]
     if not path.most and not any(_GATED in other.closed_by for other in (path, *same_job)):
         text = "It is not proven that an approval gate stops the change."

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Literal
 
-from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.control import PEOPLE_CONTROL, SEVERITIES
 from auditor.model.report import Report, Result
 from auditor.reports.common import same_fix, services
 
@@ -13,12 +13,13 @@ TIERS: tuple[Tier, ...] = ("outsider", "one_person", "credential", "prerequisite
 """The most important first."""
 
 _PATH_CONTROLS = (
+    same_fix.GATED,
+    "duties.gate_quorum",
+    PEOPLE_CONTROL,
     "branches.pull_request_required",
     "branches.no_bypass",
-    same_fix.GATED,
     "credentials.no_direct_access",
     "duties.environments_guarded",
-    "duties.gate_quorum",
     "branches.approvals_required",
     "branches.last_push_approved",
     "branches.stale_approvals_dismissed",
@@ -30,28 +31,54 @@ _PATH_CONTROLS = (
 """Controls whose findings can let one person change production, the most direct first."""
 _CREDENTIAL_CONTROLS = frozenset({same_fix.UNREVIEWED_CODE, "signatures.key_custody"})
 """Controls about exposed credentials in other families than `credentials`."""
+_ON_ARGV = "credentials.not_on_argv"
 
 
-def tier_of(report: Report, result: Result) -> Tier:
-    """Return the tier of a finding. Custom controls have that of their family or prerequisite."""
-    control, service = report.controls[result.control], report.services.get(result.container)
-    if result.control == PEOPLE_CONTROL:
-        return "outsider" if service is not None and service.open_paths else "one_person"
-    if result.control == "credentials.auth_enabled" or same_fix.is_open_to_outsiders(result):
-        return "outsider"
-    is_critical = control.severity == "critical"
-    if result.control in _PATH_CONTROLS or (is_critical and control.family in ("branches", "duties")):
-        is_protected = service is not None and service.least >= services.minimum(report)
-        return "hygiene" if is_protected and not is_critical else "one_person"
-    if control.severity == "low":
-        return "hygiene"
-    if result.control in _CREDENTIAL_CONTROLS or (
-        control.family == "credentials" and (control.step < 3 or is_critical)
-    ):
-        return "credential"
-    return "prerequisite" if control.prerequisite else "hygiene"
+class Tiers:
+    """The tiers of the findings of a report. Custom controls have the tier of their family or prerequisite."""
 
+    def __init__(self, report: Report) -> None:
+        self._report = report
+        self._production_jobs = {result.subject for result in report.results if result.control == same_fix.GATED}
+        self._with_third_parties = {
+            f"{name}#{path.name}"
+            for name, service in report.services.items()
+            for path in service.paths
+            if path.actor == "third_party"
+        }
 
-def directness(control: str) -> int:
-    """Return a sort key for controls of the same tier and severity."""
-    return _PATH_CONTROLS.index(control) if control in _PATH_CONTROLS else len(_PATH_CONTROLS)
+    def of(self, result: Result) -> Tier:
+        """Return the tier of a finding."""
+        report = self._report
+        control, service = report.controls[result.control], report.services.get(result.container)
+        if result.control == PEOPLE_CONTROL:
+            return "outsider" if service is not None and service.open_paths else "one_person"
+        if result.control == "credentials.auth_enabled" or same_fix.is_open_to_outsiders(result):
+            return "outsider"
+        is_critical = control.severity == "critical"
+        if result.control in _PATH_CONTROLS or (is_critical and control.family in ("branches", "duties")):
+            is_protected = service is not None and service.least >= services.minimum(report)
+            is_unused = service is None and bool(report.services) and control.family == "branches"
+            return "hygiene" if (is_protected or is_unused) and not is_critical else "one_person"
+        if result.control == "digests.plugins_pinned" and result.subject in self._with_third_parties:
+            return "credential"
+        if control.severity == "low" or (result.control == _ON_ARGV and result.subject not in self._production_jobs):
+            return "hygiene"
+        is_urgent = control.step < 3 or is_critical
+        if result.control in _CREDENTIAL_CONTROLS or (control.family == "credentials" and is_urgent):
+            return "credential"
+        return "prerequisite" if control.prerequisite else "hygiene"
+
+    def position(self, tier: Tier, result: Result) -> int:
+        """Return where a tier is sorted. Hygiene that is critical, or high and of step 1, is among the prerequisites."""
+        control = self._report.controls[result.control]
+        is_urgent = control.severity == "critical" or (control.step == 1 and control.severity == "high")
+        return min(TIERS.index(tier), TIERS.index("prerequisite") if is_urgent else len(TIERS))
+
+    def weigh(self, result: Result) -> tuple[int, bool, int, int, int, int, str]:
+        """Return a sort key for findings, the most important first. A secret in a command is last in its tier, because
+        only other programs on the runner can read it."""
+        name, control = result.control, self._report.controls[result.control]
+        directness = _PATH_CONTROLS.index(name) if name in _PATH_CONTROLS else len(_PATH_CONTROLS)
+        position, severity = self.position(self.of(result), result), SEVERITIES.index(control.severity)
+        return position, name == _ON_ARGV, -severity, directness, control.step, control.prerequisite or 0, name

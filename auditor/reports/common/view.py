@@ -17,8 +17,8 @@ from auditor.model.record import ORGANIZATION, Record, group_by
 from auditor.model.report import INCONCLUSIVE, AskedControl, Finding, Report, Result, needs_unconfigured_source
 from auditor.readers.text.times import days_before
 from auditor.reports.common import shared
-from auditor.reports.common.words import ALL_STATUSES, KNOWN, one_line, worst_status
-from auditor.words import inflect, plural, shorten_list
+from auditor.reports.common.words import ALL_STATUSES, KNOWN, one_line, sentences, worst_status
+from auditor.words import capitalize, inflect, plural, shorten_list
 
 _Outcomes = dict[str, dict[tuple[Status, bool], int]]
 """Control -> status and whether it is enforced -> number of results."""
@@ -331,36 +331,36 @@ def audited_name(report: Report) -> str:
 
 
 def verdict(report: Report) -> tuple[str, str]:
-    """Return the verdict in one word, such as `Failed`, and a sentence with the number of controls."""
+    """Return the verdict of the exit code, such as `Failed`, and sentences that explain it."""
+    word, reason = shared.verdict(report).capitalize(), shared.explain_verdict(report)
+    if report.exit_code == 4:
+        return word, reason
     with_results = [
-        (report.controls[name], status)
+        (report.controls[name], worst_status(status for status, enforced in outcomes if enforced))
         for name, outcomes in _count_outcomes(report).items()
-        if (status := worst_status(s for s, enforced in outcomes if enforced)) not in (None, "not_applicable")
     ]
-    if report.exit_code == 4 and report.no_production is not None:
-        return "Not evaluated", "It is unknown what belongs to production, so nothing there could be evaluated."
-    if all(control.of_the_audit for control, _ in with_results):
-        return "Not evaluated", "No control found a resource that it could evaluate."
-    evaluated, _ = shared.count_evaluated(report)
+    evaluated = plural(shared.count_evaluated(report)[0], "evaluated control")
     counts = Counter(status for _, status in with_results)
     if failed := counts["fail"]:
         severe = sum(status == "fail" and control.severity == "critical" for control, status in with_results)
         of_them = f", {severe} of them critical" if severe and failed > 1 else ""
         verb, rest = inflect(failed, "fails", "fail"), _other_controls(counts["unknown"], counts["error"])
-        return "Failed", f"{failed} of {plural(evaluated, 'evaluated control')} {verb}{of_them}.{rest}"
-    if counts["error"]:
-        return "Error", f"{plural(counts['error'], 'control')} could not be evaluated."
-    if unknown := counts["unknown"]:
-        have = inflect(unknown, "has", "have")
-        rest = "No control has new findings." if counts[KNOWN] else "No control fails."
-        sentence = f"{unknown} of {plural(evaluated, 'evaluated control')} {have} an unknown result. {rest}"
-        return "Unknown", sentence
-    notes = [
-        f" {plural(counts[status], 'control')} {inflect(counts[status], 'has', 'have')} {label}."
-        for status, label in ((KNOWN, "only existing findings"), ("waived", "only waived findings"))
-        if counts[status]
-    ]
-    return "Passed", f"No new finding in {plural(evaluated, 'evaluated control')}.{''.join(notes)}"
+        texts = [f"{failed} of {evaluated} {verb}{of_them}.{rest}"]
+    elif counts["error"]:
+        texts = [f"{plural(counts['error'], 'control')} could not be evaluated"]
+    elif unknown := counts["unknown"]:
+        texts = [
+            f"{unknown} of {evaluated} {inflect(unknown, 'has', 'have')} an unknown result",
+            "No control has new findings" if counts[KNOWN] else "No control fails",
+            capitalize(_explain_unknown(report)) if report.exit_code == 0 else "",
+        ]
+    else:
+        texts = [f"No new finding in {evaluated}"] + [
+            f"{plural(counts[status], 'control')} {inflect(counts[status], 'has', 'have')} {label}"
+            for status, label in ((KNOWN, "only existing findings"), ("waived", "only waived findings"))
+            if counts[status]
+        ]
+    return word, sentences([*texts, reason])
 
 
 def _other_controls(unknown: int, errors: int) -> str:

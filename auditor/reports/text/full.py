@@ -117,9 +117,7 @@ def _shared_causes(report: Report, result: Result) -> list[shared.Cause]:
     """Return why a result is unknown, without the name of its own resource, so that other results can have the same
     causes."""
     causes = (
-        msgspec.structs.replace(cause, missing="")
-        if cause.missing.endswith(f" of {one_line(result.subject)}")
-        else cause
+        msgspec.structs.replace(cause, missing="") if cause.missing == one_line(result.subject) else cause
         for cause in shared.unknown_reasons(report, result)
     )
     return list(dict.fromkeys(causes))

@@ -19,7 +19,6 @@ from unicodedata import east_asian_width
 from auditor.model.record import Record
 from auditor.model.report import Report, Result
 from auditor.reports.common import no_production, view
-from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.shared import (
     FAILED,
     control_headline,
@@ -37,7 +36,6 @@ from auditor.reports.common.words import ASPECT_NAMES, KNOWN, STATUS_NAMES, esca
 from auditor.reports.xlsx import rows as xlsx_rows
 
 suffix = ".xlsx"
-presentation = Presentation("merged")
 
 LONGEST = 32_000
 """Maximum number of UTF-16 code units in a cell. Excel allows 32,767."""
@@ -65,6 +63,7 @@ _CRITERIA = (
     ("Framework", 30), ("Clause", 12), ("Summary", 60), ("Controls with relevant evidence", 50), ("Failed", 8),
     ("Existing findings", 9), ("Unknown", 9), ("Waived", 8), ("Passed", 8),
 )  # fmt: skip
+_SUMMARY = (("Item", 20), ("Value", 100))
 _STYLES: dict[str, dict[str, object]] = {
     "head": {"bold": True, "bottom": 1, "text_wrap": True},
     "text": {"text_wrap": True},
@@ -111,8 +110,18 @@ def binary(report: Report) -> bytes:
     overviews = (
         Sheet(name="Controls", columns=_CONTROLS, rows=_controls(report)),
         Sheet(name="Criteria", columns=_CRITERIA, rows=_criteria(report)),
+        Sheet(name="Summary", columns=_SUMMARY, rows=_summary(report), filters=False),
     )
     return workbook(f"auditor: {view.audited_name(report)}", report.as_of, chain(_finding_sheets(report), overviews))
+
+
+def _summary(report: Report) -> Iterator[Sequence[str | int]]:
+    """Yield the verdict and the number of results of each status."""
+    yield from zip(("Verdict", "Reason"), view.verdict(report), strict=True)
+    yield "Exit code", report.exit_code
+    yield from (
+        (STATUS_NAMES[status].capitalize(), count) for status, count in view.count_statuses(report.results).items()
+    )
 
 
 def _finding_sheets(report: Report) -> Iterator[Sheet]:
