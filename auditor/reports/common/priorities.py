@@ -93,15 +93,22 @@ def also_critical(entries: list[Priority]) -> list[Priority]:
 def _vary(report: Report, entries: list[Priority], controls: dict[int, str]) -> list[Priority]:
     """Return the entries with different problems in the first three, unless only minor entries could replace one. Two
     entries for outsiders can stay. `controls`: the controls of the fixes of services, by the `id` of their entries."""
-    first: dict[Hashable, Priority] = {}
+    first: list[Priority] = []
+    shown: set[Hashable] = set()
     for entry in entries:
+        control = controls.get(id(entry)) or entry.result.control
+        topic = report.controls[entry.result.control].prerequisite if entry.tier == "prerequisite" else control
+        topics = {same_fix.GATED if control in same_fix.ABOUT_APPROVALS else topic, (entry.tier, entry.finding.at)}
         is_minor = entry.tier in ("prerequisite", "hygiene") and entry.severity in ("low", "medium")
-        if len(first) < FIRST and not is_minor:
-            control = controls.get(id(entry)) or entry.result.control
-            topic = report.controls[entry.result.control].prerequisite if entry.tier == "prerequisite" else control
-            first.setdefault((topic, len(first) == 1 and entry.tier == "outsider"), entry)
-    chosen = set(map(id, first.values()))
-    return [*first.values(), *(entry for entry in entries if id(entry) not in chosen)]
+        if (
+            len(first) < FIRST
+            and not is_minor
+            and (shown.isdisjoint(topics) or (entry.tier, len(first)) == ("outsider", 1))
+        ):
+            first.append(entry)
+            shown |= topics
+    chosen = set(map(id, first))
+    return [*first, *(entry for entry in entries if id(entry) not in chosen)]
 
 
 class _Names:
@@ -150,19 +157,23 @@ def _describe(report: Report, tiers: Tiers, names: _Names, group: same_fix.Group
         title=names.title(shared.headline(report, result), name.partition("#")[0].partition("|")[0], result.container),
         result=result,
         finding=findings[0],
-        fix=sentences([*join_similar(texts), _name_repeats(name, [names.within(other) for other in group.repeats])]),
+        fix=sentences([*join_similar(texts), _name_repeats(result, group.repeats)]),
         example=example,
         effect="",
         results=group.results,
     )
 
 
-def _name_repeats(first: str, names: list[str]) -> str:
-    """Return "Do the same for `a` and `b`", without the parts that a name shares with the first one."""
-    start = first[: first.rfind("#") + 1] or first[: first.rfind("/") + 1]
-    end = first[first.rfind("#") :] if "#" in first else ""
-    short = (name.removesuffix(end).removeprefix(start).partition("|")[0] for name in names if name != first)
-    others = [f"`{name}`" for name in dict.fromkeys(short)]
+def _name_repeats(first: Result, repeats: list[Result]) -> str:
+    """Return "Do the same for `a` and `b`", without the pipeline or secret that a name shares with the first one."""
+    place, _, detail = _Names.within(first).partition("#")
+    pipeline = place[: place.rfind("/") + 1] if first.subject.startswith(f"{first.container}#") else ""
+    names = []
+    for other_place, _, other_detail in (_Names.within(other).partition("#") for other in repeats):
+        parts = [other_detail] if other_detail != detail else []
+        parts += [other_place.removeprefix(pipeline).partition("|")[0]] if other_place != place else []
+        names.append(" in ".join(f"`{part}`" for part in parts if part))
+    others = list(filter(None, dict.fromkeys(names)))
     if len(others) > _MOST_NAMED:
         others[_MOST_NAMED - 1 :] = [f"{len(others) - _MOST_NAMED + 1:,} more"]
     return f"Do the same for {join_words(others)}" if others else ""

@@ -18,7 +18,9 @@ GATED = "duties.production_gated"
 UNREVIEWED_CODE = "pipelines.pr_never_publishes"
 _MIXED = "duties.only_production_pipeline_deploys"
 _OF_PIPELINES = ("pipelines.main_never_releases", "pipelines.production_manual_only")
-_SHARING_FIXES = frozenset({GATED, _MIXED, UNREVIEWED_CODE, "credentials.scoped", *_OF_PIPELINES})
+ABOUT_APPROVALS = frozenset({GATED, _MIXED, *_OF_PIPELINES})
+"""Controls that fail if a production job starts without a decision by a person."""
+_SHARING_FIXES = ABOUT_APPROVALS | {UNREVIEWED_CODE, "credentials.scoped"}
 """Controls whose fixes name their job or secret, so that equal fixes in a file are one edit. Other controls can share a
 fix that is only the first of several steps."""
 _OF_PRODUCTION_JOBS = frozenset(

@@ -24,6 +24,7 @@ _PATH_CONTROLS = (
     "branches.last_push_approved",
     "branches.stale_approvals_dismissed",
     "duties.only_production_pipeline_deploys",
+    "pipelines.production_manual_only",
     "duties.author_excluded",
     "pipelines.definition_drift",
     "pipelines.reviewed_definition_only",
@@ -75,10 +76,11 @@ class Tiers:
         is_urgent = control.severity == "critical" or (control.step == 1 and control.severity == "high")
         return min(TIERS.index(tier), TIERS.index("prerequisite") if is_urgent else len(TIERS))
 
-    def weigh(self, result: Result) -> tuple[int, bool, int, int, int, int, str]:
+    def weigh(self, result: Result) -> tuple[int, bool, int, int, int, int, str, bool]:
         """Return a sort key for findings, the most important first. A secret in a command is last in its tier, because
         only other programs on the runner can read it."""
         name, control = result.control, self._report.controls[result.control]
         directness = _PATH_CONTROLS.index(name) if name in _PATH_CONTROLS else len(_PATH_CONTROLS)
         position, severity = self.position(self.of(result), result), SEVERITIES.index(control.severity)
-        return position, name == _ON_ARGV, -severity, directness, control.step, control.prerequisite or 0, name
+        order = directness, control.step, control.prerequisite or 0, name
+        return position, name == _ON_ARGV, -severity, *order, result.subject not in self._production_jobs
