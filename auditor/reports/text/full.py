@@ -13,7 +13,6 @@ from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.reports.common import changes, repeated, shared, unverified, view
 from auditor.reports.common.priorities import rank
-from auditor.reports.common.shared_causes import merge_causes
 from auditor.reports.common.words import ASPECT_NAMES, KNOWN, one_line, tally
 from auditor.reports.text import differences, finding, fixes, heading, imported, paths, services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
@@ -33,7 +32,7 @@ def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
     yield from heading.lines(report, width)
     yield from _unverified_gates(report)
     yield from services.overview(report, width, explain)
-    controls = view.evaluated_controls(merge_causes(report))
+    controls = view.evaluated_controls(report)
     shown_excerpts: finding.ShownExcerpts = set()
     for statuses in (("fail", "error"), ("unknown",)):
         for control in sorted(
