@@ -14,6 +14,7 @@ from auditor.model.place import At
 from auditor.model.record import group_by
 from auditor.model.report import Finding, Report, Result
 from auditor.readers.text.images import shorten_digests
+from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import same_fix, services, shared
 from auditor.reports.common.stages import stages
 from auditor.reports.common.tiers import TIERS, Tier, Tiers
@@ -23,6 +24,7 @@ from auditor.words import join_words, plural
 FIRST = 3
 """Number of entries that a first screen shows with their fixes."""
 _MOST_NAMED = 3
+_SENTENCE_END = compile_lazily(r"\.(?= [A-Z`]|$)")
 _OTHER = 5
 """Nearness of an entry that is on no proven path."""
 
@@ -157,15 +159,16 @@ def _describe(report: Report, tiers: Tiers, names: _Names, group: same_fix.Group
         title=names.title(shared.headline(report, result), name.partition("#")[0].partition("|")[0], result.container),
         result=result,
         finding=findings[0],
-        fix=sentences([*join_similar(texts), _name_repeats(result, group.repeats)]),
+        fix=_with_repeats(sentences(join_similar(texts)), result, group.repeats),
         example=example,
         effect="",
         results=group.results,
     )
 
 
-def _name_repeats(first: Result, repeats: list[Result]) -> str:
-    """Return "Do the same for `a` and `b`", without the pipeline or secret that a name shares with the first one."""
+def _with_repeats(fix: str, first: Result, repeats: list[Result]) -> str:
+    """Return a fix with the other places that need it. Its first sentence counts them, because short formats show only
+    this one. Names lack the pipeline or secret that they share with the first result."""
     place, _, detail = _Names.within(first).partition("#")
     pipeline = place[: place.rfind("/") + 1] if first.subject.startswith(f"{first.container}#") else ""
     names = []
@@ -174,9 +177,12 @@ def _name_repeats(first: Result, repeats: list[Result]) -> str:
         parts += [other_place.removeprefix(pipeline).partition("|")[0]] if other_place != place else []
         names.append(" in ".join(f"`{part}`" for part in parts if part))
     others = list(filter(None, dict.fromkeys(names)))
+    if not others:
+        return fix
+    counted = _SENTENCE_END.sub(f" (here and in {plural(len(others), 'more place')}).", fix, 1)
     if len(others) > _MOST_NAMED:
         others[_MOST_NAMED - 1 :] = [f"{len(others) - _MOST_NAMED + 1:,} more"]
-    return f"Do the same for {join_words(others)}" if others else ""
+    return f"{counted} Do the same for {join_words(others)}."
 
 
 class _Plan:

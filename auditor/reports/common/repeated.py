@@ -11,6 +11,7 @@ from collections.abc import Callable, Hashable, Iterable, Sequence
 
 from auditor.model.report import Reason, Report, Result
 from auditor.readers.text.regex import compile_lazily
+from auditor.reports.common.shared import Cause, unknown_reasons
 from auditor.reports.common.words import one_line
 from auditor.words import inflect, plural, shorten_list
 
@@ -59,6 +60,17 @@ def setting_of(report: Report, result: Result) -> Hashable:
 def group_by(report: Report, results: Sequence[Result], key: Callable[[Result], Hashable]) -> list[list[Result]]:
     """Return groups like `group`, of results with the same key."""
     return _group(report, results, [key] if is_widespread(report, results) else [])
+
+
+def by_reason(report: Report, results: Sequence[Result]) -> list[tuple[Cause, list[Result]]]:
+    """Return unknown results or errors by their first cause, which contains the next step. The largest group is first.
+    In many repositories, the causes of a group can differ in the names of their resources."""
+    patterns = Patterns(report)
+    groups: dict[str, tuple[Cause, list[Result]]] = {}
+    for same in group_by(report, results, lambda r: patterns.of_reason(r, r.reasons[0]) if r.reasons else None):
+        cause = unknown_reasons(report, same[0])[0]
+        groups.setdefault(cause.reason, (cause, []))[1].extend(same)
+    return sorted(groups.values(), key=lambda group: -len(group[1]))
 
 
 def _group(

@@ -99,16 +99,9 @@ def causes(report: Report, status: str) -> Part:
         and result.enforced
         and not (needs_unconfigured_source(result, report.gaps) and _cause(report, result).hint == step)
     ]
-    patterns = repeated.Patterns(report)
-    groups: dict[str, list[Result]] = {}
-    for same in repeated.group_by(
-        report, results, lambda result: patterns.of_reason(result, result.reasons[0]) if result.reasons else None
-    ):
-        groups.setdefault(_cause(report, same[0]).reason, []).extend(same)
     part: Part = []
     lines: list[Line] = []
-    for same in sorted(groups.values(), key=len, reverse=True)[:MOST_CAUSES]:
-        cause = _cause(report, same[0])
+    for cause, same in repeated.by_reason(report, results)[:MOST_CAUSES]:
         counted = plural(len(same), "unknown result" if status == "unknown" else "error")
         is_one = all(_cause(report, result).reason == cause.reason for result in same)
         start = counted if len(same) == 1 else f"{counted} have one cause{'' if is_one else ', for example'}"
