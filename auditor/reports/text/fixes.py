@@ -39,7 +39,7 @@ def parts(report: Report, entries: list[Priority], width: int) -> Iterator[Part]
         yield SPACE if entry.number > 1 else [(Need.EXTRA, [EMPTY])]
         yield from _entry_parts(report, entry, width)
     if len(entries) > FIRST:
-        yield SPACE
+        yield [(Need.WHOLE_FIX, [EMPTY])]
         yield _others_part(report, entries, width)
 
 

@@ -27,7 +27,8 @@ _Limit = tuple[str, str]
 
 def parts(report: Report, width: int) -> Iterator[Part]:
     """Yield a line for each type of limit. Its shortest version counts all of them, and longer ones name them."""
-    for label, limits in (("Not evaluated", list(_not_evaluated(report))), ("Assumed", list(_assumed(report)))):
+    types = (("Not evaluated", list(_not_evaluated(report)), 3), ("Assumed", list(_assumed(report)), 1))
+    for label, limits, rows in types:
         part: Part = []
         for count in range(len(limits) + 1) if limits else ():
             texts = [
@@ -35,7 +36,7 @@ def parts(report: Report, width: int) -> Iterator[Part]:
                 for number, (counted, named) in enumerate(limits)
             ]
             line = Line(Text.assemble((f"{label}: ", "yellow"), "; ".join(texts), "."), 2, 2, keeps_code=True)
-            need = Need.LIMITS if count == 1 and height([line], width) <= 3 else Need.DETAIL
+            need = Need.LIMITS if count == 1 and height([line], width) <= rows else Need.DETAIL
             part.append((need if count else Need.ALWAYS, [line]))
         yield part
 
@@ -44,8 +45,8 @@ def _not_evaluated(report: Report) -> Iterator[_Limit]:
     """Yield what the results do not cover, the most important first."""
     if report.unsupported:
         counted = plural(len(report.unsupported), "unsupported product")
-        verb = inflect(len(report.unsupported), "is", "are")
-        yield counted, f"{view.describe_unsupported(report)}, which {verb} not supported"
+        products = shorten_list([one_line(product.product) for product in report.unsupported], 3)
+        yield counted, f"{products} (not supported)"
     rows = services.rows(report)
     if paths := list(dict.fromkeys(one_line(text) for row in rows for text in row.service.not_evaluated)):
         paths.sort(key=len)
@@ -81,11 +82,15 @@ def _assumed(report: Report) -> Iterator[_Limit]:
         verb = inflect(len(jobs), "changes", "change")
         yield f"{plural(len(jobs), 'job')} {verb} production", f"{names} {verb} production"
     if others := [assumption for assumption in assumed if not assumption.what.startswith(PRODUCTION_JOB)]:
-        counted = f"{plural(len(others), 'setting')} that auditor.yaml does not declare"
+        counted = plural(len(others), "undeclared setting")
         if len(others) == 1:
             yield counted, one_line(f"{others[0].what}: {others[0].value}")
         else:
-            yield counted, counted + ("" if view.configuration_path(report) else " (`auditor init`)")
+            yield (
+                counted,
+                f"{len(others):,} settings that auditor.yaml does not declare"
+                + ("" if view.configuration_path(report) else " (`auditor init`)"),
+            )
 
 
 def causes(report: Report, status: str) -> Part:

@@ -37,7 +37,7 @@ def parts(report: Report, width: int) -> Iterator[Part]:
         name = f"{names[0]}: " if len(rows) > 1 else ""
         yield [(Need.DETAIL, [Line(Text(name + one_line(path.summary)), 2)])]
     if needs_settings:
-        yield SPACE
+        yield [(Need.DETAIL, [EMPTY])]
         yield _deployments(report, width)
 
 
@@ -122,12 +122,14 @@ def _deployments(report: Report, width: int) -> Part:
         key=lambda job: (order.get(job.status, 2), "prod" not in job.subject.lower().partition("#")[2]),
     )
     count = len(unverified.jobs(report))
-    missing = f"{plural(count, 'job')} may run without an approval" if count else "branch rules and permissions"
+    missing = f"{plural(count, 'job')} may run without an approval" if count else "branch rules"
     limit = Text.assemble(("Not verified: ", "yellow"), f"{missing}.")
     hint = one_line(unverified.next_step(report))
-    step = Line(Text(f"To settle the rest, {hint[:1].lower()}{hint[1:]}", "bold"), 2, 2, keeps_code=True)
-    end = [Line(limit, 2), step]
-    part = [(Need.ALWAYS, end[:1]), (Need.ANSWER if height([step], width) <= 3 else Need.DETAIL, end)]
+    end = [Line(Text.assemble(limit, " ", (hint, "bold")), 2)]
+    if height(end, width) > 1:
+        step = Text(f"To settle the rest, {hint[:1].lower()}{hint[1:]}", "bold")
+        end = [Line(limit, 2), Line(step, 2, 2, keeps_code=True)]
+    part = [(Need.ALWAYS, [Line(limit, 2)]), (Need.ANSWER if height(end, width) <= 4 else Need.DETAIL, end)]
     triggers = {
         f"{name}#{path.name}": path.trigger
         for name in {job.container for job in jobs[:MOST_ROWS]} & report.services.keys()
@@ -138,7 +140,7 @@ def _deployments(report: Report, width: int) -> Part:
         counted = f" ({number} of {len(jobs):,})" if number < len(jobs) else ""
         title = Line(Text(f"The files show these deployments{counted}:", "dim"), 2)
         rows = _deployment_rows(report, jobs[:number], triggers, width)
-        part.append((Need.PATHS if number <= 2 else Need.MESSAGE if number == 3 else Need.DETAIL, [title, *rows, *end]))
+        part.append((Need.PATHS if number <= 2 else Need.DETAIL, [title, *rows, *end]))
     return part
 
 
