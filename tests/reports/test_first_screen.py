@@ -228,7 +228,9 @@ def test_critical_entries_without_a_row_are_counted() -> None:
         for n, name in enumerate(controls)
     ]
     page = screen(minimal.make(results, controls=controls))
-    assert "of 22 more fixes, 17 of them critical)\n" in page.partition("Also critical")[2]
+    title, *rows = page.partition("Also critical")[2].partition("\n\n")[0].splitlines()
+    assert title == f" (not shown: {22 - len(rows)} more fixes, {17 - len(rows)} of them critical)"
+    assert rows[0].split()[0] == "4"
 
 
 def test_the_most_frequent_cause_of_unknown_results_has_its_fix() -> None:

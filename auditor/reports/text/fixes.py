@@ -29,8 +29,9 @@ _SENTENCE = compile_lazily(r"(?<=\.)\s+(?=[A-Z])")
 
 
 def parts(report: Report, entries: list[Priority], width: int) -> Iterator[Part]:
-    """Yield the entries for the first screen."""
+    """Yield the entries for the first screen, and the empty line after them."""
     if not entries:
+        yield always(EMPTY)
         return
     yield always(
         EMPTY, Line(Text.assemble(("Fix first", "bold"), (" (`explain NUMBER` has the text to paste)", "dim")))
@@ -39,8 +40,8 @@ def parts(report: Report, entries: list[Priority], width: int) -> Iterator[Part]
         yield SPACE if entry.number > 1 else [(Need.EXTRA, [EMPTY])]
         yield from _entry_parts(report, entry, width)
     if len(entries) > FIRST:
-        yield [(Need.WHOLE_FIX, [EMPTY])]
-        yield _others_part(report, entries, width)
+        yield from (always(EMPTY), _others_part(report, entries, width))
+    yield [(Need.WHOLE_FIX if len(entries) > FIRST else Need.ALWAYS, [EMPTY])]
 
 
 def complete(report: Report, entries: Sequence[Priority], width: int) -> Iterator[Line]:
@@ -165,14 +166,16 @@ def _others_part(report: Report, entries: list[Priority], width: int) -> Part:
     candidates = [*critical, *(same[0] for same in by_control if same[0].severity != "critical")][:MOST_LISTED]
     digits = len(str(max((entry.number for entry in candidates), default=0)))
     rows = {entry.number: _one_line(report, entry, width, digits, shorten=True) for entry in candidates}
-    part = always(Line(Text(f"{_count(others)}: add -v.", "dim"), 0, 2))
+    part = always(Line(Text(f"Not shown: {_count(others)}.", "dim"), 0, 2))
     for count in range(1, len(candidates) + 1):
         shown, is_critical = candidates[:count], count <= len(critical)
-        note = f" ({count} of {_count(others)})" if count < len(others) else ""
+        numbers = sorted(entry.number for entry in shown)
+        hidden = [entry for entry in others if entry.number not in numbers]
+        note = f" (not shown: {_count(hidden)})" if hidden else ""
         title = Line(Text.assemble(("Also critical" if is_critical else "Then", "bold"), (note, "dim")), 0, 2)
         is_next = count <= FIRST and all(entry.severity in ("critical", "high") for entry in shown)
         need = Need.CRITICAL if is_critical else Need.NEXT_FIXES if is_next else Need.OTHER_FINDINGS
-        part.append((need, [title, *(rows[number] for number in sorted(entry.number for entry in shown))]))
+        part.append((need, [title, *(rows[number] for number in numbers)]))
     return part
 
 

@@ -42,7 +42,6 @@ def lines(report: Report, width: int, explain: str, used_rows: int = 0) -> Itera
         always(heading.prerequisites(report)),
         *_previous_run(report, width),
         *fixes.parts(report, entries, width),
-        always(EMPTY),
         limits.causes(report, "error"),
         limits.causes(report, "unknown"),
         imported.part(report, width),
