@@ -1,4 +1,4 @@
-"""Reports for people have one finding for each cause."""
+"""One setting that affects many resources is shown once, and counted for each resource."""
 
 from __future__ import annotations
 
@@ -8,7 +8,8 @@ import msgspec
 
 from auditor.cli import run
 from auditor.model.report import Report
-from auditor.reports.common.shared_causes import merge_causes
+from auditor.reports.common import repeated
+from auditor.reports.common.priorities import rank
 from tests import auditing
 from tests.test_discover import tree
 
@@ -32,18 +33,17 @@ def failed(report: Report, control: str) -> list[str]:
     return [result.subject for result in report.results if result.control == control and result.status == "fail"]
 
 
+def shown(report: Report, control: str) -> int:
+    return len(repeated.group(report, [r for r in report.results if r.control == control and r.status == "fail"]))
+
+
 def test_a_cluster_without_policies(tmp_path: Path) -> None:
-    """Its namespaces are one finding for each control, and workloads remain separate findings."""
+    """Its namespaces are one entry for each control, and workloads remain separate findings."""
     report = auditing.audit(tree(tmp_path, **{"auditor.yaml": CONFIGURATION, "k/a.yaml": MANIFESTS, **GIT}))
-    merged = merge_causes(report)
     for control in ("signatures.admission_policy", "attestations.admission_requires"):
-        assert (len(failed(report, control)), len(failed(merged, control))) == (3, 1)
-    assert len(failed(merged, "digests.workloads_by_digest")) == 3
-    assert merged.summary["fail"] == sum(result.status == "fail" for result in merged.results)
-    assert merged.prerequisites["1"].counts["fail"] == 1
-    assert merged.exit_code == report.exit_code
-    about = next(result.about for result in merged.results if result.control == "signatures.admission_policy")
-    assert "2 other resources: " in about
+        assert (len(failed(report, control)), shown(report, control)) == (3, 1)
+        assert [len(entry.results) for entry in rank(report) if entry.result.control == control] == [3]
+    assert shown(report, "digests.workloads_by_digest") == 3
 
 
 def test_a_missing_code_owners_file(tmp_path: Path) -> None:
@@ -66,4 +66,4 @@ def test_a_single_code_owner(tmp_path: Path) -> None:
     files = {"CODEOWNERS": "* @ana\n/charts/ @ben\n", "charts/a.txt": "", "src/auth/a.py": "", "k/a.yaml": MANIFESTS}
     report = auditing.audit(tree(tmp_path, **{"auditor.yaml": CONFIGURATION, **files, **GIT}))
     control = "duties.code_owners_cover_risk"
-    assert (len(failed(report, control)), len(failed(merge_causes(report), control))) == (4, 2)
+    assert (len(failed(report, control)), shown(report, control)) == (4, 2)

@@ -36,7 +36,7 @@ def test_verdict(statuses: tuple[str, ...], word: str) -> None:
 def test_verdict_counts_evaluated_controls() -> None:
     """Controls that were not evaluated do not count as passed. Waived findings are mentioned."""
     full = sample.report()
-    passed = msgspec.structs.replace(full, results=[r for r in full.results if r.status == "pass"])
+    passed = msgspec.structs.replace(full, results=[r for r in full.results if r.status == "pass"], exit_code=0)
     evaluated = sum(bool(control.assessed) for control in full.controls.values())
     assert evaluated < len(full.controls)
     assert view.verdict(passed) == ("Passed", f"No new finding in {evaluated} evaluated controls.")

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.report import AskedControl, Report
 from auditor.reports.common import view
 from auditor.reports.common.words import sentences
@@ -53,7 +54,7 @@ def _is_first_report(report: Report) -> bool:
 def is_later(report: Report, control: AskedControl) -> bool:
     """Return whether the report only counts the findings and unknown results of a control. Critical controls and the
     number of people are always shown."""
-    is_essential = control.severity == "critical" or "service" in control.reads.get("population", ())
+    is_essential = control.severity == "critical" or control is report.controls.get(PEOPLE_CONTROL)
     return 0 < report.shown_step < control.step and not is_essential
 
 

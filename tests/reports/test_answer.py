@@ -1,0 +1,109 @@
+"""The answer, the stages of a path, and one verdict and total in all formats."""
+
+from __future__ import annotations
+
+import io
+import json
+import re
+import zipfile
+from typing import Any
+
+import pytest
+from rich.console import Console
+
+from auditor.api.rendering import render
+from auditor.model.facts.services import PathStep
+from auditor.model.report import Report
+from auditor.reports import formats, text
+from auditor.reports.common import repeated
+from auditor.reports.common.answer import answer
+from auditor.reports.common.stages import stages
+from tests.reports import minimal, people
+
+OUTSIDER = {"actor": "outsider", "outsider": "Anyone on GitHub", "entry": ""}
+
+
+@pytest.mark.parametrize(
+    ("services", "status", "headline"),
+    [
+        ([(1, 1, {})], "fail", "One person can change production"),
+        ([(1, 1, {}), (1, 0, {}), (2, 2, {})], "fail", "One person can change production in 1 of 3 services"),
+        ([(1, 1, {}), (1, 1, OUTSIDER)], "fail", "Anyone on GitHub can change production in 1 of 2 services"),
+        (
+            [(1, 2, {}), (1, 0, {})],
+            "unknown",
+            "It is unknown whether one person can change production in both services",
+        ),
+        ([(3, 3, {}), (2, 0, {})], "pass", "Every change to production needs at least 2 people"),
+    ],
+)
+def test_answer(services: list[tuple[int, int, dict[str, Any]]], status: str, headline: str) -> None:
+    named = {f"my-org/{n}": people.service(least, most, **fields) for n, (least, most, fields) in enumerate(services)}
+    found = answer(people.report(named))
+    assert (found.status, found.headline) == (status, headline)
+    assert found.emphasis in found.headline
+
+
+def step(kind: Any, *names: str) -> PathStep:
+    return PathStep(type=kind, text="A step.", people=list(names), at=people.JOB)
+
+
+@pytest.mark.parametrize(
+    ("most", "fields", "labels"),
+    [
+        (1, {}, "admin BYPASSED deploy NONE"),
+        (0, {"entry": "push"}, "writer unknown deploy unknown"),
+        (0, {"entry": "push", "closed_by": ["duties.production_gated"]}, "writer unknown deploy NONE"),
+        (1, OUTSIDER, "anyone NONE deploy NONE"),
+        (1, {"entry": "review", "steps": [step("edit", "a"), step("review", "a")]}, "writer SELF deploy NONE"),
+        (2, {"entry": "review", "steps": [step("edit", "a"), step("review", "b")]}, "writer 1 person deploy NONE"),
+        (1, {"entry": "push", "approvals": 1, "steps": [step("edit", "a"), step("gate", "a")]}, "writer NONE deploy SELF"),
+        (2, {"entry": "push", "approvals": 1, "steps": [step("edit", "a"), step("gate", "b")]}, "writer NONE deploy 1 person"),
+        (1, {"type": "cluster", "entry": "", "steps": [step("apply", "a")]}, "user NONE no job NONE"),
+    ],
+)  # fmt: skip
+def test_stages(most: int, fields: dict[str, Any], labels: str) -> None:
+    service = people.service(1, most, **fields)
+    assert " ".join(stage.label for stage in stages(service.paths[0], service)) == f"{labels} prod"
+
+
+def pages(report: Report) -> dict[str, str]:
+    """Return the report in each format, and as the terminal shows it."""
+    found = {name: render(report, name) for name in formats() if name != "sarif-github"}
+    with zipfile.ZipFile(io.BytesIO(found["xlsx"])) as book:
+        found["xlsx"] = b"".join(book.read(name) for name in book.namelist() if "worksheets/sheet" in name)
+    screen = io.StringIO()
+    text.show(report, Console(file=screen, width=80))
+    return {name: page.decode() for name, page in found.items()} | {"terminal": screen.getvalue()}
+
+
+@pytest.mark.parametrize(("fail_on", "exit_code", "verdict"), [("high", 1, "failed"), ("critical", 0, "passed")])
+def test_one_verdict_and_one_total(fail_on: str, exit_code: int, verdict: str) -> None:
+    """One policy causes all findings. Formats for people show it once, and count each finding."""
+    name = "signatures.admission_policy"
+    results = [
+        minimal.result(name, "fail", f"default/{namespace}", container=minimal.CLUSTER, findings=[minimal.finding()])
+        for namespace in "abcdefg"
+    ]
+    controls = {name: minimal.control(name, reads={"population": ["admission_coverage"]})}
+    found = pages(minimal.make(results, controls=controls, waivers=[], fail_on=fail_on, exit_code=exit_code))
+    document = json.loads(found["json"])
+    assert (document["summary"]["fail"], document["exit_code"]) == (7, exit_code)
+    for form in ("terminal", "text", "html", "markdown", "sarif", "junit", "github", "xlsx"):
+        page = " ".join(re.sub(r"<[^>]*>" if form in ("html", "xlsx") else "`", " ", found[form]).split())
+        assert re.search(rf"(?i)(?:^|auditor\W+(?:my-org: )?|[\"✕✓] ?|Verdict |::){verdict}\b", page), form
+        assert re.search(r"\b7 (?:failed|findings)|Failed 7\b", page), form
+        assert ("The findings do not fail the run" in page) == (exit_code == 0), form
+
+
+def test_readers_see_no_fact_types() -> None:
+    """Only formats for programs contain the type of a gap."""
+    found = pages(minimal.full())
+    assert minimal.GAPS[0].kind in found.pop("json")
+    assert [form for form, page in found.items() if minimal.GAPS[0].kind in page] == []
+
+
+def test_unknown_results_by_cause() -> None:
+    first, second = minimal.UNDECIDED[:2]
+    groups = repeated.by_reason(minimal.full(), [second, first, minimal.changed(first, subject="other")])
+    assert [(cause.hint, len(results)) for cause, results in groups] == [("mend it", 2), ("", 1)]
