@@ -251,6 +251,19 @@ class Line(Record, frozen=True, kw_only=True):
     """State and number of consecutive days, the latest last."""
 
 
+class RunTotals(Record, frozen=True, kw_only=True):
+    """The totals of one run, for the trend in a report."""
+
+    as_of: str
+    """Time of the audit (RFC 3339)."""
+    findings: int
+    """Number of findings, including existing ones."""
+    least: int = 0
+    """Number of people that a change to any service needs at least. 0 if the run has no services."""
+    most: int = 0
+    """Number of people that is proven to be enough for some service. 0 if no path is proven."""
+
+
 class Past(Record, frozen=True, kw_only=True):
     """The results of previous runs, including this one, as a report shows them."""
 
@@ -262,5 +275,8 @@ class Past(Record, frozen=True, kw_only=True):
     """Problems with the runs in this time."""
     controls: dict[str, Line]
     """Days of each evaluated control."""
+    trend: list[RunTotals] | UnsetType = UNSET
+    """Runs of the last 30 days, the oldest first. If there are more than 30, the last one of each day. Missing in
+    reports of earlier releases."""
     register: list[RegisterMonth] | UnsetType = UNSET
     """Months of the register of changes, the oldest first. Missing if the store has no register."""

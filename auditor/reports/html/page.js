@@ -276,10 +276,27 @@
   }
   for (const found of all("[open] > .found")) share(found);
   document.addEventListener("toggle", (event) => { if (event.target.open) share(event.target.querySelector(":scope > .found")); }, true);
+  for (const link of all("a[data-section]")) {
+    link.addEventListener("click", (event) => {
+      event.preventDefault();
+      set(new URLSearchParams({ section: link.dataset.section }));
+      changed();
+      document.getElementById("findings").scrollIntoView();
+      form.elements.section.focus({ preventScroll: true });
+    });
+  }
+  for (const pre of navigator.clipboard ? all("pre.paste") : []) {
+    const holder = Object.assign(document.createElement("div"), { className: "copier" });
+    const button = Object.assign(document.createElement("button"), { type: "button", textContent: "Copy" });
+    button.addEventListener("click", () => navigator.clipboard.writeText(`${pre.textContent}\n`).then(
+      () => { button.textContent = "Copied"; }, () => getSelection().selectAllChildren(pre)));
+    pre.replaceWith(holder);
+    holder.append(pre, button);
+  }
   addEventListener("hashchange", follow);
   document.addEventListener("click", (event) => {
     const link = event.target.closest('a[href^="#"]');
-    if (link && link.hash === location.hash) follow(); // the browser sends no event if the address does not change
+    if (link && !event.defaultPrevented && link.hash === location.hash) follow(); // the browser sends no event if the address does not change
   });
   const printed = lists.filter((list) => list.root.closest(".sheet, #services"));
   addEventListener("beforeprint", () => { for (const list of printed) { list.limit = Infinity; draw(list); } });
