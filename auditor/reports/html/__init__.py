@@ -15,8 +15,8 @@ import msgspec
 from markupsafe import Markup
 
 from auditor.model.report import Report
-from auditor.readers.text.images import shorten_digests
-from auditor.reports.common import changes, imported, no_production, services, shared, view
+from auditor.reports.common import changes, imported, no_production, priorities, services, shared, view
+from auditor.reports.common.answer import answer, totals
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.register import months
 from auditor.reports.common.register.wording import ORIGIN_MEANINGS
@@ -32,9 +32,19 @@ from auditor.reports.common.words import (
     one_line,
     split_code,
     split_entries,
-    tally,
 )
-from auditor.reports.html import comparison, history_chart, matrix, pages, repeated_rows, tables, templates
+from auditor.reports.html import (
+    comparison,
+    diagram,
+    fixes,
+    history_chart,
+    matrix,
+    pages,
+    repeated_rows,
+    tables,
+    templates,
+    trend_chart,
+)
 from auditor.reports.html.lazy_rows import LazyLists
 from auditor.words import plural
 
@@ -42,7 +52,7 @@ suffix = ".html"
 presentation = Presentation("shortened", previous_run=True)
 BATCH = 100
 """Number of template parts that are written at a time."""
-SERVICE_ROWS = 10
+SERVICE_ROWS = 5
 """Number of services that the page shows at first."""
 
 
@@ -53,12 +63,13 @@ def render(report: Report) -> str:
 
 def pieces(report: Report) -> Iterator[str]:
     """Yield the page in pieces."""
-    style, inflate, filters = (
-        files(__package__).joinpath(name).read_text(encoding="utf-8") for name in ("page.css", "inflate.js", "page.js")
+    style, script = (
+        "".join(files(__package__).joinpath(name).read_text(encoding="utf-8") for name in names)
+        for names in (("page.css", "summary.css"), ("inflate.js", "page.js"))
     )
-    script = inflate + filters
     controls = pages.control_sections(report)
     service_rows = services.rows(report)
+    service_list, repeated_services = repeated_rows.service_table(report, service_rows, SERVICE_ROWS)
     page = _environment(report).get_template("page.html.j2")
     written = page.stream(
         report=report,
@@ -69,7 +80,9 @@ def pieces(report: Report) -> Iterator[str]:
         no_production=no_production,
         audited=view.audited_name(report),
         verdict=view.verdict(report),
-        results=tally(report.summary | {"not_applicable": 0}, view.count_critical(report)),
+        answer=answer(report),
+        total=totals(report),
+        trends=trend_chart.trends(report),
         compared=comparison.summarize(report, report.comparison) if report.comparison is not None else None,
         changed_outcome=changes.outcome(report.comparison) if report.comparison is not None else "",
         news=changes.since_previous_run(report),
@@ -77,11 +90,13 @@ def pieces(report: Report) -> Iterator[str]:
         register=[months.cells(month) for month in report.history.register or []] if report.history else [],
         sections=view.sections(report),
         services=service_rows,
-        service_list=repeated_rows.service_table(report, service_rows, SERVICE_ROWS),
+        service_list=service_list,
+        repeated_services=repeated_services,
+        required=services.minimum(report),
         unread_evidence=services.unread(report),
         linked_controls={page.control.id for page in controls},
         groups=pages.chapters(report, controls),
-        worst=pages.first_findings(report, controls),
+        fixes=fixes.first_fixes(report),
         matrix=matrix.by_control(report, {page.control.id: page.title for page in controls})
         if len(report.containers) <= matrix.COLUMNS
         else None,
@@ -108,10 +123,9 @@ def _environment(report: Report) -> jinja2.Environment:
         place=lambda at: shared.evidence_location(report, at),
         address=lambda at: shared.page_url(report, at),
         subject_of=pages.subject,
-        first_step=lambda result: pages.first_step(report, result),
-        fix_with_code=lambda result: pages.fix_with_code(report, result),
-        risk_of=lambda result: shared.headline(report, result),
-        family_title=view.family_title,
+        short_place=lambda at: diagram.short_location(report, at),
+        diagram=diagram,
+        OPEN_FIXES=priorities.FIRST,
         hold=LazyLists(),
         days=history_chart.charts(report.history),
         marks=comparison.marks(report.comparison),
@@ -136,10 +150,8 @@ def _environment(report: Report) -> jinja2.Environment:
         describe_import=imported.describe,
     )
     environment.filters.update(
-        abridged=shorten_digests,
         moment=format_time,
         plural=plural,
-        tally=tally,
         one_line=one_line,
         blocks=split_code,
         entries=split_entries,

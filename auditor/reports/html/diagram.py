@@ -6,6 +6,11 @@ from typing import NamedTuple
 
 from auditor.model.control import Status
 from auditor.model.facts.services import ProductionPath, Service
+from auditor.model.place import At
+from auditor.model.record import group_by
+from auditor.model.report import Report
+from auditor.reports.common import shared
+from auditor.reports.common.services import Row
 from auditor.reports.common.stages import Stage, stages
 
 STAGES = {
@@ -26,9 +31,9 @@ class Node(NamedTuple):
     line: str
 
 
-def nodes(path: ProductionPath) -> list[Node]:
+def nodes(path: ProductionPath, service: Service) -> list[Node]:
     """Return the stages of a path. The line leads around a protection that is missing or bypassed."""
-    first, *between, last = stages(path)
+    first, *between, last = stages(path, service)
     return [
         Node(first, "outsider" if path.actor in ("outsider", "third_party") else "person", "start"),
         *(Node(stage, stage.state, "around" if stage.state == "open" else "line") for stage in between),
@@ -36,11 +41,24 @@ def nodes(path: ProductionPath) -> list[Node]:
     ]
 
 
-def figure(service: Service) -> str:
-    """Return the number of people as `2`, as the interval `1–2`, or as `1+` if no path is proven."""
-    if service.least == service.most:
-        return str(service.least)
-    return f"{service.least}–{service.most}" if service.most else f"{service.least}+"
+def figure(least: int, most: int) -> str:
+    """Return a number of people as `2`, as the interval `1–2`, or as `1+` if no path is proven."""
+    return str(least) if least == most else f"{least}–{most}" if most else f"{least}+"
+
+
+def short_location(report: Report, at: At) -> str:
+    """Return the end of a location, which fits below a symbol: `deploy.yml:27` or `settings/branches`."""
+    location = shared.evidence_location(report, at)
+    if not shared.is_live(report, at):
+        return location.rpartition("/")[2] or location
+    page = shared.page_url(report, at).partition("?")[0]
+    return "/".join(page.split("/")[5:][-2:]) or "recorded response"  # without the host and the repository
+
+
+def missing_evidence(rows: list[Row], causes: dict[str, list[shared.Cause]]) -> list[shared.Cause]:
+    """Return the most frequent reason why the results of services are unknown. Empty if there is none."""
+    found = [cause for row in rows if row.result.status == "unknown" for cause in causes.get(row.name, ())]
+    return max(group_by(found, lambda cause: cause.hint).values(), key=len, default=[])[:1]
 
 
 def path_status(path: ProductionPath, required: int) -> Status:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from itertools import chain, groupby, islice
 from typing import Any
@@ -13,9 +12,9 @@ from markupsafe import Markup, escape
 from auditor.model.control import SEVERITIES
 from auditor.model.place import At
 from auditor.model.record import ORGANIZATION, Record
-from auditor.model.report import Report, Result, WaiverLine
+from auditor.model.report import Finding, Report, Result, WaiverLine
 from auditor.reports.common import first_steps, repeated, shared, view
-from auditor.reports.common.words import ALL_STATUSES, KNOWN, escape_controls, one_line, split_code
+from auditor.reports.common.words import ALL_STATUSES, KNOWN, escape_controls, one_line
 
 MOST_ROWS = 10
 """Maximum number of results of a control that are all shown. If there are more, only the first `FIRST_ROWS` are shown;
@@ -28,7 +27,6 @@ LISTED_BY_NAME = ("pass", "not_applicable")
 LATER = "later"
 """Chapter with less urgent controls."""
 LATER_STATUSES = ("fail", "error", "unknown")
-_SENTENCE = re.compile(r"(?:`[^`]*`|[^`])+?(?=[.:](?:\s|$))")
 
 
 class FindingGroup(Record, frozen=True, kw_only=True):
@@ -39,11 +37,11 @@ class FindingGroup(Record, frozen=True, kw_only=True):
     """Where people can see the location."""
     live: bool
     """Whether the evidence is a recorded response of a server."""
-    messages: list[str]
+    messages: list[str] = []
     """Messages that the row of the result does not show."""
     lines: list[tuple[int, str, bool]]
     """Quoted lines: number, text, and whether the finding points to the line."""
-    fixes: list[tuple[str, bool]]
+    fixes: list[tuple[str, bool]] = []
     """Each fix, and whether an earlier result of the control has the same one."""
 
 
@@ -209,26 +207,23 @@ def _finding_groups(report: Report, result: Result, earlier_fixes: set[str]) -> 
     last_groups = {finding.whole_fix: number for number, group in enumerate(groups) for finding in group if finding.fix}
     previous_messages: list[str] = []
     for number, group in enumerate(groups):
-        finding = group[0]
-        lines = [
-            (line_number, escape_controls(line.rstrip("\r\n")), line_number == finding.at.line)
-            for line_number, line in enumerate(finding.excerpt, finding.excerpt_start)
-        ]
         messages = [finding.message for finding in group]
         fixes = [(fix, fix in earlier_fixes) for fix, last in last_groups.items() if last == number]
-        parts.append(
-            FindingGroup(
-                at=finding.at,
-                place=shared.location(report, finding),
-                live=shared.is_live(report, finding.at),
-                messages=[] if messages == previous_messages else messages if number else messages[1:],
-                lines=lines,
-                fixes=fixes,
-            )
-        )
+        new_messages = [] if messages == previous_messages else messages if number else messages[1:]
+        parts.append(msgspec.structs.replace(quote(report, group[0]), messages=new_messages, fixes=fixes))
         previous_messages = messages
     earlier_fixes.update(last_groups)
     return parts
+
+
+def quote(report: Report, finding: Finding) -> FindingGroup:
+    """Return the location and the source lines of a finding."""
+    lines = [
+        (number, escape_controls(line.rstrip("\r\n")), number == finding.at.line)
+        for number, line in enumerate(finding.excerpt, finding.excerpt_start)
+    ]
+    place, live = shared.location(report, finding), shared.is_live(report, finding.at)
+    return FindingGroup(at=finding.at, place=place, live=live, lines=lines)
 
 
 def _name_list(results: list[Result], index: dict[str, int]) -> NameList:
@@ -262,35 +257,6 @@ def chapters(report: Report, sections: list[ControlSection]) -> list[tuple[str, 
         is_later = name in LATER_STATUSES and first_steps.is_later(report, section.control.definition)
         by_status[LATER if is_later else name].append(section)
     return [(name, titles[name], members) for name, members in by_status.items() if members]
-
-
-def first_findings(report: Report, sections: list[ControlSection]) -> list[ResultRow]:
-    """Return the first finding of each of the three controls to fix first."""
-    failed = {
-        section.control.id: section.items[0]
-        for section in sections
-        if section.items
-        and section.control.enforced
-        and section.items[0].result.status == "fail"
-        and not first_steps.is_later(report, section.control.definition)
-    }
-    return [
-        failed[control.id]
-        for control in view.fix_first([section.control for section in sections if section.control.id in failed], 3)
-    ]
-
-
-def first_step(report: Report, result: Result) -> str:
-    """Return the first sentence of a fix. Returns an empty string if there is none."""
-    prose = next((one_line(text) for kind, text in split_code(shared.fixes(report, result)[0]) if kind == "prose"), "")
-    first_sentence = _SENTENCE.match(prose)
-    return f"{first_sentence[0]}." if first_sentence else prose
-
-
-def fix_with_code(report: Report, result: Result) -> str:
-    """Return the first fix if it contains code, which its first sentence can refer to. Otherwise, return ""."""
-    fix = shared.fixes(report, result)[0]
-    return fix if any(kind != "prose" for kind, _ in split_code(fix)) else ""
 
 
 def filters(report: Report) -> dict[str, Any]:

@@ -9,6 +9,7 @@ from typing import Generic, NamedTuple, TypeVar
 from auditor.model.gap import Gap
 from auditor.model.report import Report, Result
 from auditor.reports.common import repeated, services, shared
+from auditor.reports.common.stages import stages
 from auditor.words import plural
 
 T = TypeVar("T")
@@ -36,21 +37,27 @@ def _arrange(groups: list[tuple[list[T], str]], most: int) -> Table[T]:
     return Table(first[:most], first[most:] + [(row, "") for rows, _ in groups for row in rows[1:]])
 
 
-def service_table(report: Report, rows: list[services.Row], most: int) -> Table[services.Row]:
-    """Group the services that have the same number, status and path with the fewest people."""
+def service_table(report: Report, rows: list[services.Row], most: int) -> tuple[Table[services.Row], set[str]]:
+    """Group the services that have the same number, status and diagram, apart from the name of the job. Also return the
+    names of the services that repeat another one."""
     by_name = {row.name: row for row in rows}
 
     def key(result: Result) -> Hashable:
         row = by_name[result.subject]
-        summary = row.service.paths[0].summary if row.service.paths else ""
-        return row.number, result.status, repeated.without_names(summary, row.name)
+        if not row.service.paths:
+            return row.number, result.status
+        path = row.service.paths[0]
+        shape = tuple((stage.state, stage.type == "job" or stage.label) for stage in stages(path, row.service))
+        return row.number, result.status, path.type, path.actor, path.entry, path.trigger, path.least, path.most, shape
 
-    groups = []
+    groups, names = [], set()
     for same in repeated.group_by(report, [row.result for row in rows], key):
         others = [result.subject for result in same[1:]]
-        sentence = f"The same applies to {plural(len(others), 'other service')}: {repeated.examples(others)}."
+        names.update(others)
+        sentence = f"{plural(len(others), 'other service has', 'other services have')} a path with the same steps"
+        sentence += f": {repeated.examples(others)}."
         groups.append(([by_name[result.subject] for result in same], sentence if others else ""))
-    return _arrange(groups, most)
+    return _arrange(groups, most), names
 
 
 def gap_table(report: Report, most: int) -> Table[GapRow]:

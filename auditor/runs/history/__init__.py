@@ -40,6 +40,7 @@ from auditor.runs.history.news import compare_latest_runs
 from auditor.runs.history.reading import Reader, RunEntry, controls_in, load_runs
 from auditor.runs.history.rules import load_causes
 from auditor.runs.history.timeline import ResultChange, Timeline, create_timeline, run_reference
+from auditor.runs.history.trend import load_trend
 from auditor.runs.store import Store
 
 __all__ = ["Names", "create_history", "past"]
@@ -156,6 +157,7 @@ def past(
             if problem.run and problem.run.as_of[:10] >= first.isoformat()
         ],
         controls=controls,
+        trend=load_trend(store, entries[:-1], report),
     )
 
 
