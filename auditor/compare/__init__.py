@@ -20,6 +20,8 @@ from auditor.compare.causes.checkouts import Checkouts
 from auditor.compare.causes.context import Policies
 from auditor.compare.facts import Changes, rename_id
 from auditor.compare.fewer_people import find_fewer_people
+from auditor.compare.paths import find_service_changes
+from auditor.compare.removed_dangers import RemovedDangers
 from auditor.compare.removed_results import ExplainSource, RemovedResults
 from auditor.compare.still_unknown import REASON, UNEVALUATED, is_unevaluated, may_have_changed
 from auditor.model.comparison import CHANGES, FAILING, REGRESSIONS, Change, Comparison, Difference, Side
@@ -101,6 +103,8 @@ def compare(sides: Sides) -> Comparison:
             differences.append(difference)
         elif was is not None and now is not None and now.status in {"fail", "unknown", "error"}:
             unchanged[now.status] += 1
+    dangers = RemovedDangers(old, new, before, sides.changes)
+    differences = dangers.reclassify(differences)
     explained = {(difference.control, difference.aspect) for difference in differences}
     for (control, aspect), reason in dropped.items():
         if (control, aspect) in explained:
@@ -131,9 +135,10 @@ def compare(sides: Sides) -> Comparison:
         causes, differences = find_causes(audits, cases, sides.find_path)
     return Comparison(
         old=side,
-        differences=differences,
+        differences=dangers.mark_fixed(differences, causes),
         causes=causes,
         fewer_people=find_fewer_people(old, new, renamed, differences),
+        services=find_service_changes(old, new, renamed, sides.changes, dangers.obscured(differences, causes)),
         unchanged=dict(unchanged),
         added=added,
         exit_code=code,
@@ -213,12 +218,28 @@ def _match_renamed(
         names = removed.get((key[:2], result.status, text))
         if names:
             before[key] = before.pop(names.pop(0))
+    _match_by_location(before, after, old, new)
     if changes is None or before.keys() <= after.keys() or after.keys() <= before.keys():
         return
     for key in [key for key in before if key not in after]:
         new_key = (key[0], key[1], changes.successor_id(before[key].subject))
         if new_key in after and new_key not in before and {before[key].status, after[new_key].status} != {"fail"}:
             before[new_key] = before.pop(key)
+
+
+def _match_by_location(before: dict[Key, Result], after: dict[Key, Result], old: Report, new: Report) -> None:
+    """Match failed results at the same lines of an unchanged chart, whose objects are named after the release."""
+
+    def locate(key: Key, result: Result, report: Report) -> object:
+        sources = [(report.sources.get(finding.at.source), finding.at.line) for finding in result.findings]
+        lines = tuple((one.uri, one.sha256, line) for one, line in sources if one and one.collector == "helm")
+        return (key[:2], lines) if result.status == "fail" and lines and len(lines) == len(sources) else None
+
+    removed = {locate(key, result, old): key for key, result in before.items() if key not in after}
+    removed.pop(None, None)
+    for key, result in after.items() if removed else ():
+        if key not in before and (former := removed.pop(locate(key, result, new), None)):
+            before[key] = before.pop(former)
 
 
 def _find_repeated_findings(before: dict[Key, Result], after: dict[Key, Result], changes: Changes) -> dict[Key, Result]:

@@ -1,22 +1,29 @@
-"""Find the edited line that causes each difference, to show it in the diff of a pull request."""
+"""Compare two versions of a file line by line."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from bisect import bisect_right
+from collections.abc import Iterator
 from difflib import SequenceMatcher
+from itertools import pairwise
 
 from msgspec import Struct
-from msgspec.structs import replace
-
-from auditor.compare.fewer_people import cheapest_paths
-from auditor.model.comparison import SHOWN_WITH_FINDINGS, Comparison, Difference, FactChange, FewerPeople
-from auditor.model.control import PEOPLE_CONTROL
-from auditor.model.place import At
-from auditor.model.record import is_within
-from auditor.model.report import Report
 
 MAX_LINES = 3000
 """Maximum number of changed lines to compare. In a larger change, all lines count as edited."""
+
+
+class Hunk(Struct, frozen=True):
+    """Adjacent lines that the change edits, by their numbers."""
+
+    removed: range
+    added: range
+
+    @property
+    def lines(self) -> range:
+        """Return the added lines. If there are none, return the line before the removed ones."""
+        previous = max(self.added.start - 1, 1)
+        return self.added or range(previous, previous + 1)
 
 
 class EditedFile(Struct, frozen=True):
@@ -24,87 +31,61 @@ class EditedFile(Struct, frozen=True):
 
     text: list[str]
     """Lines of the file."""
-    lines: list[int]
-    """Numbers of the lines that are new, or that follow removed lines."""
+    old_text: list[str]
+    """Lines before the change."""
+    hunks: list[Hunk]
+
+    @property
+    def lines(self) -> list[int]:
+        """Return the numbers of the lines that are new, or that precede removed lines."""
+        return list(dict.fromkeys(line for hunk in self.hunks for line in hunk.lines))
+
+    def hunk_at(self, line: int) -> Hunk | None:
+        """Return the hunk that has a line in its `lines`."""
+        index = bisect_right(self.hunks, line, key=lambda hunk: hunk.lines.start)
+        return self.hunks[index - 1] if index and line in self.hunks[index - 1].lines else None
 
 
 def find_edits(before: str, after: str) -> EditedFile:
     """Compare two versions of a file. In a new file, all lines are edited."""
     old, new = before.splitlines(), after.splitlines()
-    common_start = 0
-    while common_start < min(len(old), len(new)) and old[common_start] == new[common_start]:
-        common_start += 1
-    common_end = 0
-    while common_end < min(len(old), len(new)) - common_start and old[-1 - common_end] == new[-1 - common_end]:
-        common_end += 1
-    was, now = old[common_start : len(old) - common_end], new[common_start : len(new) - common_end]
-    if len(was) + len(now) > MAX_LINES:
-        return EditedFile(new, [common_start + number for number in range(1, len(now) + 1)] or [max(common_start, 1)])
-    numbers: list[int] = []
-    for kind, _, _, first, last in SequenceMatcher(None, was, now, autojunk=False).get_opcodes():
-        if kind == "delete":
-            numbers.append(max(common_start + first, 1))
-        elif kind != "equal":
-            numbers += range(common_start + first + 1, common_start + last + 1)
-    return EditedFile(new, list(dict.fromkeys(numbers)))
+    start = 0
+    while start < min(len(old), len(new)) and old[start] == new[start]:
+        start += 1
+    end = 0
+    while end < min(len(old), len(new)) - start and old[-1 - end] == new[-1 - end]:
+        end += 1
+    was, now = old[start : len(old) - end], new[start : len(new) - end]
+    blocks = (
+        [(0, len(was), 0, len(now))]
+        if len(was) + len(now) > MAX_LINES
+        else [code[1:] for code in SequenceMatcher(None, was, now, autojunk=False).get_opcodes() if code[0] != "equal"]
+    )
+    parts, first = set(_first_lines_of_parts(new)), start + 1
+    hunks = []
+    for old_start, old_end, new_start, new_end in blocks:
+        removed, added = range(first + old_start, first + old_end), range(first + new_start, first + new_end)
+        cuts = [line for line in added if line in parts]
+        # the lines before the first job of a new file, such as its events, belong to that job
+        for number, (low, high) in enumerate(pairwise([added.start, *cuts[1 if not old else 0 :], added.stop])):
+            if low < high or (removed and not number):
+                hunks.append(Hunk(range(0) if number else removed, range(low, high)))
+    return EditedFile(new, old, hunks)
 
 
-def add_locations(comparison: Comparison, report: Report, file: Callable[[str], EditedFile | None]) -> Comparison:
-    """Add the edited line to each difference. `file` returns the edits of a source, or None if it did not change."""
-    results = {difference.key: difference for difference in report.results}
-    located = []
-    for difference in comparison.differences:
-        if difference.change not in SHOWN_WITH_FINDINGS:
-            located.append(difference)
+def _first_lines_of_parts(text: list[str]) -> Iterator[int]:
+    """Yield the first line of each job and of each YAML document."""
+    in_jobs, depth, has_content = False, 0, False
+    for number, line in enumerate(text, 1):
+        if not line.strip() or line.lstrip().startswith("#"):
             continue
-        result = results.get(difference.key)
-        findings = result.findings if result is not None else []
-        locations = [findings[number].at for number in difference.found] or [finding.at for finding in findings]
-        gaps = (
-            [report.gaps[reason.gap] for reason in result.reasons if reason.gap is not None]
-            if result is not None
-            else []
-        )
-        locations += [At(source=gap.source, line=gap.line) for gap in gaps if gap.source]
-        located.append(replace(difference, at=_locate(locations, difference.facts, file)))
-    fewer = {entry.service: _locate_fewer(entry, report, located, file) for entry in comparison.fewer_people}
-    located = [
-        replace(entry, at=fewer[entry.subject].at)
-        if entry.control == PEOPLE_CONTROL and entry.subject in fewer
-        else entry
-        for entry in located
-    ]
-    return replace(comparison, differences=located, fewer_people=list(fewer.values()))
-
-
-def _locate_fewer(
-    entry: FewerPeople, report: Report, differences: list[Difference], file: Callable[[str], EditedFile | None]
-) -> FewerPeople:
-    """Return a lower number with the edited line on its path, or else that of another regression of the service."""
-    steps = [step.at for path in cheapest_paths(report.services[entry.service]) for step in path.steps]
-    others = [other.at for other in differences if other.at is not None and is_within(other.subject, entry.service)]
-    return replace(entry, at=_locate([entry.at, *steps, *others], [], file) or entry.at)
-
-
-def _locate(locations: list[At], changes: list[FactChange], file: Callable[[str], EditedFile | None]) -> At | None:
-    """Return the edited line of a finding or changed fact. If its lines did not change, return the nearest edited
-    line."""
-    facts = [fact.at for fact in changes if fact.at is not None]
-    edited_files: list[tuple[At, list[int]]] = []
-    for at in [*locations, *facts]:
-        edits = file(at.source)
-        if edits is None:
-            continue
-        edited_files.append((at, edits.lines))
-        block = set(block_lines(edits.text, at.line))
-        line = next((line for line in edits.lines if line in block), 0)
-        if line:
-            return at if line == at.line else At(source=at.source, line=line)
-    if not edited_files:
-        return None
-    at, lines = next((entry for entry in edited_files if entry[0] in facts), edited_files[0])
-    nearest = min(lines, key=lambda line: abs(line - at.line), default=at.line)
-    return at if nearest == at.line else At(source=at.source, line=nearest)
+        if line.startswith("---") or (not has_content and line.startswith(("apiVersion:", "kind:"))):
+            yield number
+        has_content = True
+        if not _indentation(line):
+            in_jobs, depth = line.startswith("jobs:"), 0
+        elif in_jobs and _indentation(line) == (depth := depth or _indentation(line)):
+            yield number
 
 
 def block_lines(text: list[str], line: int) -> Iterator[int]:

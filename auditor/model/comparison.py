@@ -2,9 +2,12 @@
 
 from typing import Literal, get_args
 
+from msgspec import UNSET, UnsetType
+
 from auditor.model.cause import Cause
 from auditor.model.control import Aspect, Key, Status
 from auditor.model.evidence import Unsupported
+from auditor.model.facts.services import Service
 from auditor.model.place import At
 from auditor.model.record import Record
 
@@ -24,7 +27,7 @@ Change = Literal[
 """The most severe first. `worse`: the result failed before, and has new messages. `no longer judged`: the resource
 still exists, but is not evaluated anymore. `newly not assessed`: the control is not evaluated at all. `fails
 otherwise`: the result failed before, for a different reason. `out of period`: nothing was fixed, but the event is now
-outside the audit period. `gone`: the resource no longer exists."""
+outside the audit period. `gone`: the resource no longer exists, or the change removes its access to production."""
 CHANGES: tuple[Change, ...] = get_args(Change)
 FAILING: frozenset[Change] = frozenset({"newly failing", "worse"})
 REGRESSIONS: frozenset[Change] = FAILING | {"newly unknown", "no longer judged"}
@@ -48,6 +51,21 @@ class FactChange(Record, frozen=True, kw_only=True):
     """Value in the newer evidence."""
     at: At | None = None
     """Location in the newer evidence. null if the fact no longer exists."""
+
+
+class Edit(Record, frozen=True, kw_only=True):
+    """Adjacent lines of a file that a proposed change adds, removes or replaces. Each added job is a separate edit."""
+
+    start: int
+    """First line in the newer file. If lines were only removed, the line before them."""
+    added: int
+    """Number of added lines."""
+    removed: int
+    """Number of removed lines."""
+    before: str = ""
+    """Removed line that belongs to the result, without secrets. Empty if there is none, or if it cannot be quoted."""
+    after: str = ""
+    """Added line that belongs to the result, without secrets. Empty if there is none, or if it cannot be quoted."""
 
 
 class Difference(Record, frozen=True, kw_only=True):
@@ -77,6 +95,16 @@ class Difference(Record, frozen=True, kw_only=True):
     """Changes of the facts that the control reads."""
     at: At | None = None
     """First changed line that belongs to the result. null if unknown."""
+    edit: Edit | UnsetType = UNSET
+    """The edit that contains `at`. Missing if it is unknown."""
+    fixed: bool | UnsetType = UNSET
+    """`true` for the change `gone` if a danger was removed, such as a job or the use of a secret. Missing if a protection
+    was removed, if the resource may still exist in a form that was not read, and for other changes."""
+
+    @property
+    def shown_as(self) -> Change:
+        """Return the type of change for people, for whom a removed danger is a fixed finding."""
+        return "fixed" if self.fixed is True else self.change
 
     @property
     def key(self) -> Key:
@@ -99,6 +127,30 @@ class FewerPeople(Record, frozen=True, kw_only=True):
     """Changed line, if it is known. Otherwise, the line or setting that allows the cheapest path."""
     regression: bool = False
     """Whether the service has a new or worse finding because of it."""
+
+
+class OpenedPath(Record, frozen=True, kw_only=True):
+    """A path that is new or needs fewer people, and that outsiders or too few people can take, or may be able to take."""
+
+    path: int
+    """Index in `paths` of the service."""
+    at: At | None = None
+    """Changed line that opened the path. null if unknown."""
+    edit: Edit | UnsetType = UNSET
+    """The edit that contains `at`. Missing if it is unknown."""
+
+
+class ServiceChange(Record, frozen=True, kw_only=True):
+    """A service with another number of people, or with other dangerous paths."""
+
+    service: str
+    """ID of the service. `services` of the report does not contain it if no path to production is known anymore."""
+    before: Service | None = None
+    """The service in the older report, to whose sources its locations refer. null if it is new."""
+    opened: list[OpenedPath] = []
+    """Paths that were opened, the most dangerous first."""
+    closed: list[int] = []
+    """Indexes in `paths` of `before`: the dangerous paths that were closed."""
 
 
 class SettingChange(Record, frozen=True, kw_only=True):
@@ -141,6 +193,8 @@ class Comparison(Record, frozen=True, kw_only=True):
     """Why the results changed, and all changes of the rules. Each difference belongs to one cause."""
     fewer_people: list[FewerPeople] = []
     """Services whose changes need fewer people, also if their result did not change."""
+    services: list[ServiceChange] = []
+    """Services with another number of people, or with opened or closed paths."""
     unchanged: dict[str, int] = {}
     """Status -> number of unchanged results, except those that pass or are not applicable."""
     added: list[int] = []

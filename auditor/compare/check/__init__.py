@@ -20,7 +20,7 @@ from auditor.compare import Changes, Sides, compare
 from auditor.compare.check import lines, rules, settings, unknown_files, unread_changes
 from auditor.compare.check.renames import Moves
 from auditor.compare.check.rules import Rules, Side
-from auditor.compare.edits import add_locations
+from auditor.compare.changed_lines import add_locations
 from auditor.config import NAMES, Configuration, merge_production
 from auditor.errors import ConfigurationError, PolicyError, UsageError
 from auditor.model.comparison import Comparison
@@ -314,7 +314,7 @@ def _compare_evaluations(
     edits = lines.Edits(moves.files, sides.old.top, sides.new.top, sides.new.top / subfolder, after.report)
     unread = unread_changes.find(before.report, after.report, moves, subfolder, unknown.paths)
     comparison = replace(comparison, unread=unread, of_change=True)
-    return add_locations(comparison, after.report, edits.in_source)
+    return add_locations(comparison, after.report, edits.in_source, changes)
 
 
 def _load_deciding_policies(before: Rules, after: Rules, evaluator: Evaluator) -> tuple[str, Library]:

@@ -1,0 +1,190 @@
+"""Find the edited line that causes each regression and each opened path, to show it in the diff of a pull request."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Sequence
+from difflib import get_close_matches
+from functools import cached_property
+
+from msgspec import UNSET, Struct, UnsetType
+from msgspec.structs import replace
+
+from auditor.compare.edits import EditedFile, Hunk, block_lines
+from auditor.compare.facts import Changes
+from auditor.compare.fewer_people import cheapest_paths
+from auditor.model.comparison import (
+    REGRESSIONS,
+    SHOWN_WITH_FINDINGS,
+    Comparison,
+    Difference,
+    Edit,
+    FactChange,
+    ServiceChange,
+)
+from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.evidence import Evidence
+from auditor.model.facts.services import ProductionPath
+from auditor.model.place import At
+from auditor.model.record import group_by, prefixes
+from auditor.model.report import Report, Result
+
+_WORD = re.compile(r"[\w.-]{3,}")
+_MOST_COMPARED = 50
+"""Maximum number of removed lines among which the earlier version of a line is searched."""
+
+
+def add_locations(
+    comparison: Comparison, report: Report, file: Callable[[str], EditedFile | None], changes: Changes | None = None
+) -> Comparison:
+    """Add the edited lines to a comparison. `file` returns the edits of a source, or None if it did not change."""
+    lines = _Lines(report, file, changes)
+    results = {result.key: result for result in report.results}
+    found = {
+        difference.key: at
+        for difference in comparison.differences
+        if difference.change in SHOWN_WITH_FINDINGS
+        and difference.control != PEOPLE_CONTROL
+        and (at := lines.of_result(difference, results.get(difference.key)))
+    }
+    by_resource: dict[str, At] = {}
+    for difference in comparison.differences:
+        if difference.change in REGRESSIONS and difference.key in found:
+            for resource in prefixes(difference.subject):
+                by_resource.setdefault(resource, found[difference.key])
+    services = [lines.of_service(entry, by_resource) for entry in comparison.services]
+    numbers = {entry.service: entry.opened[0].at for entry in services if entry.opened}
+    fewer = []
+    for entry in comparison.fewer_people:
+        steps = [step.at for path in cheapest_paths(report.services[entry.service]) for step in path.steps]
+        at = lines.find([entry.at, *steps]) or numbers.get(entry.service) or by_resource.get(entry.service)
+        fewer.append(replace(entry, at=at or entry.at))
+        numbers[entry.service] = at
+    differences = []
+    for difference in comparison.differences:
+        at = found.get(difference.key)
+        if at is None and difference.change in REGRESSIONS:
+            at = numbers.get(difference.subject) if difference.control == PEOPLE_CONTROL else None
+            if difference.control == PEOPLE_CONTROL or difference.subject not in report.containers:
+                at = at or by_resource.get(difference.subject)
+        differences.append(replace(difference, at=at, edit=lines.quote(at)) if at else difference)
+    return replace(comparison, differences=differences, fewer_people=fewer, services=services)
+
+
+class _Lines(Struct, frozen=True, dict=True):
+    """Selects and quotes edited lines."""
+
+    report: Report
+    file: Callable[[str], EditedFile | None]
+    changes: Changes | None
+
+    def of_result(self, difference: Difference, result: Result | None) -> At | None:
+        """Return the edited line of a result."""
+        findings = result.findings if result is not None else []
+        gaps = [self.report.gaps[one.gap] for one in (result.reasons if result else ()) if one.gap is not None]
+        locations = [findings[number].at for number in difference.found] or [finding.at for finding in findings]
+        locations += [At(source=gap.source, line=gap.line) for gap in gaps if gap.source]
+        facts = difference.facts
+        near = [one for one in facts if not (self.changes and result) or self.changes.is_near(one, result)]
+        return self.find([*locations, *(one.at for one in near if one.at)], near) or self.find(
+            [one.at for one in facts if one.at], facts
+        )
+
+    def of_service(self, entry: ServiceChange, by_resource: dict[str, At]) -> ServiceChange:
+        """Return a service with the edited line of each opened path. `by_resource`: the lines of the regressions."""
+        known = {step.text for path in (entry.before.paths if entry.before else ()) for step in path.steps}
+
+        def locate(path: ProductionPath) -> At | None:
+            steps = [step.at for step in sorted(path.steps, key=lambda step: step.text in known)]
+            return (
+                self.find([*steps, path.at], anywhere=False)
+                or by_resource.get(f"{entry.service}#{path.name}")
+                or self.find([*steps, path.at])
+                or by_resource.get(entry.service)
+            )
+
+        lines = [locate(self.report.services[entry.service].paths[opened.path]) for opened in entry.opened]
+        opened = [replace(one, at=at, edit=self.quote(at)) for one, at in zip(entry.opened, lines, strict=True)]
+        return replace(entry, opened=opened)
+
+    def find(self, locations: Sequence[At], facts: Sequence[FactChange] = (), *, anywhere: bool = True) -> At | None:
+        """Return the first location that is an edited line, or else an edited line in the block of a location. With
+        `anywhere`, any line of their files is the last choice."""
+        edited = [(at, edits) for at in locations if (edits := self.file(at.source)) is not None and edits.hunks]
+        for at, edits in edited:
+            if (hunk := edits.hunk_at(at.line)) is not None and hunk.added:
+                return at
+            block = list(block_lines(edits.text, at.line))
+            if hunks := [one for one in edits.hunks if one.lines.start <= block[-1] and one.lines.stop > block[0]]:
+                return self._choose(at, edits, hunks, facts)
+        if not edited or not anywhere:
+            return None
+        changed = {fact.at for fact in facts}
+        at, edits = next((entry for entry in edited if entry[0] in changed), edited[0])
+        return self._choose(at, edits, edits.hunks, facts)
+
+    def _choose(self, at: At, edits: EditedFile, hunks: list[Hunk], facts: Sequence[FactChange]) -> At:
+        """Return a line of the hunk that contains the changed values or removes a resource. Among equals, the nearest
+        one is chosen."""
+        in_file = self._facts.get(at.source, []) if len(hunks) > 1 else []
+        own, others = self._words(facts), self._words(in_file)
+        removed = {was.line for fact in in_file if not fact.field and (was := self._former(fact))}
+
+        def weigh(hunk: Hunk) -> tuple[bool, bool, bool, int]:
+            old = set(_WORD.findall(" ".join(edits.old_text[line - 1] for line in hunk.removed)))
+            words = old ^ set(_WORD.findall(" ".join(edits.text[line - 1] for line in hunk.added)))
+            distance = abs(hunk.lines.start - at.line)
+            return words.isdisjoint(own), removed.isdisjoint(hunk.removed), words.isdisjoint(others), distance
+
+        hunk = min(hunks, key=weigh)
+        line = next((line for line in hunk.added if _is_code(edits.text[line - 1])), hunk.lines.start)
+        return at if line == at.line else At(source=at.source, line=line)
+
+    def _former(self, fact: FactChange) -> At | None:
+        return self.changes.former[fact][0] if self.changes is not None else None
+
+    @cached_property
+    def _facts(self) -> dict[str, list[FactChange]]:
+        """Source -> its changed facts."""
+        facts = self.changes.all_changes if self.changes is not None else []
+        return group_by(facts, lambda fact: at.source if (at := fact.at or self._former(fact)) else "")
+
+    @cached_property
+    def _known_words(self) -> dict[FactChange, list[str]]:
+        return {}
+
+    def _words(self, facts: Iterable[FactChange]) -> set[str]:
+        """Return the words that only one version of these facts contains."""
+        words: set[str] = set()
+        for fact in facts if self.changes is not None else ():
+            if fact not in self._known_words and self.changes is not None:
+                texts = [text.rpartition("/")[2] if "#" in text else text for text in self.changes.changed_words(fact)]
+                self._known_words[fact] = _WORD.findall(" ".join([fact.field, *texts]))
+            words.update(self._known_words[fact])
+        return words
+
+    def quote(self, at: At | None) -> Edit | UnsetType:
+        """Return the edit at a line. Its texts come from the evidence, from which secrets were removed."""
+        edits = self.file(at.source) if at is not None else None
+        if at is None or edits is None or (hunk := edits.hunk_at(at.line)) is None:
+            return UNSET
+        old, new = (self.changes.old, self.changes.new) if self.changes is not None else (None, None)
+        after = _quoted(new, at.source, at.line) if hunk.added else ""
+        removed = [line for line in hunk.removed[:_MOST_COMPARED] if _is_code(edits.old_text[line - 1])]
+        texts = [text for line in removed if (text := _quoted(old, at.source, line))]
+        similar = get_close_matches(after, texts, 1, 0.5) if after else texts
+        before = similar[0] if similar else ""
+        return Edit(
+            start=hunk.lines.start, added=len(hunk.added), removed=len(hunk.removed), before=before, after=after
+        )
+
+
+def _quoted(evidence: Evidence | None, source: str, line: int) -> str:
+    """Return a line of a source, "" if the evidence does not quote it."""
+    found = evidence.sources.get(source) if evidence is not None else None
+    return found.lines.get(str(line), "").strip() if found is not None else ""
+
+
+def _is_code(line: str) -> bool:
+    """Return whether a line is neither empty nor a comment."""
+    return bool(line.strip()) and not line.lstrip().startswith(("#", "-- ", "---"))

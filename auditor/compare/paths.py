@@ -1,0 +1,104 @@
+"""Find the dangerous paths to production that were opened or closed: those of outsiders, and those that too few people
+can take, or may be able to take."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Container, Hashable, Mapping
+
+from auditor.compare.facts import Changes, rename_id
+from auditor.model import pipeline_ids
+from auditor.model.comparison import OpenedPath, ServiceChange
+from auditor.model.facts.services import UNREAD_FILES, ProductionPath, Service
+from auditor.model.record import group_by
+from auditor.model.report import Report
+from auditor.reports.common import services
+
+_Jobs = dict[tuple[str, object], list[tuple[int, ProductionPath]]]
+"""Job and actor -> their paths with the indexes."""
+
+
+def find_service_changes(
+    old: Report, new: Report, renamed: Mapping[str, str], changes: Changes | None, obscured: Container[str]
+) -> list[ServiceChange]:
+    """Return the services with another number or other dangerous paths. `obscured`: the repositories of which less is
+    known than before, so that a missing path proves nothing."""
+    former = {rename_id(name, renamed): name for name in old.services}
+    required = services.minimum(new)
+    entries = []
+    for name in sorted(former.keys() | new.services.keys()):
+        was, now = old.services.get(former.get(name, "")), new.services.get(name)
+        if was == now or name not in new.containers:
+            continue
+        before = _by_job(was, former.get(name, ""), changes.successor_id if changes else lambda job: rename_id(job, renamed))
+        after = _by_job(now, name, str)
+        if changes is None:
+            _match_renamed(before, after)
+        opened, closed = _missing(after, before, required), _missing(before, after, required, surely=True)
+        closed = [] if name in obscured else closed
+        if opened or closed or was is None or now is None or (was.least, was.most) != (now.least, now.most):
+            paths = [OpenedPath(path=number) for number in opened]
+            entries.append(ServiceChange(service=name, before=was, opened=paths, closed=closed))
+    return entries
+
+
+def _by_job(service: Service | None, name: str, current_id: Callable[[str], str]) -> _Jobs:
+    """Return the paths of a service by job and actor. The events of a workflow are no part of the name of a job."""
+
+    def job(path: ProductionPath) -> str:
+        identity = current_id(f"{name}#{path.name}")
+        return parts.workflow + parts.rest if (parts := pipeline_ids.parse(identity)) else identity
+
+    paths = enumerate(service.paths if service is not None else ())
+    return group_by(paths, lambda entry: (job(entry[1]), entry[1].actor))
+
+
+def _match_renamed(before: _Jobs, after: _Jobs) -> None:
+    """Give a removed job the name of a new job with the same paths."""
+
+    def shape(jobs: _Jobs, key: tuple[str, object]) -> Hashable:
+        return key[1], tuple((path.type, path.trigger, path.input, path.least, path.most) for _, path in jobs[key])
+
+    added = group_by((key for key in after if key not in before), lambda key: shape(after, key))
+    for key in [key for key in before if key not in after]:
+        if names := added.get(shape(before, key)):
+            before[names.pop()] = before.pop(key)
+
+
+def _missing(jobs: _Jobs, others: _Jobs, required: int, *, surely: bool = False) -> list[int]:
+    """Return the indexes of the dangerous paths for which the other side has no path that is as dangerous. With
+    `surely`, a path of the other side also counts if it only may be as dangerous."""
+    numbers: list[int] = []
+    for key, paths in jobs.items():
+        candidates = [path for _, path in others.get(key, ())]
+        dangerous = [entry for entry in paths if _is_dangerous(entry[1], required)]
+        unmatched = [
+            (number, path)
+            for number, path in dangerous
+            if not any(_way(path) == _way(other) and _covers(other, path, required, surely) for other in candidates)
+        ]
+        # An input or an entry point that replaces another one, such as a newer version of an action, is the same path.
+        own = {_way(path) for _, path in paths}
+        spare = {_way(other): other for other in candidates if _way(other) not in own}
+        for way, same in group_by(unmatched, lambda entry: _way(entry[1])).items():
+            path = same[0][1]
+            replaced = (one for one, other in spare.items() if one[0] == way[0] and _covers(other, path, required, surely))
+            if spare.pop(next(replaced, way), None) is None:
+                numbers.append(same[0][0])
+    return sorted(numbers)
+
+
+def _is_dangerous(path: ProductionPath, required: int) -> bool:
+    return path.name != UNREAD_FILES and (path.least < required or path.actor == "outsider")
+
+
+def _way(path: ProductionPath) -> tuple[str, object, str]:
+    """Return what distinguishes the paths through one job, apart from its events."""
+    entry_point = path.steps[0].text if path.actor == "outsider" and path.steps else ""
+    return "job" if path.type == "job file" else path.type, path.input, entry_point
+
+
+def _covers(other: ProductionPath, path: ProductionPath, required: int, surely: bool) -> bool:
+    """Return whether `other` is at least as dangerous as `path`."""
+    if 0 < path.most < required:
+        return other.least <= path.most if surely else 0 < other.most <= path.most
+    return other.least <= path.least
