@@ -1,0 +1,86 @@
+"""How directly a finding lets somebody change production."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from auditor.model.control import PEOPLE_CONTROL, SEVERITIES
+from auditor.model.report import Report, Result
+from auditor.reports.common import same_fix, services
+
+Tier = Literal["outsider", "one_person", "credential", "prerequisite", "hygiene"]
+TIERS: tuple[Tier, ...] = ("outsider", "one_person", "credential", "prerequisite", "hygiene")
+"""The most important first."""
+
+_PATH_CONTROLS = (
+    same_fix.GATED,
+    "duties.gate_quorum",
+    PEOPLE_CONTROL,
+    "branches.pull_request_required",
+    "branches.no_bypass",
+    "credentials.no_direct_access",
+    "duties.environments_guarded",
+    "branches.approvals_required",
+    "branches.last_push_approved",
+    "branches.stale_approvals_dismissed",
+    "duties.only_production_pipeline_deploys",
+    "pipelines.production_manual_only",
+    "duties.author_excluded",
+    "pipelines.definition_drift",
+    "pipelines.reviewed_definition_only",
+)
+"""Controls whose findings can let one person change production, the most direct first."""
+_CREDENTIAL_CONTROLS = frozenset({same_fix.UNREVIEWED_CODE, "signatures.key_custody"})
+"""Controls about exposed credentials in other families than `credentials`."""
+_ON_ARGV = "credentials.not_on_argv"
+
+
+class Tiers:
+    """The tiers of the findings of a report. Custom controls have the tier of their family or prerequisite."""
+
+    def __init__(self, report: Report) -> None:
+        self._report = report
+        self._production_jobs = {result.subject for result in report.results if result.control == same_fix.GATED}
+        self._with_third_parties = {
+            f"{name}#{path.name}"
+            for name, service in report.services.items()
+            for path in service.paths
+            if path.actor == "third_party"
+        }
+
+    def of(self, result: Result) -> Tier:
+        """Return the tier of a finding."""
+        report = self._report
+        control, service = report.controls[result.control], report.services.get(result.container)
+        if result.control == PEOPLE_CONTROL:
+            return "outsider" if service is not None and service.open_paths else "one_person"
+        if result.control == "credentials.auth_enabled" or same_fix.is_open_to_outsiders(result):
+            return "outsider"
+        is_critical = control.severity == "critical"
+        if result.control in _PATH_CONTROLS or (is_critical and control.family in ("branches", "duties")):
+            is_protected = service is not None and service.least >= services.minimum(report)
+            is_unused = service is None and bool(report.services) and control.family == "branches"
+            return "hygiene" if (is_protected or is_unused) and not is_critical else "one_person"
+        if result.control == "digests.plugins_pinned" and result.subject in self._with_third_parties:
+            return "credential"
+        if control.severity == "low" or (result.control == _ON_ARGV and result.subject not in self._production_jobs):
+            return "hygiene"
+        is_urgent = control.step < 3 or is_critical
+        if result.control in _CREDENTIAL_CONTROLS or (control.family == "credentials" and is_urgent):
+            return "credential"
+        return "prerequisite" if control.prerequisite else "hygiene"
+
+    def position(self, tier: Tier, result: Result) -> int:
+        """Return where a tier is sorted. Hygiene that is critical, or high and of step 1, is among the prerequisites."""
+        control = self._report.controls[result.control]
+        is_urgent = control.severity == "critical" or (control.step == 1 and control.severity == "high")
+        return min(TIERS.index(tier), TIERS.index("prerequisite") if is_urgent else len(TIERS))
+
+    def weigh(self, result: Result) -> tuple[int, bool, int, int, int, int, str, bool]:
+        """Return a sort key for findings, the most important first. A secret in a command is last in its tier, because
+        only other programs on the runner can read it."""
+        name, control = result.control, self._report.controls[result.control]
+        directness = _PATH_CONTROLS.index(name) if name in _PATH_CONTROLS else len(_PATH_CONTROLS)
+        position, severity = self.position(self.of(result), result), SEVERITIES.index(control.severity)
+        order = directness, control.step, control.prerequisite or 0, name
+        return position, name == _ON_ARGV, -severity, *order, result.subject not in self._production_jobs
