@@ -139,7 +139,9 @@ class RemovedDangers(Struct, frozen=True, dict=True):
         names = set()
         for name, jobs in group_by(self._jobs, lambda job: container_of(job, self.new.containers)).items():
             pairs = [self._jobs[job] for job in jobs]
-            is_kept = all(not was or not now or (was.environment, was.gates) == (now.environment, now.gates) for was, now in pairs)
+            is_kept = all(
+                not was or not now or (was.environment, was.gates) == (now.environment, now.gates) for was, now in pairs
+            )
             is_reduced = any(_access(now) < _access(was) for was, now in pairs)
             if is_kept and is_reduced and all(_access(now) <= _access(was) for was, now in pairs):
                 names.add(name)
@@ -162,7 +164,9 @@ class RemovedDangers(Struct, frozen=True, dict=True):
         gaps = [
             (gap.path, gap.kind.partition(".")[0])
             for gap in self.new.gaps
-            if not gap.unconfigured and not gap.kind.startswith("service") and (gap.kind, gap.path, gap.reason) not in known
+            if not gap.unconfigured
+            and not gap.kind.startswith("service")
+            and (gap.kind, gap.path, gap.reason) not in known
         ]
         gaps += [(name, "pipeline") for name in self._rejected.values()]
         gaps += [("", "pipeline") for _ in set(_unsupported(self.new)) - set(_unsupported(self.old))]
@@ -172,7 +176,9 @@ class RemovedDangers(Struct, frozen=True, dict=True):
         return kinds
 
     def _has_new_gap(self, container: str, kinds: frozenset[str]) -> bool:
-        return any(not kinds.isdisjoint(self._new_gaps.get(name, ())) for name in (container, "", self.new.organization))
+        return any(
+            not kinds.isdisjoint(self._new_gaps.get(name, ())) for name in (container, "", self.new.organization)
+        )
 
 
 def _access(job: Job | None) -> set[object]:

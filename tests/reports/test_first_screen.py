@@ -46,7 +46,7 @@ def failing(message: str = "It fails.", line: int = 12, **fields: Any) -> Report
 
 def random_report(seed: int) -> Report:
     """Return a report in which each feature is present or not, with texts from one word to several screens."""
-    choose = random.Random(seed)  # noqa: S311
+    choose = random.Random(seed)
     longest = choose.choice([3, 12, 40, 400])
 
     def name() -> str:

@@ -104,27 +104,6 @@ def test_name_of_the_audit() -> None:
     assert view.audited_name(minimal.changed(report, organization="organization")) == minimal.REPOSITORY
 
 
-def test_controls_to_fix_first() -> None:
-    """Each resource is listed once before a second control for it. Files come before the cluster that they
-    configure."""
-    controls = {name: minimal.control(name) for name in ("digests.a", "digests.b", "digests.c", "digests.d")}
-    controls["digests.d"] = minimal.control("digests.d", "medium")
-    results = [
-        minimal.result("digests.a", "fail", "default/prod/Deployment/app", aspect="implementation"),
-        minimal.result("digests.b", "fail", "default/prod/Deployment/app"),
-        minimal.result("digests.c", "fail", "default/prod/Deployment/web"),
-        minimal.result("digests.d", "fail", "default/prod/Deployment/job"),
-    ]
-    evaluated = view.evaluated_controls(minimal.make(results, controls=controls))
-    assert [control.id for control in view.fix_first(evaluated, 4)] == [
-        "digests.b",
-        "digests.c",
-        "digests.a",
-        "digests.d",
-    ]
-    assert [control.id for control in view.fix_first(evaluated, 1)] == ["digests.b"]
-
-
 def test_equal_results_for_manifests_and_cluster_are_merged() -> None:
     """The merged result has both locations. Different results stay separate."""
     app, web = "default/prod/Deployment/app", "default/prod/Deployment/web"

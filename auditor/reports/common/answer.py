@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections import Counter
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Severity, Status
 from auditor.model.report import Report
-from auditor.reports.common import services, view
-from auditor.reports.common.words import KNOWN, one_line
+from auditor.reports.common import services, shared, view
+from auditor.reports.common.words import KNOWN, one_line, sentences
 from auditor.words import plural
 
 _STATUSES: dict[int, Status] = {0: "pass", 1: "fail", 3: "unknown"}
@@ -79,6 +80,11 @@ def answer(report: Report) -> Answer:
     rows = services.rows(report)
     if not rows:
         return _answer_without_services(report)
+    found = _count_people(report, rows)
+    return replace(found, detail=sentences([found.detail, shared.explain_verdict(report)]))
+
+
+def _count_people(report: Report, rows: list[services.Row]) -> Answer:
     required, first = services.minimum(report), rows[0]
     requirement = f"You require {required}."
     if who := _outsider(first):

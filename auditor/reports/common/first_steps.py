@@ -1,7 +1,6 @@
 """The first report of a repository that contains workflows, but no `auditor.yaml`.
 
-Such a repository usually fails many controls. Formats for people therefore show the most urgent ones in full and
-summarize the others.
+Such a repository usually fails many controls. HTML and Markdown therefore fold the less urgent ones.
 """
 
 from __future__ import annotations
@@ -11,8 +10,6 @@ from msgspec.structs import replace
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.report import AskedControl, Report
 from auditor.reports.common import view
-from auditor.reports.common.words import sentences
-from auditor.words import plural
 
 LAST_STEP = 3
 _COLLECTORS = frozenset({"github", "github_actions", "helm", "repository"})
@@ -70,26 +67,3 @@ def split(report: Report) -> tuple[Report, Report]:
     keys = {result.key for result in later}
     urgent = [result for result in report.results if result.key not in keys]
     return replace(report, results=urgent), replace(report, results=later)
-
-
-def summarize_later(report: Report) -> str:
-    """Return how many controls are not shown: `9 more controls fail (11 findings). 5 have an unknown result.` Returns an
-    empty string if there are none."""
-    if not report.shown_step:
-        return ""
-    later = [
-        control
-        for control in view.evaluated_controls(report)
-        if control.enforced and is_later(report, control.definition)
-    ]
-    failed = [control for control in later if control.status in ("fail", "error")]
-    findings = sum(control.counts.get("fail", 0) + control.counts.get("error", 0) for control in failed)
-    unknown = sum(control.status == "unknown" for control in later)
-    return sentences(
-        [
-            f"{plural(len(failed), 'more control fails', 'more controls fail')} ({plural(findings, 'finding')})"
-            if failed
-            else "",
-            f"{plural(unknown, 'more control has', 'more controls have')} an unknown result" if unknown else "",
-        ]
-    )

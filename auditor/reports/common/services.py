@@ -80,11 +80,6 @@ def groups(found: list[Row]) -> list[list[Row]]:
     return list(group_by(found, lambda row: (row.number, row.result.status)).values())
 
 
-def overview(report: Report) -> list[Row]:
-    """Return the rows for a short report."""
-    return rows(report)
-
-
 def service_of(report: Report, result: Result) -> Service | None:
     """Return the service that a result counts the people of. None for the results of other controls."""
     return report.services.get(result.subject) if result.control == PEOPLE_CONTROL else None

@@ -191,33 +191,6 @@ def headline(report: Report, results: Sequence[Result]) -> str:
     return common.pop() if len(common) == 1 else shared.control_headline(report.controls[first.control], first.status)
 
 
-def fix_first(controls: Sequence[EvaluatedControl], most: int) -> list[EvaluatedControl]:
-    """Return the controls to fix first. Controls of the same severity are sorted by `step`, and each resource is listed once before a
-    second control for it. Files come before the cluster that they configure, and lines in files before whole files and
-    repositories."""
-    chosen: list[EvaluatedControl] = []
-    for _, group in groupby(
-        controls, key=lambda control: (control.enforced, control.status, control.definition.severity)
-    ):
-        same_severity = sorted(group, key=lambda control: (control.definition.step, _extent(control)))
-        by_subject: dict[str, EvaluatedControl] = {}
-        for control in same_severity:
-            result = control.results[0]
-            chosen_control = by_subject.setdefault(result.subject, control)
-            if chosen_control.results[0].aspect != "design" and result.aspect == "design":
-                by_subject[result.subject] = control
-        chosen += by_subject.values()
-        chosen += [control for control in same_severity if by_subject[control.results[0].subject] is not control]
-    return chosen[:most]
-
-
-def _extent(control: EvaluatedControl) -> int:
-    """Return how much the first finding is about: 0 for a line, 1 for a file, 2 for a repository or live system."""
-    findings = control.results[0].findings
-    line = findings[0].at.line if findings else 0
-    return 0 if line > 1 else 2 - line
-
-
 def merge_duplicates(results: Sequence[Result]) -> list[Result]:
     """Return the results of a control in their order. If the manifests and the cluster have the same findings for a
     resource, they become one result with both locations."""

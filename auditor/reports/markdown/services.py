@@ -19,7 +19,7 @@ _LONGEST_NAME = 140
 
 def overview(report: Report, signs: Mapping[Status, str]) -> str:
     """Return the services by number. The length does not depend on the number of services. Empty if there are none."""
-    rows = services.overview(report)
+    rows = services.rows(report)
     if not rows:
         return ""
     groups = services.groups(rows)
