@@ -80,12 +80,6 @@ def groups(found: list[Row]) -> list[list[Row]]:
     return list(group_by(found, lambda row: (row.number, row.result.status)).values())
 
 
-def overview(report: Report) -> list[Row]:
-    """Return the rows for a short report. The first report of a repository has none if all numbers are unknown."""
-    found = rows(report)
-    return [] if report.shown_step and all(row.result.status == "unknown" for row in found) else found
-
-
 def service_of(report: Report, result: Result) -> Service | None:
     """Return the service that a result counts the people of. None for the results of other controls."""
     return report.services.get(result.subject) if result.control == PEOPLE_CONTROL else None

@@ -17,8 +17,8 @@ from auditor.model.record import ORGANIZATION, Record, group_by
 from auditor.model.report import INCONCLUSIVE, AskedControl, Finding, Report, Result, needs_unconfigured_source
 from auditor.readers.text.times import days_before
 from auditor.reports.common import shared
-from auditor.reports.common.words import ALL_STATUSES, KNOWN, one_line, worst_status
-from auditor.words import inflect, plural, shorten_list
+from auditor.reports.common.words import ALL_STATUSES, KNOWN, one_line, sentences, worst_status
+from auditor.words import capitalize, inflect, plural, shorten_list
 
 _Outcomes = dict[str, dict[tuple[Status, bool], int]]
 """Control -> status and whether it is enforced -> number of results."""
@@ -191,33 +191,6 @@ def headline(report: Report, results: Sequence[Result]) -> str:
     return common.pop() if len(common) == 1 else shared.control_headline(report.controls[first.control], first.status)
 
 
-def fix_first(controls: Sequence[EvaluatedControl], most: int) -> list[EvaluatedControl]:
-    """Return the controls to fix first. Controls of the same severity are sorted by `step`, and each resource is listed once before a
-    second control for it. Files come before the cluster that they configure, and lines in files before whole files and
-    repositories."""
-    chosen: list[EvaluatedControl] = []
-    for _, group in groupby(
-        controls, key=lambda control: (control.enforced, control.status, control.definition.severity)
-    ):
-        same_severity = sorted(group, key=lambda control: (control.definition.step, _extent(control)))
-        by_subject: dict[str, EvaluatedControl] = {}
-        for control in same_severity:
-            result = control.results[0]
-            chosen_control = by_subject.setdefault(result.subject, control)
-            if chosen_control.results[0].aspect != "design" and result.aspect == "design":
-                by_subject[result.subject] = control
-        chosen += by_subject.values()
-        chosen += [control for control in same_severity if by_subject[control.results[0].subject] is not control]
-    return chosen[:most]
-
-
-def _extent(control: EvaluatedControl) -> int:
-    """Return how much the first finding is about: 0 for a line, 1 for a file, 2 for a repository or live system."""
-    findings = control.results[0].findings
-    line = findings[0].at.line if findings else 0
-    return 0 if line > 1 else 2 - line
-
-
 def merge_duplicates(results: Sequence[Result]) -> list[Result]:
     """Return the results of a control in their order. If the manifests and the cluster have the same findings for a
     resource, they become one result with both locations."""
@@ -331,36 +304,36 @@ def audited_name(report: Report) -> str:
 
 
 def verdict(report: Report) -> tuple[str, str]:
-    """Return the verdict in one word, such as `Failed`, and a sentence with the number of controls."""
+    """Return the verdict of the exit code, such as `Failed`, and sentences that explain it."""
+    word, reason = shared.verdict(report).capitalize(), shared.explain_verdict(report)
+    if report.exit_code == 4:
+        return word, reason
     with_results = [
-        (report.controls[name], status)
+        (report.controls[name], worst_status(status for status, enforced in outcomes if enforced))
         for name, outcomes in _count_outcomes(report).items()
-        if (status := worst_status(s for s, enforced in outcomes if enforced)) not in (None, "not_applicable")
     ]
-    if report.exit_code == 4 and report.no_production is not None:
-        return "Not evaluated", "It is unknown what belongs to production, so nothing there could be evaluated."
-    if all(control.of_the_audit for control, _ in with_results):
-        return "Not evaluated", "No control found a resource that it could evaluate."
-    evaluated, _ = shared.count_evaluated(report)
+    evaluated = plural(shared.count_evaluated(report)[0], "evaluated control")
     counts = Counter(status for _, status in with_results)
     if failed := counts["fail"]:
         severe = sum(status == "fail" and control.severity == "critical" for control, status in with_results)
         of_them = f", {severe} of them critical" if severe and failed > 1 else ""
         verb, rest = inflect(failed, "fails", "fail"), _other_controls(counts["unknown"], counts["error"])
-        return "Failed", f"{failed} of {plural(evaluated, 'evaluated control')} {verb}{of_them}.{rest}"
-    if counts["error"]:
-        return "Error", f"{plural(counts['error'], 'control')} could not be evaluated."
-    if unknown := counts["unknown"]:
-        have = inflect(unknown, "has", "have")
-        rest = "No control has new findings." if counts[KNOWN] else "No control fails."
-        sentence = f"{unknown} of {plural(evaluated, 'evaluated control')} {have} an unknown result. {rest}"
-        return "Unknown", sentence
-    notes = [
-        f" {plural(counts[status], 'control')} {inflect(counts[status], 'has', 'have')} {label}."
-        for status, label in ((KNOWN, "only existing findings"), ("waived", "only waived findings"))
-        if counts[status]
-    ]
-    return "Passed", f"No new finding in {plural(evaluated, 'evaluated control')}.{''.join(notes)}"
+        texts = [f"{failed} of {evaluated} {verb}{of_them}.{rest}"]
+    elif counts["error"]:
+        texts = [f"{plural(counts['error'], 'control')} could not be evaluated"]
+    elif unknown := counts["unknown"]:
+        texts = [
+            f"{unknown} of {evaluated} {inflect(unknown, 'has', 'have')} an unknown result",
+            "No control has new findings" if counts[KNOWN] else "No control fails",
+            capitalize(_explain_unknown(report)) if report.exit_code == 0 else "",
+        ]
+    else:
+        texts = [f"No new finding in {evaluated}"] + [
+            f"{plural(counts[status], 'control')} {inflect(counts[status], 'has', 'have')} {label}"
+            for status, label in ((KNOWN, "only existing findings"), ("waived", "only waived findings"))
+            if counts[status]
+        ]
+    return word, sentences([*texts, reason])
 
 
 def _other_controls(unknown: int, errors: int) -> str:
