@@ -187,12 +187,12 @@ def test_same_cause_is_explained_once() -> None:
 
 
 def test_prerequisite_without_controls() -> None:
-    """The table does not show `0 of 0`."""
+    """The table does not show `0/0`."""
     report = minimal.full()
     bare = msgspec.structs.replace(report.prerequisites["1"], status=None, assessed=0, controls=0, counts={})
     page = html.render(minimal.changed(report, prerequisites=report.prerequisites | {"3": bare}))
     assert ">no controls<" in page
-    assert "0 of 0" not in page
+    assert ">0/0<" not in page
 
 
 def test_not_applicable_is_not_passed() -> None:
@@ -202,7 +202,7 @@ def test_not_applicable_is_not_passed() -> None:
         minimal.full().prerequisites["1"], status="not_applicable", assessed=1, controls=1, counts={"not_applicable": 1}
     )
     page = html.render(minimal.changed(report, prerequisites={"1": bare}))
-    assert '<td class="v"><span class="st none">not applicable</span></td>' in page
+    assert re.search(r'<td class="soft" colspan="\d">not applicable</td>', page)
     assert 'id="g-not_applicable"' in page
     assert 'id="g-pass"' not in page
 
@@ -211,7 +211,7 @@ def test_scope_at_the_top() -> None:
     """The page lists the production scope, other deployment targets, the configuration, and unsupported products."""
     unread = [Unsupported(product="GitHub Actions", files=[".github/workflows/ci.yml"])]
     report = minimal.changed(sample.report(), other_namespaces=["shop-stage"], unsupported=unread)
-    head = html.render(report).partition("</header>")[0]
+    head = html.render(report).partition('<section id="findings"')[0]
     for text in (
         view.production(report),
         "<dt>Not production</dt><dd>shop-stage, which also receives deployments",
@@ -253,28 +253,3 @@ def test_invalid_waiver() -> None:
     )
     assert '<td class="n">2</td><td class="n">0</td></tr>' in html.render(minimal.changed(report, waivers=[waiver]))
     assert '<td class="n">1</td><td class="n">1</td></tr>' in html.render(minimal.full())
-
-
-@pytest.mark.parametrize(
-    ("fix", "step"),
-    [
-        ("Apply a.yaml again: it differs.\n\nOr else.", "Apply a.yaml again."),
-        ("Set `a: b` there. Then go on.", "Set `a: b` there."),
-        ("Do it", "Do it"),
-        ("    code: alone", ""),
-    ],
-)
-def test_first_step_of_the_fix(fix: str, step: str) -> None:
-    """Only one sentence is shown at the top. The complete fix is with the finding."""
-    failed = minimal.result("branches.no_bypass", "fail", findings=[minimal.finding("no", fix=fix)])
-    report = minimal.make([failed])
-    assert pages.first_step(report, failed) == step
-    assert ("How to fix it:</span>" in html.render(report)) == bool(step)
-
-
-@pytest.mark.parametrize(("fix", "has_code"), [("Add this policy.\n\n    kind: Policy", True), ("Do it.", False)])
-def test_code_of_a_first_fix_can_be_opened_at_the_top(fix: str, has_code: bool) -> None:
-    """The first sentence can refer to it."""
-    failed = minimal.result("branches.no_bypass", "fail", findings=[minimal.finding("no", fix=fix)])
-    top = html.render(minimal.make([failed])).partition('<ol class="worst">')[2].partition("</ol>")[0]
-    assert ("<details" in top, '<pre class="code">kind: Policy' in top) == (has_code, has_code)

@@ -10,12 +10,13 @@ from typing import Any
 import pytest
 
 from auditor.reports import html
-from tests.reports import compared, sample
+from tests.reports import compared, minimal, sample
 from tests.reports.browsing import Page, browsers
 from tests.reports.test_first_steps import FIRST, THIRD, first_report
+from tests.reports.test_html_summary import with_paths
 
 pytestmark = pytest.mark.browser
-PAGES = ("sample", "many", "hostile", "compared", "news", "hostile-news")
+PAGES = ("sample", "many", "hostile", "compared", "news", "hostile-news", "paths")
 
 # The contrast of every visible text with its background, by the formula of WCAG 2.
 CONTRAST = """() => {
@@ -43,7 +44,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("pages")
     reports = {
         "sample": sample.report(), "many": sample.many(300), "hostile": sample.hostile(), "compared": compared.report(),
-        "news": compared.many(60), "hostile-news": compared.hostile(),
+        "news": compared.many(60), "hostile-news": compared.hostile(), "paths": with_paths(),
     }  # fmt: skip
     for name, report in reports.items():
         (folder / f"{name}.html").write_text(html.render(report), encoding="utf-8")
@@ -70,7 +71,7 @@ def test_page_fits_the_screen(browser: Any, folder: Path, name: str, width: int)
     page.context.close()
 
 
-@pytest.mark.parametrize("name", ["sample", "compared"])
+@pytest.mark.parametrize("name", ["sample", "compared", "paths"])
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 def test_contrast(browser: Any, folder: Path, scheme: str, name: str) -> None:
     """In both themes, every text has a contrast of at least 4.5 to 1. The themes differ."""
@@ -80,7 +81,7 @@ def test_contrast(browser: Any, folder: Path, scheme: str, name: str) -> None:
     page.page.locator(".chip").first.click()
     page.evaluate("for (const d of document.querySelectorAll('details')) d.open = true")
     assert page.evaluate(CONTRAST) == {}
-    dark = page.evaluate("getComputedStyle(document.body).backgroundColor") != "rgb(255, 255, 255)"
+    dark = page.evaluate("Number(getComputedStyle(document.body).backgroundColor.match(/[0-9]+/)[0]) < 128")
     assert dark == (scheme == "dark")
     page.context.close()
 
@@ -131,6 +132,39 @@ def test_keyboard_navigation(browser: Any, folder: Path) -> None:
         "new Set([...document.querySelectorAll('[id]')].map(e => e.id)).size === document.querySelectorAll('[id]').length"
     )
     page.context.close()
+
+
+@pytest.mark.parametrize("script", [True, False])
+def test_all_paths_open_with_the_keyboard(browser: Any, folder: Path, script: bool) -> None:
+    with Page(browser, folder / "paths.html", java_script_enabled=script) as page:
+        assert (page.count("ol.track"), page.count(".path")) == (4, 0)
+        page.page.locator(".all > summary").first.press("Enter")
+        assert page.count("ol.track") == 5
+
+
+def test_symbol_of_a_step_leads_to_its_source(browser: Any, folder: Path) -> None:
+    with Page(browser, folder / "paths.html") as page:
+        box = page.page.locator("ol.track > li > svg").nth(2).bounding_box()
+        page.page.mouse.click(box["x"] + box["width"] / 2, box["y"] + box["height"] / 2)
+        page.page.locator("#s-prod").wait_for(state="visible")
+
+
+def test_text_to_paste_can_be_copied(browser: Any, tmp_path: Path) -> None:
+    finding = minimal.changed(minimal.finding(fix="Add this."), example="a:\n  b: c")
+    path = tmp_path / "paste.html"
+    report = minimal.make([minimal.result("branches.no_bypass", "fail", findings=[finding])])
+    path.write_text(html.render(report), encoding="utf-8")
+    with Page(browser, path, permissions=["clipboard-read", "clipboard-write"]) as page:
+        page.page.get_by_role("button", name="Copy").click()
+        page.page.get_by_role("button", name="Copied").wait_for()
+        assert page.evaluate("navigator.clipboard.readText()") == "a:\n  b: c\n"
+
+
+def test_name_of_a_family_filters_the_controls(browser: Any, folder: Path) -> None:
+    with Page(browser, folder / "sample.html") as page:
+        page.page.locator("a[data-section=duties]").click()
+        assert page.evaluate("location.hash") == "#section=duties"
+        assert page.count(".sheet") == page.count(".sheet[data-sec=duties]") > 0
 
 
 def test_less_urgent_controls_are_folded(browser: Any, tmp_path: Path) -> None:

@@ -207,7 +207,7 @@ def test_back_button_undoes_a_filter(browser: Any, rendered: tuple[Report, Path]
         for text in ("p", "pro", "prod"):
             write(page, text)
             check(page, report, steps[0] | {"q": text})
-        worst = page.page.locator(".worst a").first
+        worst = page.page.locator(".resolved a").first
         worst.click()
         assert page.count(worst.get_attribute("href")) == 1
         for want in reversed(steps):
@@ -272,7 +272,7 @@ def test_print_version(browser: Any, rendered: tuple[Report, Path]) -> None:
             assert page.count(f".item.{status} .subject") == report.summary[status]
         assert (
             page.evaluate(
-                "[...document.querySelectorAll('form, .src, .about, .names, #g-pass, .item.waived')].filter((part) "
+                "[...document.querySelectorAll('form, .sheet .src, .about, .names, #g-pass, .item.waived')].filter((part) "
                 "=> part.checkVisibility()).length"
             )
             == 0

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from contextlib import suppress
 from typing import NamedTuple
 
 from auditor.model.history import RunTotals
@@ -46,10 +48,18 @@ def trends(report: Report) -> list[Trend]:
     return [_chart(name, values) for name, values in series.items() if len(values) > 1 and values[-1][0] is runs[-1]]
 
 
+def _times(runs: list[RunTotals]) -> Sequence[float]:
+    """Return the time of each run. If the times are equal or not valid, the runs have equal distances."""
+    with suppress(ValueError):
+        times = [parse_time(run.as_of).timestamp() for run in runs]
+        if times[0] < times[-1]:
+            return times
+    return range(len(runs))
+
+
 def _chart(name: str, values: list[tuple[RunTotals, int, str]]) -> Trend:
-    times = [parse_time(run.as_of).timestamp() for run, _, _ in values]
-    times = times if times[0] < times[-1] else list(range(len(times)))
-    highest = max(number for _, number, _ in values) or 1
+    times = _times([run for run, _, _ in values])
+    highest = max(2, *(number for _, number, _ in values))
     points = [
         Point(
             LEFT + round((RIGHT - LEFT) * (time - times[0]) / (times[-1] - times[0])),
