@@ -25,6 +25,8 @@ class Need(IntEnum):
     CAUSE = auto()
     CRITICAL = auto()
     MESSAGE = auto()
+    REASON = auto()
+    NEXT_FIXES = auto()
     WHOLE_FIX = auto()
     DETAIL = auto()
     OTHER_FINDINGS = auto()
