@@ -133,12 +133,13 @@ def compare(sides: Sides) -> Comparison:
     with closing(Checkouts(sides.root, old, new, current=sides.current)) as checkouts:
         audits = Audits(old, new, renamed, sides.changes, sides.policies, checkouts)
         causes, differences = find_causes(audits, cases, sides.find_path)
+    obscured = dangers.obscured(differences, causes, same_rules=sides.explain_source is not None)
     return Comparison(
         old=side,
-        differences=dangers.mark_fixed(differences, causes),
+        differences=dangers.mark_fixed(differences, obscured),
         causes=causes,
         fewer_people=find_fewer_people(old, new, renamed, differences),
-        services=find_service_changes(old, new, renamed, sides.changes, dangers.obscured(differences, causes)),
+        services=find_service_changes(old, new, renamed, sides.changes, obscured),
         unchanged=dict(unchanged),
         added=added,
         exit_code=code,

@@ -14,6 +14,7 @@ from auditor.compare.edits import EditedFile, Hunk, block_lines
 from auditor.compare.facts import Changes
 from auditor.compare.fewer_people import cheapest_paths
 from auditor.model.comparison import (
+    FAILING,
     REGRESSIONS,
     SHOWN_WITH_FINDINGS,
     Comparison,
@@ -28,7 +29,9 @@ from auditor.model.facts.services import ProductionPath
 from auditor.model.place import At
 from auditor.model.record import group_by, prefixes
 from auditor.model.report import Report, Result
+from auditor.readers.text.redact import is_distinctive, remove_secrets
 
+_LONGEST = 400
 _WORD = re.compile(r"[\w.-]{3,}")
 _MOST_COMPARED = 50
 """Maximum number of removed lines among which the earlier version of a line is searched."""
@@ -62,11 +65,12 @@ def add_locations(
         numbers[entry.service] = at
     differences = []
     for difference in comparison.differences:
-        at = found.get(difference.key)
-        if at is None and difference.change in REGRESSIONS:
-            at = numbers.get(difference.subject) if difference.control == PEOPLE_CONTROL else None
-            if difference.control == PEOPLE_CONTROL or difference.subject not in report.containers:
-                at = at or by_resource.get(difference.subject)
+        at, nearby = found.get(difference.key), by_resource.get(difference.subject)
+        if difference.control == PEOPLE_CONTROL:
+            is_worse = difference.change in FAILING or difference.before == "pass"
+            at = (numbers.get(difference.subject) or nearby) if is_worse and difference.change in REGRESSIONS else None
+        elif difference.change in REGRESSIONS and difference.subject not in report.containers:
+            at = (nearby or at) if difference.change == "no longer judged" else (at or nearby)
         differences.append(replace(difference, at=at, edit=lines.quote(at)) if at else difference)
     return replace(comparison, differences=differences, fewer_people=fewer, services=services)
 
@@ -156,33 +160,43 @@ class _Lines(Struct, frozen=True, dict=True):
     def _words(self, facts: Iterable[FactChange]) -> set[str]:
         """Return the words that only one version of these facts contains."""
         words: set[str] = set()
-        for fact in facts if self.changes is not None else ():
+        for fact in facts:
             if fact not in self._known_words and self.changes is not None:
                 texts = [text.rpartition("/")[2] if "#" in text else text for text in self.changes.changed_words(fact)]
                 self._known_words[fact] = _WORD.findall(" ".join([fact.field, *texts]))
-            words.update(self._known_words[fact])
+            words.update(self._known_words.get(fact, ()))
         return words
 
     def quote(self, at: At | None) -> Edit | UnsetType:
-        """Return the edit at a line. Its texts come from the evidence, from which secrets were removed."""
+        """Return the edit at a line."""
         edits = self.file(at.source) if at is not None else None
         if at is None or edits is None or (hunk := edits.hunk_at(at.line)) is None:
             return UNSET
         old, new = (self.changes.old, self.changes.new) if self.changes is not None else (None, None)
-        after = _quoted(new, at.source, at.line) if hunk.added else ""
+        after = self._quoted(new, at.source, edits.text, at.line) if hunk.added else ""
         removed = [line for line in hunk.removed[:_MOST_COMPARED] if _is_code(edits.old_text[line - 1])]
-        texts = [text for line in removed if (text := _quoted(old, at.source, line))]
+        texts = [text for line in removed if (text := self._quoted(old, at.source, edits.old_text, line))]
         similar = get_close_matches(after, texts, 1, 0.5) if after else texts
         before = similar[0] if similar else ""
         return Edit(
             start=hunk.lines.start, added=len(hunk.added), removed=len(hunk.removed), before=before, after=after
         )
 
+    def _quoted(self, evidence: Evidence | None, source: str, text: list[str], number: int) -> str:
+        """Return a line without secrets. If the evidence does not quote it, it must consist of ordinary words, because
+        other files can show that a value is a secret. Otherwise, return ""."""
+        found = evidence.sources.get(source) if evidence is not None else None
+        if found is not None and str(number) in found.lines:
+            return found.lines[str(number)].strip()
+        if id(text) not in self._redacted:
+            self._redacted[id(text)] = text, remove_secrets("\n".join(text)).split("\n")
+        line = "".join(self._redacted[id(text)][1][number - 1 : number]).strip()[:_LONGEST]
+        return "" if any(is_distinctive(word.strip("\"'`,:;()[]{}")) for word in line.split()) else line
 
-def _quoted(evidence: Evidence | None, source: str, line: int) -> str:
-    """Return a line of a source, "" if the evidence does not quote it."""
-    found = evidence.sources.get(source) if evidence is not None else None
-    return found.lines.get(str(line), "").strip() if found is not None else ""
+    @cached_property
+    def _redacted(self) -> dict[int, tuple[list[str], list[str]]]:
+        """ID of the lines of a file -> these lines, with and without secrets."""
+        return {}
 
 
 def _is_code(line: str) -> bool:

@@ -65,11 +65,9 @@ def find_edits(before: str, after: str) -> EditedFile:
     hunks = []
     for old_start, old_end, new_start, new_end in blocks:
         removed, added = range(first + old_start, first + old_end), range(first + new_start, first + new_end)
-        cuts = [line for line in added if line in parts]
-        # the lines before the first job of a new file, such as its events, belong to that job
-        for number, (low, high) in enumerate(pairwise([added.start, *cuts[1 if not old else 0 :], added.stop])):
-            if low < high or (removed and not number):
-                hunks.append(Hunk(range(0) if number else removed, range(low, high)))
+        cuts = [line for line in added if line in parts][0 if old else 1 :]  # the events belong to the first job
+        limits = [added.start, *(line for line in cuts if line > added.start), added.stop]
+        hunks += [Hunk(range(0) if low > added.start else removed, range(low, high)) for low, high in pairwise(limits)]
     return EditedFile(new, old, hunks)
 
 

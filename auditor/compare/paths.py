@@ -29,7 +29,9 @@ def find_service_changes(
         was, now = old.services.get(former.get(name, "")), new.services.get(name)
         if was == now or name not in new.containers:
             continue
-        before = _by_job(was, former.get(name, ""), changes.successor_id if changes else lambda job: rename_id(job, renamed))
+        before = _by_job(
+            was, former.get(name, ""), changes.successor_id if changes else lambda job: rename_id(job, renamed)
+        )
         after = _by_job(now, name, str)
         if changes is None:
             _match_renamed(before, after)
@@ -81,7 +83,9 @@ def _missing(jobs: _Jobs, others: _Jobs, required: int, *, surely: bool = False)
         spare = {_way(other): other for other in candidates if _way(other) not in own}
         for way, same in group_by(unmatched, lambda entry: _way(entry[1])).items():
             path = same[0][1]
-            replaced = (one for one, other in spare.items() if one[0] == way[0] and _covers(other, path, required, surely))
+            replaced = (
+                one for one, other in spare.items() if one[0] == way[0] and _covers(other, path, required, surely)
+            )
             if spare.pop(next(replaced, way), None) is None:
                 numbers.append(same[0][0])
     return sorted(numbers)
@@ -99,6 +103,8 @@ def _way(path: ProductionPath) -> tuple[str, object, str]:
 
 def _covers(other: ProductionPath, path: ProductionPath, required: int, surely: bool) -> bool:
     """Return whether `other` is at least as dangerous as `path`."""
+    if (other.type, path.type) == ("job file", "job") and not surely:
+        return False  # the path no longer needs an edit of the pipeline
     if 0 < path.most < required:
         return other.least <= path.most if surely else 0 < other.most <= path.most
     return other.least <= path.least

@@ -14,7 +14,7 @@ from auditor.model.comparison import Difference
 from auditor.model.control import Key
 from auditor.model.facts.pipelines import Job
 from auditor.model.record import container_of, group_by, prefixes
-from auditor.model.report import Report, Result
+from auditor.model.report import Report, Result, needs_unconfigured_source
 
 _PIPELINES = frozenset({"job", "pipeline", "pipeline_file", "service"})
 _DANGERS = frozenset(
@@ -28,7 +28,6 @@ _PROTECTIONS = ("attests", "digest_checks", "gates", "run_checks", "scans", "sig
 """Fields of a job that protect production."""
 _OF_PROTECTIONS = frozenset({"pipelines.pr_validates"})
 """Controls whose resources are protections, although their fact type does not show it."""
-_HIDING_CAUSES = RULE_KINDS | {"build", "move"}
 
 
 class RemovedDangers(Struct, frozen=True, dict=True):
@@ -61,9 +60,8 @@ class RemovedDangers(Struct, frozen=True, dict=True):
                 kept[number] = replace(difference, change="no longer judged", why="its file is rejected now")
         return kept
 
-    def mark_fixed(self, differences: Sequence[Difference], causes: Sequence[Cause]) -> list[Difference]:
+    def mark_fixed(self, differences: Sequence[Difference], obscured: set[str]) -> list[Difference]:
         """Return the differences with `fixed` for each finding whose danger was removed."""
-        obscured = self.obscured(differences, causes)
         moved = {
             (one.control, container_of(one.subject, self.new.containers))
             for one in differences
@@ -79,10 +77,18 @@ class RemovedDangers(Struct, frozen=True, dict=True):
             for one in differences
         ]
 
-    def obscured(self, differences: Sequence[Difference], causes: Sequence[Cause]) -> set[str]:
-        """Return the repositories and clusters whose resources may still exist, but are no longer evaluated."""
-        keys = _hidden_by(causes) | {one.key for one in differences if one.change == "no longer judged"}
-        names = {container_of(subject, self.new.containers) for _, _, subject in keys}
+    def obscured(self, differences: Sequence[Difference], causes: Sequence[Cause], *, same_rules: bool) -> set[str]:
+        """Return the repositories and clusters whose resources may still exist, but are no longer evaluated.
+        `same_rules`: whether both sides were evaluated with the same rules."""
+        kinds = {"move"} if same_rules else RULE_KINDS | {"build", "move"}
+        kinds |= {"unknown"} if any(cause.kind in kinds for cause in causes) else set()
+        keys = {key for cause in causes if cause.kind in kinds for key in cause.results}
+        keys |= {one.key for one in differences if one.change == "no longer judged"}
+        needs_server = {one.key for one in self.new.results if needs_unconfigured_source(one, self.new.gaps)}
+        unknown = {one.key for one in differences if one.change == "newly unknown" and "#" in one.subject}
+        subjects = [subject for _, _, subject in keys | (unknown - needs_server)]
+        subjects += [name for name, (was, now) in self._jobs.items() if _count_unread(now) > _count_unread(was)]
+        names = {container_of(subject, self.new.containers) for subject in subjects}
         return names | {name for name in self.old.services if self._has_new_gap(name, _PIPELINES)}
 
     def _is_removed_danger(self, difference: Difference) -> bool:
@@ -139,7 +145,9 @@ class RemovedDangers(Struct, frozen=True, dict=True):
         names = set()
         for name, jobs in group_by(self._jobs, lambda job: container_of(job, self.new.containers)).items():
             pairs = [self._jobs[job] for job in jobs]
-            is_kept = all(not was or not now or (was.environment, was.gates) == (now.environment, now.gates) for was, now in pairs)
+            is_kept = all(
+                not was or not now or (was.environment, was.gates) == (now.environment, now.gates) for was, now in pairs
+            )
             is_reduced = any(_access(now) < _access(was) for was, now in pairs)
             if is_kept and is_reduced and all(_access(now) <= _access(was) for was, now in pairs):
                 names.add(name)
@@ -162,7 +170,9 @@ class RemovedDangers(Struct, frozen=True, dict=True):
         gaps = [
             (gap.path, gap.kind.partition(".")[0])
             for gap in self.new.gaps
-            if not gap.unconfigured and not gap.kind.startswith("service") and (gap.kind, gap.path, gap.reason) not in known
+            if not gap.unconfigured
+            and not gap.kind.startswith("service")
+            and (gap.kind, gap.path, gap.reason) not in known
         ]
         gaps += [(name, "pipeline") for name in self._rejected.values()]
         gaps += [("", "pipeline") for _ in set(_unsupported(self.new)) - set(_unsupported(self.old))]
@@ -172,7 +182,9 @@ class RemovedDangers(Struct, frozen=True, dict=True):
         return kinds
 
     def _has_new_gap(self, container: str, kinds: frozenset[str]) -> bool:
-        return any(not kinds.isdisjoint(self._new_gaps.get(name, ())) for name in (container, "", self.new.organization))
+        return any(
+            not kinds.isdisjoint(self._new_gaps.get(name, ())) for name in (container, "", self.new.organization)
+        )
 
 
 def _access(job: Job | None) -> set[object]:
@@ -183,12 +195,10 @@ def _access(job: Job | None) -> set[object]:
     return {*targets, *(secret.name for secret in job.secrets), *(("role", login.role) for login in job.cloud_logins)}
 
 
+def _count_unread(job: Job | None) -> int:
+    """Return the number of changes that a job makes with commands that are not understood."""
+    return sum(touch.unread is True for touch in job.touches or ()) if job is not None else 0
+
+
 def _unsupported(report: Report) -> Iterator[str]:
     return (file for entry in report.unsupported for file in entry.files)
-
-
-def _hidden_by(causes: Sequence[Cause]) -> set[Key]:
-    """Return the results that changed because the audit changed, or may have."""
-    has_other_rules = any(cause.kind in _HIDING_CAUSES for cause in causes)
-    kinds = _HIDING_CAUSES | ({"unknown"} if has_other_rules else set())
-    return {key for cause in causes if cause.kind in kinds for key in cause.results}

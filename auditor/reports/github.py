@@ -2,8 +2,8 @@
 the pull request.
 
 There is one annotation for each finding, unknown result and error, at its first location in a file of the repository
-(see `fallback_locations`). GitHub keeps 10 annotations of each type for a step and 50 for a job. The worst results
-therefore come first, and the last notice counts the others. Advice, findings of low severity and the totals are
+(see `fallback_locations`). GitHub keeps 10 annotations of each type for a step and 50 for a job. The results are
+therefore in the order of `rank`, and the last notice counts the others. Advice, findings of low severity and the totals are
 notices. Unknown results are warnings. Passed, waived and not applicable results are only counted.
 
 For a comparison, only regressions are shown, at the line that the change edits. The tenth annotation of a type lists
@@ -23,6 +23,7 @@ from auditor.model.report import Report, Result
 from auditor.reports.common import no_production, view
 from auditor.reports.common.annotations import ORDER, Annotation, annotate
 from auditor.reports.common.fallback_locations import FileLocation, FileLocator
+from auditor.reports.common.priorities import rank
 from auditor.reports.common.shared import LEVELS, headline, severity, short_reasons, summary_line, worst_first
 from auditor.reports.common.words import STATUS_NAMES, escape_line, format_time, one_line, sentences
 from auditor.words import plural, shorten, shorten_list
@@ -84,7 +85,7 @@ def _audit_commands(report: Report, shown: Counter[str]) -> str:
     exist already."""
     locator, commands, left_out = FileLocator(report), [], 0
     shown["warning"] += report.no_production is not None
-    for result in _drop_duplicates(worst_first(report)):
+    for result in _by_danger(report, list(_drop_duplicates(worst_first(report)))):
         kind = _kind(report, result)
         if not kind:
             continue
@@ -109,6 +110,12 @@ def _no_production(report: Report) -> list[str]:
     names = shorten_list([one_line(name) for name in [*missing.namespaces, *missing.environments]], 12)
     existing = f" These namespaces and environments exist: {names}." if names else ""
     return [_command("warning", "auditor", no_production.sentence(report) + existing, None)]
+
+
+def _by_danger(report: Report, results: list[Result]) -> list[Result]:
+    """Return the results in the order of `rank`: the first finding of each cause, their other findings, and the rest."""
+    places = {one.key: (one is not entry.result, entry.number) for entry in rank(report) for one in entry.results}
+    return sorted(results, key=lambda result: (result.key not in places, places.get(result.key, (False, 0))))
 
 
 def _drop_duplicates(results: list[Result]) -> Iterator[Result]:

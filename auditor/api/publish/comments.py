@@ -27,7 +27,11 @@ def send(server: Server, target: Target, report: Report) -> str:
         return "Updated the pull request comment."
     comparison = report.comparison
     if comparison is not None and not (
-        comparison.exit_code or comparison.differences or comparison.settings or comparison.fewer_people
+        comparison.exit_code
+        or comparison.differences
+        or comparison.settings
+        or comparison.fewer_people
+        or comparison.services
     ):
         return "No comment was posted, because the results did not change."
     server.send("POST", f"{issue}/comments", {"body": text})

@@ -17,10 +17,10 @@ from auditor import evidence as documents
 from auditor.collect.cache import CollectorCache
 from auditor.collect.defaults import assume, with_detected_sources
 from auditor.compare import Changes, Sides, compare
+from auditor.compare.changed_lines import add_locations
 from auditor.compare.check import lines, rules, settings, unknown_files, unread_changes
 from auditor.compare.check.renames import Moves
 from auditor.compare.check.rules import Rules, Side
-from auditor.compare.changed_lines import add_locations
 from auditor.config import NAMES, Configuration, merge_production
 from auditor.errors import ConfigurationError, PolicyError, UsageError
 from auditor.model.comparison import Comparison

@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import Literal
 
 from msgspec.structs import replace
 
-from auditor.model.comparison import FAILING, REGRESSIONS, Comparison, Difference, FewerPeople, SettingChange
+from auditor.model.comparison import FAILING, Comparison, Difference, FewerPeople, SettingChange
 from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.facts.services import ProductionPath
 from auditor.model.place import At
 from auditor.model.record import Record
 from auditor.model.report import Report, Result
-from auditor.reports.common import changes, services
+from auditor.reports.common import change_entries, changes, services
 from auditor.reports.common.fallback_locations import FileLocation, FileLocator
 from auditor.reports.common.shared import LEVELS, fixes, headline, short_reasons
 from auditor.reports.common.words import escape_workflow_commands, one_line, sentences, split_code
@@ -42,17 +44,41 @@ class Annotation(Record, frozen=True, kw_only=True):
 
 
 def annotate(report: Report, comparison: Comparison) -> list[Annotation]:
-    """Return the annotations, worst first; changes to the audit configuration come before findings."""
+    """Return the annotations in the order of their causes. The first line of each cause and all critical findings come
+    before further lines, because GitHub shows only ten annotations of each type."""
     locator = FileLocator(report)
-    annotations = [
-        _annotate_setting(setting) for setting in comparison.settings if setting.breaks or setting.switches_off
-    ]
-    locations: dict[tuple[str, int], list[Annotation]] = {}
     fewer = {entry.service: entry for entry in comparison.fewer_people}
-    for group in changes.group_differences(report, comparison):
+    results = changes.results_by_key(report, comparison.differences)
+    lines: dict[tuple[str, int], list[Annotation]] = {}
+    urgent: set[tuple[str, int]] = set()
+    for entry in change_entries.find(report, comparison):
+        found = [(_annotate_setting(setting), False) for setting in entry.settings]
+        found += _annotate_differences(
+            report, locator, changes.group_alike(report, entry.differences, results, by_severity=False), fewer
+        )
+        annotated = {(annotation.path, annotation.line) for annotation, _ in found}
+        for service, opened in entry.paths:
+            annotation = _annotate_path(locator, service.paths[opened.path], opened.at)
+            if annotation is not None and (annotation.path, annotation.line) not in annotated:
+                annotated.add((annotation.path, annotation.line))
+                found.append((annotation, False))
+        for number, (annotation, is_critical) in enumerate(found):
+            lines.setdefault((annotation.path, annotation.line), []).append(annotation)
+            urgent |= {(annotation.path, annotation.line)} if is_critical or not number else set()
+    for lower in fewer.values():
+        annotation = _annotate_fewer(report, locator, lower)
+        lines.setdefault((annotation.path, annotation.line), []).append(annotation)
+    annotations = [_join(lines[line]) for line in sorted(lines, key=lambda line: line not in urgent)]
+    return sorted(annotations, key=lambda annotation: ORDER.index(annotation.level))
+
+
+def _annotate_differences(
+    report: Report, locator: FileLocator, groups: list[changes.Group], fewer: dict[str, FewerPeople]
+) -> Iterator[tuple[Annotation, bool]]:
+    """Yield the annotation of each group, and whether it is critical. Lower numbers that they state are removed from
+    `fewer`."""
+    for group in groups:
         difference, result = group[0]
-        if difference.change not in REGRESSIONS:
-            continue
         entry = fewer.pop(difference.subject, None) if difference.control == PEOPLE_CONTROL else None
         location = _locate(locator, difference, result)
         path, at = (location.path, location.at) if location else ("", At(source=""))
@@ -71,12 +97,23 @@ def annotate(report: Report, comparison: Comparison) -> list[Annotation]:
                 _describe_fewer(report, entry) if entry is not None else "",
             ),
         )
-        locations.setdefault((annotation.path, annotation.line), []).append(annotation)
-    for entry in fewer.values():
-        annotation = _annotate_fewer(report, locator, entry)
-        locations.setdefault((annotation.path, annotation.line), []).append(annotation)
-    annotations += [_join(group) for group in locations.values()]
-    return sorted(annotations, key=lambda annotation: ORDER.index(annotation.level))
+        control = report.controls.get(difference.control)
+        yield annotation, difference.change in FAILING and control is not None and control.severity == "critical"
+
+
+def _annotate_path(locator: FileLocator, path: ProductionPath, at: At | None) -> Annotation | None:
+    """Return the annotation of the line that opened a path. None if the line is unknown, or the path is not proven."""
+    location = locator.in_repository(at) if at is not None and path.most else None
+    if location is None:
+        return None
+    text = f"This line opens a path to production.\n{shorten(one_line(path.summary), LONGEST)}"
+    return Annotation(
+        level="warning",
+        path=location.path,
+        line=max(location.at.line, 1),
+        title=PEOPLE_CONTROL,
+        text=escape_workflow_commands(text),
+    )
 
 
 def _join(group: list[Annotation]) -> Annotation:
@@ -86,9 +123,10 @@ def _join(group: list[Annotation]) -> Annotation:
     if len(group) == 1:
         return worst
     title = worst.title + and_more(len(group) - 1, commas=False)
-    texts, messages = [worst.text], {worst.text.split("\n")[1]}
+    texts, messages = [worst.text], set(worst.text.split("\n")[1:2])
     for annotation in group[1:]:
-        risk, message, *rest = annotation.text.split("\n")
+        risk, _, details = annotation.text.partition("\n")
+        message, *rest = details.split("\n")
         texts.append("\n".join([f"{annotation.title}: {risk}", *([] if message in messages else [message]), *rest]))
         messages.add(message)
     return replace(worst, title=title, text="\n\n".join(texts))

@@ -62,28 +62,37 @@ def headline(comparison: Comparison) -> str:
 def headlines(comparison: Comparison) -> tuple[str, str]:
     """Return what changed, and which findings and unknown results did not change. The second text is empty if there are
     none."""
-    differences = count_differences(comparison.differences)
+    differences = count_all(comparison)
+    unchanged = comparison.unchanged
+    unknown = unchanged.get("unknown", 0) + unchanged.get("error", 0)
+    unchanged_texts = [plural(unchanged["fail"], "finding")] if unchanged.get("fail") else []
+    unchanged_texts += [plural(unknown, "unknown result")] if unknown else []
+    nothing = "No results changed" if comparison.settings or comparison.services else "No differences"
+    return ", ".join(differences) or nothing, f"Unchanged: {' and '.join(unchanged_texts)}" if unchanged_texts else ""
+
+
+def count_all(comparison: Comparison) -> list[str]:
+    """Return what changed, the worst first. Removed resources are counted only if no other result changed."""
+    notable = [difference for difference in comparison.differences if difference.shown_as != "gone"]
+    differences = count_differences(notable or comparison.differences)
     if comparison.fewer_people:
         differences.append(services.count_fewer(comparison.fewer_people))
+    elif opened := sum(bool(change.opened) for change in comparison.services):
+        differences.append(plural(opened, "service has a new path", "services have a new path"))
     if not comparison.of_change and (rules := sum(map(changes_rules, comparison.causes))):
         differences.append(plural(rules, "change of the rules", "changes of the rules"))
     broken = [one_line(setting.file) for setting in comparison.settings if setting.breaks]
     if broken:
         differences.insert(0, f"{', '.join(broken)} can no longer be loaded")
-    unchanged = comparison.unchanged
-    unknown = unchanged.get("unknown", 0) + unchanged.get("error", 0)
-    unchanged_texts = [plural(unchanged["fail"], "finding")] if unchanged.get("fail") else []
-    unchanged_texts += [plural(unknown, "unknown result")] if unknown else []
     if comparison.unread:
         differences.append(f"cannot evaluate {_unread_files(comparison)}")
         differences[0] = capitalize(differences[0])
-    changed_text = ", ".join(differences) or ("No results changed" if comparison.settings else "No differences")
-    return changed_text, f"Unchanged: {' and '.join(unchanged_texts)}" if unchanged_texts else ""
+    return differences
 
 
 def count_differences(differences: Iterable[Difference]) -> list[str]:
     """Return `2 new findings`, `1 fixed finding`."""
-    counted = {(one.change, one.control if one.change == "newly not assessed" else one.key) for one in differences}
+    counted = {(one.shown_as, one.control if one.change == "newly not assessed" else one.key) for one in differences}
     counts: Counter[str] = Counter(change for change, _ in counted)
     return [_count_text(counts[change], name) for change, name in NAMES.items() if counts[change]]
 
@@ -181,11 +190,13 @@ def group_differences(report: Report, comparison: Comparison) -> list[Group]:
     return group_alike(report, comparison.differences, results_by_key(report))
 
 
-def group_alike(report: Report, differences: Iterable[Difference], current: Mapping[Key, Result]) -> list[Group]:
-    """Return the differences with their current results, grouped if only the resource differs. New and worse findings
-    come first, by severity."""
+def group_alike(
+    report: Report, differences: Iterable[Difference], current: Mapping[Key, Result], *, by_severity: bool = True
+) -> list[Group]:
+    """Return the differences with their current results, grouped if only the resource differs. With `by_severity`, new
+    and worse findings come first, by severity."""
     groups: dict[object, Group] = {}
-    for difference in sorted(differences, key=lambda difference: _severity_order(report, difference)):
+    for difference in sorted(differences, key=lambda difference: by_severity and _severity_order(report, difference)):
         result = current.get(difference.key)
         findings = (
             tuple((finding.message, finding.at, finding.whole_fix) for finding in result.findings)
@@ -197,7 +208,7 @@ def group_alike(report: Report, differences: Iterable[Difference], current: Mapp
             (
                 difference.control,
                 difference.aspect,
-                difference.change,
+                difference.shown_as,
                 findings,
                 reasons,
                 result.about if result is not None else "",
@@ -207,9 +218,11 @@ def group_alike(report: Report, differences: Iterable[Difference], current: Mapp
     return list(groups.values())
 
 
-def group_repeated(report: Report, differences: Iterable[Difference], current: Mapping[Key, Result]) -> list[Group]:
+def group_repeated(
+    report: Report, differences: Iterable[Difference], current: Mapping[Key, Result], *, by_severity: bool = True
+) -> list[Group]:
     """Return the groups of `group_alike`. Groups that repeat in many repositories become one, for formats for people."""
-    groups = group_alike(report, differences, current)
+    groups = group_alike(report, differences, current, by_severity=by_severity)
     numbers: dict[Key, int] = {}
     by_change: dict[tuple[Change, str], list[Result]] = {}
     for number, group in enumerate(groups):

@@ -121,6 +121,11 @@ def describe_people(number: int) -> str:
     return plural(number, "person", "people")
 
 
+def describe_who(number: int) -> str:
+    """Return `One person` or `2 people`, for the beginning of a sentence."""
+    return "One person" if number <= 1 else describe_people(number)
+
+
 def describe_interval(least: int, most: int) -> str:
     """Return `2 people`, `1 or 2 people`, `between 1 and 3 people` or `1 or more people`. `most` is 0 if no number is
     proven to be enough."""

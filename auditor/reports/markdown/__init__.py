@@ -1,5 +1,5 @@
-"""Markdown for job summaries and comments on pull requests. The verdict, findings and unknown results are visible;
-other sections are folded. For comparisons, see `markdown_changes`.
+"""Markdown for job summaries and comments on pull requests. At most 40 lines are visible (`audit_summary`, or
+`change_summary` for a comparison). The sections with all results are folded.
 
 A summary on GitHub can have 65,535 bytes. At most 65,000 are written. The worst results come first, and every
 section shows how many entries are left out.
@@ -7,14 +7,12 @@ section shows how many entries are left out.
 
 from __future__ import annotations
 
-from dataclasses import replace
 from itertools import groupby
 from textwrap import indent
 
-from auditor.model.control import Status
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
-from auditor.reports.common import changes, first_steps, no_production, repeated, view
+from auditor.reports.common import changes, repeated, view
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.shared import (
     describe_waiver,
@@ -23,15 +21,15 @@ from auditor.reports.common.shared import (
     reasons,
     severity,
     short_reasons,
-    verdict,
     worst_first,
 )
-from auditor.reports.common.words import ASPECT_NAMES, KNOWN, STATUS_NAMES, format_count, format_time, sentences, tally
-from auditor.reports.markdown import differences, services
+from auditor.reports.common.words import ASPECT_NAMES, KNOWN, STATUS_NAMES, format_count, sentences
+from auditor.reports.markdown import audit_summary, differences, services
 from auditor.reports.markdown.escaping import code, link, table, text
 from auditor.reports.markdown.page import (
     LONGEST,
     MOST_NAMES,
+    SIGNS,
     Section,
     fit_sections,
     how_to_fix,
@@ -40,79 +38,52 @@ from auditor.reports.markdown.page import (
 from auditor.words import more_lines, shorten, shorten_list
 
 suffix = ".md"
-presentation = Presentation("shortened", previous_run=True)
+presentation = Presentation("marked", previous_run=True)
 
 _MOST_FINDINGS = 10
 """Maximum number of findings of one resource."""
-SIGNS: dict[Status, str] = {
-    "fail": "❌",
-    "error": "💥",
-    "unknown": "❓",
-    KNOWN: "📌",
-    "waived": "🔶",
-    "pass": "✅",
-    "not_applicable": "➖",
-}
-_VERDICTS = {0: "✅", 1: "❌", 3: "❓", 4: "➖"}
-"""Exit code -> sign."""
 
 
 def render(report: Report) -> str:
     """Return the page, with at most 65,000 bytes."""
-    if (new := changes.since_previous_run(report)) is not None:
-        head = "\n\n".join(filter(None, [_head(report), _family_table(report), services.overview(report, SIGNS)]))
-        return fit_sections(head, [*differences.since_previous_run(report, new), *_sections(report)])
-    if report.comparison is not None:
-        sections = [replace(section, folded=True) for section in _sections(report)] if report.comparison.whole else []
-        return differences.page(report, report.comparison, sections)
-    parts = [
-        _head(report),
-        *([] if report.shown_step else [_family_table(report)]),
-        services.overview(report, SIGNS),
-    ]
-    return fit_sections("\n\n".join(filter(None, parts)), _sections(report))
+    new = changes.since_previous_run(report)
+    if report.comparison is not None and new is None:
+        return differences.page(report, report.comparison, _sections(report) if report.comparison.whole else [])
+    news = differences.since_previous_run(report, new) if new is not None else []
+    return fit_sections(audit_summary.head(report), [*news, *_sections(report)])
 
 
 def _sections(report: Report) -> list[Section]:
     """Return the sections that have entries."""
-    urgent, later = first_steps.split(report)
     sections = [
         Section(
             "Failed",
-            _failures(urgent, enforced=True),
-            count=sum(result.status == "fail" and result.enforced for result in urgent.results),
+            _failures(report, enforced=True),
+            count=sum(result.status == "fail" and result.enforced for result in report.results),
         ),
         Section(
             "Unknown",
-            _format_unknown_results(urgent),
-            count=sum(result.status in {"unknown", "error"} for result in urgent.results),
+            _format_unknown_results(report),
+            count=sum(result.status in {"unknown", "error"} for result in report.results),
         ),
+        Section(services.TITLE, services.overview(report), count=len(report.services)),
+        Section("Control families", _family_table(report).split("\n"), count=len(view.sections(report))),
+        Section("Existing findings", _existing_entries(report), count=report.summary.get(KNOWN, 0)),
+        Section("Waived", _waived_entries(report), count=report.summary.get("waived", 0)),
         Section(
-            "Later: less urgent findings and unknown results",
-            [*_failures(later, enforced=True), *_format_unknown_results(later)],
-            folded=True,
-            count=sum(result.enforced or result.status != "fail" for result in later.results),
+            "Advice: does not affect the exit code", _failures(report, enforced=False), count=_count_advice(report)
         ),
-        Section("Existing findings", _existing_entries(report), folded=True, count=report.summary.get(KNOWN, 0)),
-        Section("Waived", _waived_entries(report), folded=True, count=report.summary.get("waived", 0)),
-        Section(
-            "Advice: does not affect the exit code",
-            _failures(report, enforced=False),
-            folded=True,
-            count=_count_advice(report),
-        ),
-        Section("Imported findings: do not affect the exit code", _imported_entries(report), folded=True),
+        Section("Imported findings: do not affect the exit code", _imported_entries(report)),
         Section("Shorter periods", [f"- {text(sentence)}" for sentence in view.shorter_periods(report)]),
-        Section("Not evaluated", _not_evaluated_entries(report), folded=True),
+        Section("Not evaluated", _not_evaluated_entries(report)),
         Section(
             "Assumed, because auditor.yaml does not declare it",
             [
                 f"- {text(assumption.what)}: {code(assumption.value)} ({code(assumption.line)})"
                 for assumption in report.assumed
             ],
-            folded=True,
         ),
-        Section("Evidence", _evidence(report), folded=True),
+        Section("Scope and evidence", [*_scope(report), *_evidence(report)]),
     ]
     return [section for section in sections if section.entries]
 
@@ -123,33 +94,16 @@ def _count_advice(report: Report) -> int:
     return sum(len(view.merge_duplicates(list(same))) for _, same in groupby(results, lambda r: r.control))
 
 
-def _head(report: Report) -> str:
-    """Return the verdict, the scope and the number of results."""
+def _scope(report: Report) -> list[str]:
+    """Return what was evaluated, and what counts as production."""
     configuration = view.configuration_path(report)
     settings = f"with {code(configuration)}" if configuration else "without `auditor.yaml`"
-    results = tally(report.summary, view.count_critical(report))
-    lines = [
-        *_no_production(report),
-        f"## auditor: {_VERDICTS.get(report.exit_code, '💥')} {verdict(report)}\n",
-        f"{text(view.verdict(report)[1])} Results: {results}.\n",
-        (
-            f"{text(view.audited_name(report))}: {view.describe_containers(report)}, evaluated as of "
-            f"{text(format_time(report.as_of))} {settings}.\n"
-        ),
+    others = text(view.other_namespaces(report))
+    return [
+        f"- {view.describe_containers(report)}, evaluated {settings}. {text(view.verdict(report)[1])}",
         f"- Production: {text(view.production(report))}",
+        *([f"- Not production, but receives deployments: {others}"] if others else []),
     ]
-    other_namespaces = text(view.other_namespaces(report))
-    lines += [f"- Not production, but receives deployments: {other_namespaces}"] if other_namespaces else []
-    lines += [f"- Not supported: {text(view.describe_unsupported(report))}"] if report.unsupported else []
-    return "\n".join(lines)
-
-
-def _no_production(report: Report) -> list[str]:
-    """Return what to add to `auditor.yaml` if no production environment was found."""
-    if report.no_production is None:
-        return []
-    sentence = text(no_production.sentence(report))
-    return [f"**{sentence}** {text(no_production.label(report))}\n", f"```yaml\n{no_production.example(report)}\n```\n"]
 
 
 def _family_table(report: Report) -> str:

@@ -1,5 +1,4 @@
-"""The Markdown page of a comparison. Regressions have their location, cause and fix. Fixed findings are on one line,
-and other differences are folded."""
+"""The Markdown page of a comparison. Its folded details list all regressions by cause, and the other differences."""
 
 from __future__ import annotations
 
@@ -11,10 +10,11 @@ from msgspec.structs import replace
 from auditor.model.comparison import REGRESSIONS, Comparison, Difference, FactChange, SettingChange
 from auditor.model.control import Key
 from auditor.model.report import Report, Result
-from auditor.reports.common import causes, changes, unverified
+from auditor.reports.common import causes, change_entries, changes
+from auditor.reports.common.change_entries import Entry
 from auditor.reports.common.shared import fixes, short_reasons, web_url
 from auditor.reports.common.words import sentences
-from auditor.reports.markdown import services
+from auditor.reports.markdown import change_summary, services
 from auditor.reports.markdown.escaping import code, link, text
 from auditor.reports.markdown.page import (
     LONGEST,
@@ -24,12 +24,8 @@ from auditor.reports.markdown.page import (
     how_to_fix,
     linked_location,
 )
-from auditor.words import and_more, capitalize, inflect, more_lines, plural, shorten, shorten_list
+from auditor.words import capitalize, inflect, more_lines, plural, shorten, shorten_list
 
-SIGNS = {0: "✅", 1: "❌", 3: "❓"}
-"""Exit code of the comparison -> sign."""
-_MOST_FIXED = 5
-"""Maximum number of fixed findings that are listed."""
 _MOST_DISABLED = 20
 """Maximum number of disabled checks that are listed for a changed setting."""
 _MOST_RESULTS = 20
@@ -41,36 +37,41 @@ _MOST_FINDINGS = 10
 def page(report: Report, comparison: Comparison, audit_sections: list[Section]) -> str:
     """Return the page. `audit_sections` are the sections of an audit, which follow if all results were requested."""
     current = changes.results_by_key(report)
-    entries, ungrouped = causes.split(comparison)
-    regressions = []
-    for entry in entries:
-        wrong = [] if entry.is_summarized else _regressions(report, entry.differences, current)
-        regressions += [_cause(entry), *wrong] if wrong or entry.cause.fix else []
-    regressions += _regressions(report, ungrouped.differences, current)
-    rest = [
-        entry
-        for entry in entries
-        if not entry.cause.fix
-        and (entry.is_summarized or not any(difference.change in REGRESSIONS for difference in entry.differences))
+    entries = change_entries.find(report, comparison)
+    details = [
+        f"\n{block}" for number, entry in enumerate(entries, 1) for block in _details(report, number, entry, current)
     ]
-    fixed = [difference for difference in comparison.differences if difference.change == "fixed"]
-    listed = [*(one for entry in entries if not entry.cause.fix for one in entry.differences), *ungrouped.differences]
-    others = [difference for difference in listed if difference.change not in REGRESSIONS | {"fixed"}]
+    in_entries = {id(entry.cause.cause) for entry in entries if entry.cause is not None}
+    explained, _ = causes.split(comparison)
+    moved = {difference.key for one in explained if one.cause.fix for difference in one.differences}
+    listed = [one for one in comparison.differences if one.change not in REGRESSIONS and one.key not in moved]
     sections = [
+        Section("All causes with their findings and fixes", details, count=len(entries)),
         Section("Fewer people are needed to change production", services.fewer_people(report, comparison)),
-        Section(
-            "Regressions",
-            [f"\n{regression}" if number else regression for number, regression in enumerate(regressions)],
-        ),
-        Section("Changed rules and other causes", [f"- {_cause(entry)}" for entry in rest]),
         Section("Changes to the audit configuration", [_setting(setting) for setting in comparison.settings]),
-        Section("Other differences", [_line(difference) for difference in others], folded=True),
+        Section(
+            "Changed rules and other causes",
+            [f"- {_cause(one)}" for one in explained if id(one.cause) not in in_entries],
+        ),
+        Section("Fixed", [_line(one) for one in listed if one.shown_as == "fixed"]),
+        Section("Other differences", [_line(one) for one in listed if one.shown_as != "fixed"]),
         *audit_sections,
     ]
-    return fit_sections(
-        _head(report, comparison, fixed),
-        [section for section in sections if section.entries],
-    )
+    head = change_summary.head(report, comparison, entries)
+    return fit_sections(head, [section for section in sections if section.entries])
+
+
+def _details(report: Report, number: int, entry: Entry, current: Mapping[Key, Result]) -> list[str]:
+    """Return the paths and regressions of a cause. Each block can be left out if the page is too long."""
+    cause = entry.cause if entry.cause is not None and (entry.cause.differences or not entry.differences) else None
+    blocks = [_cause(cause)] if cause is not None else []
+    for service, opened in entry.paths[:_MOST_RESULTS]:
+        path = service.paths[opened.path]
+        blocks.append(
+            f"**New path** at {linked_location(report, opened.at or path.at)}: {text(shorten(path.summary, LONGEST))}"
+        )
+    blocks += [] if cause is not None and cause.is_summarized else _regressions(report, entry.differences, current)
+    return [f"### Cause {number}\n\n{blocks[0]}", *blocks[1:]] if blocks else []
 
 
 def since_previous_run(report: Report, comparison: Comparison) -> list[Section]:
@@ -103,30 +104,12 @@ def _cause(entry: causes.Explained) -> str:
 
 
 def _regressions(report: Report, differences: list[Difference], current: Mapping[Key, Result]) -> list[str]:
-    """Return the regressions among these differences, with all details."""
-    wrong = changes.group_repeated(report, (one for one in differences if one.change in REGRESSIONS), current)
+    """Return regressions with all details."""
+    wrong = changes.group_repeated(report, differences, current, by_severity=False)
     return [
         _regression(report, merged[0]) if len(merged) == 1 else _format_unknown_results(report, merged)
         for merged in changes.merge_unknown(report, wrong)
     ]
-
-
-def _head(report: Report, comparison: Comparison, fixed: list[Difference]) -> str:
-    """Return the number of differences, what is compared, and the fixed findings."""
-    sign = "➖" if comparison.unread and not comparison.exit_code else SIGNS.get(comparison.exit_code, "❌")
-    lines = [
-        f"## auditor: {sign} {text(changes.headline(comparison))}",
-        text(changes.basis(report, comparison)),
-    ]
-    if warning := unverified.describe_findings(report, comparison):
-        lines.append(f"❓ **Not verified:** {text(warning)}")
-    if fixed:
-        resources = ", ".join(
-            f"{code(difference.control)} {code(shorten(difference.subject, LONGEST))}"
-            for difference in fixed[:_MOST_FIXED]
-        )
-        lines.append(f"✅ Fixed: {resources}{and_more(len(fixed) - _MOST_FIXED, commas=False)}.")
-    return "\n\n".join(lines)
 
 
 def _regression(report: Report, group: list[tuple[Difference, Result | None]]) -> str:
@@ -205,5 +188,5 @@ def _setting(setting_change: SettingChange) -> str:
 
 def _line(difference: Difference) -> str:
     reason = f": {text(difference.why)}" if difference.why else ""
-    name = changes.NAMES[difference.change]
+    name = changes.NAMES[difference.shown_as]
     return f"- {capitalize(name)}: {code(difference.control)} {code(shorten(difference.subject, LONGEST))}{reason}"

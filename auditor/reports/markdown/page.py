@@ -2,35 +2,49 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 
+from auditor.model.control import Status
 from auditor.model.place import At
 from auditor.model.report import Report
 from auditor.reports.common.shared import evidence_location, page_url
-from auditor.reports.common.words import split_code
+from auditor.reports.common.words import KNOWN, split_code
 from auditor.reports.markdown.escaping import code, code_block, link, text
 from auditor.words import plural, shorten
 
 MOST_BYTES = 65_000
 """Maximum size of a page in UTF-8. GitHub limits comments to 65,536 characters and summaries of check runs to 65,535
 bytes."""
+MOST_LINES = 38
+"""Maximum number of lines before the folded details. With the marker of a comment and an empty line, there are 40."""
 LONGEST = 1_000
 """Maximum number of characters of one text."""
 MOST_NAMES = 20
 """Maximum number of resources on one line."""
+SIGNS: dict[Status, str] = {
+    "fail": "❌",
+    "error": "💥",
+    "unknown": "❓",
+    KNOWN: "📌",
+    "waived": "🔶",
+    "pass": "✅",
+    "not_applicable": "➖",
+}
+_LONGEST_VISIBLE, _LONGEST_QUOTE = 600, 120
+"""Maximum number of characters of a text, and of a name or source line, before the folded details."""
+_MOST_EXAMPLE_LINES = 8
 _SPARE = 300
 """Number of bytes reserved in each section for its title and the number of entries that are left out."""
 
 
 @dataclass
 class Section:
-    """A section of a page."""
+    """A folded section of a page."""
 
     title: str
     entries: list[str] = field(default_factory=list)
     """Markdown with one or more lines each."""
-    folded: bool = False
-    """Whether only the title is visible at first."""
     count: int = 0
     """Number of results, if it differs from the number of entries."""
 
@@ -58,7 +72,7 @@ def fit_sections(head: str, sections: list[Section]) -> str:
 def _section(section: Section, room: int) -> tuple[str, int]:
     """Return the section in at most `room` bytes (at least 300), and the number of entries that it contains."""
     title = f"{section.title} ({section.count or len(section.entries)})"
-    lines = [f"<details><summary>{title}</summary>\n" if section.folded else f"### {title}\n"]
+    lines = [f"<details><summary>{title}</summary>\n"]
     room -= _count_bytes(lines[0]) + 100  # for the number of entries that are left out, and the closing tag
     count = 0
     for entry in section.entries:
@@ -69,8 +83,7 @@ def _section(section: Section, room: int) -> tuple[str, int]:
         count += 1
     remaining = len(section.entries) - count
     lines += [f"- … {remaining} more"] if remaining else []
-    lines += ["\n</details>"] if section.folded else []
-    return "\n".join(lines), count
+    return "\n".join([*lines, "\n</details>"]), count
 
 
 def _count_bytes(text: str) -> int:
@@ -96,3 +109,32 @@ def how_to_fix(fix: str) -> str:
         for kind, part in split_code(shorten(fix, 2 * LONGEST))
     ]
     return "How to fix it:" + ("\n\n" if parts and parts[0].startswith("```") else " ") + "\n\n".join(parts)
+
+
+def prose(source: str) -> str:
+    """Return an escaped text for the visible part of a page."""
+    return text(shorten(source, _LONGEST_VISIBLE))
+
+
+def quote(source: str) -> str:
+    """Return a name or a source line for the visible part of a page."""
+    return code(shorten(source, _LONGEST_QUOTE))
+
+
+def paragraphs(blocks: Iterable[list[str]]) -> list[str]:
+    """Return the lines of the blocks that have any, with an empty line between them."""
+    return [line for block in blocks if block for line in ("", *block)][1:]
+
+
+def fix_lines(fix: str, example: str) -> tuple[str, list[str]]:
+    """Return the line of a fix, and the code block with its text to paste. A long text is left to the details."""
+    lines = example.strip("\n").split("\n")
+    is_short = bool(example.strip()) and len(lines) <= _MOST_EXAMPLE_LINES and len(example) <= _LONGEST_VISIBLE
+    block = code_block("\n".join(lines)).split("\n") if is_short else []
+    return (f"**Fix:** {prose(fix)}" if fix.strip() else ""), block
+
+
+def list_item(number: int, lines: Iterable[str], block: list[str]) -> list[str]:
+    """Return an item of a numbered list, with a line break after each line that is not empty, and a code block."""
+    first, *others = "  \n".join(filter(None, lines)).split("\n")
+    return [f"{number}. {first}", *(f"   {line}" for line in (*others, *block))]

@@ -10,9 +10,9 @@ from rich.text import Text
 
 from auditor.model.comparison import REGRESSIONS, SHOWN_WITH_FINDINGS, Comparison, Difference
 from auditor.model.report import Report, Result
-from auditor.reports.common import causes, changes, repeated, shared, unverified
+from auditor.reports.common import causes, change_entries, changes, repeated, shared
 from auditor.reports.common.words import one_line
-from auditor.reports.text import finding, services
+from auditor.reports.text import change_summary, finding, services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
 from auditor.words import and_more, more_lines, plural
 
@@ -23,12 +23,13 @@ FEW_RESULTS = 6
 
 
 def lines(report: Report, comparison: Comparison, width: int, *, verbose: bool = True) -> Iterator[Line]:
-    """Yield the comparison. Without `verbose`, each improvement has only one line."""
-    yield Line(Text(changes.headline(comparison), "bold"), 0, 2)
+    """Yield the comparison. Without `verbose`, a proposed change is summarized, and each improvement has only one line."""
+    entries = change_entries.find(report, comparison)
+    if comparison.of_change and not verbose:
+        yield from change_summary.lines(report, comparison, entries, width)
+        return
+    yield from change_summary.opening(report, comparison, width)
     yield Line(Text(changes.basis(report, comparison), "dim"), 0, 2)
-    if sentences := unverified.describe_findings(report, comparison):
-        yield EMPTY
-        yield Line(Text.assemble(("NOT VERIFIED: ", "bold yellow"), sentences), 0, 2)
     if comparison.fewer_people:
         yield EMPTY
         yield from services.fewer_people(report, comparison, len(comparison.fewer_people) if verbose else MOST_RESULTS)
@@ -42,8 +43,9 @@ def lines(report: Report, comparison: Comparison, width: int, *, verbose: bool =
     shown_excerpts: finding.ShownExcerpts = set()
     counts: Counter[str] = Counter()
     current = changes.results_by_key(report, comparison.differences)
-    entries, others = causes.split(comparison)
-    for entry in entries:
+    explained, others = causes.split(comparison)
+    places = {id(entry.cause.cause): number for number, entry in enumerate(entries) if entry.cause is not None}
+    for entry in sorted(explained, key=lambda one: places.get(id(one.cause), len(entries))):
         yield EMPTY
         yield from _cause_lines(entry)
         if entry.is_summarized and not verbose:
@@ -54,7 +56,17 @@ def lines(report: Report, comparison: Comparison, width: int, *, verbose: bool =
             differences = [msgspec.structs.replace(member, facts=[]) for member in differences]  # the cause states it
         groups = changes.group_repeated(report, differences, current)
         yield from _groups(report, groups, width, shown_excerpts, counts, verbose=verbose)
-    groups = changes.group_repeated(report, others.differences, current)
+    remaining = changes.differences_by_key(others)
+    for found in entries:
+        for service, opened in found.paths:
+            path = service.paths[opened.path]
+            where = shared.evidence_location(report, opened.at or path.at)
+            yield EMPTY
+            yield Line(Text.assemble(("New path: ", "bold"), one_line(path.summary), (f"   {where}", "cyan")), 0, 2)
+        regressions = [remaining.pop(one.key) for one in found.differences if one.key in remaining]
+        groups = changes.group_repeated(report, regressions, current, by_severity=False)
+        yield from _groups(report, groups, width, shown_excerpts, counts, verbose=verbose)
+    groups = changes.group_repeated(report, remaining.values(), current)
     yield from _groups(report, groups, width, shown_excerpts, counts, verbose=verbose)
 
 
@@ -210,11 +222,11 @@ def _facts(report: Report, difference: Difference) -> Iterator[Line]:
 
 def _line(difference: Difference, indent: int = 0) -> Line:
     """Return one line with the type of change, the control and the resource."""
-    color = "red" if difference.change in REGRESSIONS else "green" if difference.change == "fixed" else "dim"
+    color = "red" if difference.change in REGRESSIONS else "green" if difference.shown_as == "fixed" else "dim"
     reason = f"   {difference.why}" if difference.why else ""
     return Line(
         Text.assemble(
-            (f"{changes.NAMES[difference.change]:<19} ", color),
+            (f"{changes.NAMES[difference.shown_as]:<19} ", color),
             (difference.control, "bold"),
             f"  {one_line(difference.subject)}",
             (reason, "dim"),

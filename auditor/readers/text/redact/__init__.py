@@ -25,6 +25,7 @@ __all__ = [
     "MARK",
     "KnownValues",
     "find_secrets",
+    "is_distinctive",
     "is_secret_entry",
     "is_secret_setting",
     "remove_secrets",

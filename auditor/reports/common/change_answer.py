@@ -1,0 +1,167 @@
+"""The answer of a comparison: its effect on the number of people, the paths before and after, and what it fixes."""
+
+from __future__ import annotations
+
+from msgspec import Struct
+
+from auditor.model.comparison import Comparison, ServiceChange
+from auditor.model.control import PEOPLE_CONTROL, SEVERITIES
+from auditor.model.facts.services import ProductionPath, Service
+from auditor.model.report import Report
+from auditor.reports.common import services, shared
+from auditor.reports.common.words import one_line
+from auditor.words import capitalize, plural
+
+_MOST_SERVICES = 2
+
+
+class Row(Struct, frozen=True):
+    """A path on one side of a comparison."""
+
+    side: str
+    """`Before` or `After`."""
+    number: str
+    """Number of people on the path, as text."""
+    service: Service | None
+    path: ProductionPath | None
+    """None if no path is known."""
+
+
+def _opened(report: Report, change: ServiceChange) -> list[ProductionPath]:
+    return [report.services[change.service].paths[opened.path] for opened in change.opened]
+
+
+def _closed(change: ServiceChange) -> list[ProductionPath]:
+    return [change.before.paths[number] for number in change.closed] if change.before is not None else []
+
+
+def _is_too_short(report: Report, path: ProductionPath) -> bool:
+    """Return whether it is proven that outsiders or too few people can take a path."""
+    return 0 < path.most < services.minimum(report) or (path.actor == "outsider" and path.most == 1)
+
+
+def _by_danger(report: Report, comparison: Comparison) -> list[ServiceChange]:
+    """Return the changed services: those with opened paths first, then those with a lower number."""
+    fewer = {entry.service for entry in comparison.fewer_people}
+
+    def weigh(change: ServiceChange) -> tuple[bool, bool, bool, bool, bool]:
+        proven = [path for path in _opened(report, change) if _is_too_short(report, path)]
+        has_outsiders = any(path.actor == "outsider" for path in proven)
+        return not has_outsiders, not proven, change.service not in fewer, not change.opened, not change.closed
+
+    return sorted(comparison.services, key=weigh)
+
+
+def headline(report: Report, comparison: Comparison) -> str:
+    """Return the most important effect on the paths to production, without a full stop. Empty if there is none, or if
+    it would distract from a regression."""
+    change = next(iter(_by_danger(report, comparison)), None)
+    if change is None:
+        return ""
+    was, now = change.before, report.services.get(change.service)
+    if proven := [path for path in _opened(report, change) if _is_too_short(report, path)]:
+        path = min(proven, key=lambda path: path.actor != "outsider")
+        who = one_line(path.outsider or services.describe_who(path.most))
+        could = was is not None and (bool(was.open_paths) if path.actor == "outsider" else 0 < was.most <= path.most)
+        return f"{who} can now change production" + (" on another path" if could else "")
+    if comparison.exit_code or comparison.unread:
+        return ""
+    if now is not None and any(entry.service == change.service for entry in comparison.fewer_people):
+        return f"A change to production now needs only {services.describe_people(now.most)}"
+    if change.opened:
+        return "There may be a new path to production"
+    if change.closed and was is not None and now is not None and 0 < was.most < now.least:
+        return f"Fixed: a change to production now needs at least {services.describe_people(now.least)}"
+    return f"Fixed: {describe_closed(comparison)}" if change.closed else ""
+
+
+def is_riskier(comparison: Comparison) -> bool:
+    """Return whether a path was opened or a number is lower, which does not always affect the exit code."""
+    return bool(comparison.fewer_people) or any(change.opened for change in comparison.services)
+
+
+def describe_closed(comparison: Comparison) -> str:
+    """Return "the path of outsiders through `ci.yml/test` is closed". Empty if no path was closed."""
+    paths = [path for change in comparison.services for path in _closed(change)]
+    if not paths:
+        return ""
+    path = min(paths, key=lambda path: (path.actor != "outsider", not path.most))
+    others = len({other.name for other in paths}) - 1
+    who = " of outsiders" if path.actor == "outsider" else ""
+    first = f"the {'' if path.most else 'possible '}path{who} through `{one_line(path.name)}`"
+    return f"{first} and {plural(others, 'other path')} are closed" if others else f"{first} is closed"
+
+
+def _describe_number(service: Service) -> str:
+    if service.open_paths:
+        return "open to outsiders"
+    return services.describe_interval(service.least, service.most)
+
+
+def numbers(report: Report, comparison: Comparison) -> str:
+    """Return how many people a change to production needs, before and after. Empty if there are no services."""
+    changed = _by_danger(report, comparison)
+    parts = []
+    for change in changed[:_MOST_SERVICES]:
+        was, now = change.before, report.services.get(change.service)
+        before = _describe_number(was) if was is not None else "no known path"
+        after = _describe_number(now) if now is not None else "no known path"
+        text = f"still {after}" if before == after else f"{before} before, {after} now"
+        parts.append(f"`{one_line(change.service)}`: {text}")
+    parts += [f"{plural(len(changed) - len(parts), 'other service')} changed too"] * (len(changed) > len(parts))
+    if not parts and len(report.services) == 1:
+        parts = [f"still {_describe_number(service)}" for service in report.services.values()]
+    parts = parts or [f"unchanged in all {len(report.services):,} services"] * bool(report.services)
+    if not parts:
+        return ""
+    is_unproven = len(report.services) == 1 and not any(service.most for service in report.services.values())
+    text = "; ".join(parts) + (" (not proven)" if is_unproven else "")
+    named = text.startswith("`")
+    return f"{services.TITLE}{' in ' if named else ': '}{text}. You require {services.minimum(report)}."
+
+
+def rows(report: Report, comparison: Comparison) -> list[Row]:
+    """Return the paths before and after for the most important service: the opened or closed one, and the cheapest
+    one of the other side. Empty if no service changed."""
+    change = next(iter(_by_danger(report, comparison)), None)
+    if change is None:
+        return []
+    was, now = change.before, report.services.get(change.service)
+    after = min(_opened(report, change), key=lambda path: (not path.most, path.actor != "outsider"), default=None)
+    before = None if after is not None else next(iter(_closed(change)), None)
+    if now is None and before is None:
+        return []  # the paths may still exist
+    if before is None and was is not None:
+        same = (path for path in was.paths if after and (path.name, path.type) == (after.name, after.type))
+        before = next((path for path in same if path.most == was.most), next(iter(was.paths), None))
+    after = after or next(iter(now.paths if now is not None else ()), None)
+    return [
+        Row(side, describe_people(path), service, path)
+        for side, service, path in (("Before", was, before), ("After", now, after))
+    ]
+
+
+def describe_people(path: ProductionPath | None) -> str:
+    """Return the number of people on a path."""
+    if path is None:
+        return "no known path"
+    return (
+        "an outsider"
+        if path.actor == "outsider" and path.most == 1
+        else services.describe_interval(path.least, path.most)
+    )
+
+
+def describe_fixed(report: Report, comparison: Comparison) -> str:
+    """Return the closed paths, and the risks of the most severe fixed findings. Empty if nothing was fixed."""
+    fixed = [one for one in comparison.differences if one.shown_as == "fixed" and one.control in report.controls]
+    fixed.sort(
+        key=lambda one: (one.control == PEOPLE_CONTROL, -SEVERITIES.index(report.controls[one.control].severity))
+    )
+    findings = ""
+    if fixed:
+        risk = shared.control_headline(report.controls[fixed[0].control], "fail")
+        count = "1 finding:" if len(fixed) == 1 else f"{len(fixed):,} findings, such as"
+        findings = f'{count} "{risk}" in `{one_line(fixed[0].subject)}`'
+    closed = describe_closed(comparison)
+    return ". ".join(filter(None, [capitalize(closed), findings]))

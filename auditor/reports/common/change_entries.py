@@ -1,0 +1,282 @@
+"""The regressions of a comparison with one entry for each cause, the most dangerous first. In a proposed change, a cause
+is an edit."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator, Mapping
+from typing import Literal
+
+from msgspec import Struct, UnsetType
+from msgspec.structs import replace
+
+from auditor.model.comparison import FAILING, REGRESSIONS, Comparison, Difference, Edit, OpenedPath, SettingChange
+from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Key
+from auditor.model.facts.services import ProductionPath, Service
+from auditor.model.place import At
+from auditor.model.report import Report, Result
+from auditor.reports.common import causes, changes, services, shared
+from auditor.reports.common.priorities import Priority, rank
+from auditor.reports.common.words import one_line, sentences, split_code
+from auditor.words import capitalize, plural, shorten_list
+
+Level = Literal["fails", "warns", "unknown"]
+"""`fails`: a finding that affects the exit code; `warns`: another finding or path; `unknown`: less is known than
+before, or a path is not proven."""
+_MOST_NAMED = 3
+_RESTORE = "Undo the change, or add the new name or path to `auditor.yaml`, so that the resource is evaluated again."
+
+
+class Entry(Struct):
+    """A cause with everything that it makes worse."""
+
+    cause: causes.Explained | None = None
+    """None for an edit, and if the cause is unknown."""
+    differences: list[Difference] = []
+    """Regressions, the most dangerous first."""
+    paths: list[tuple[Service, OpenedPath]] = []
+    settings: list[SettingChange] = []
+
+
+class Summary(Struct, frozen=True, kw_only=True):
+    """What to show of an entry. All texts except `example` are on one line."""
+
+    level: Level
+    title: str
+    severity: str = ""
+    """Highest severity of the findings, or `advice`. Empty if there are none."""
+    at: At | None = None
+    edit: Edit | None = None
+    cause: str = ""
+    """What changed, if there is no edit."""
+    message: str = ""
+    """The first finding, or the reason for an unknown result."""
+    path: str = ""
+    """The most dangerous path that the cause opens, as a sentence with a label."""
+    fix: str = ""
+    example: str = ""
+    others: list[str] = []
+    """Risks of the findings that the fix does not resolve."""
+
+
+def find(report: Report, comparison: Comparison) -> list[Entry]:
+    """Return the entries: paths of outsiders, proven paths, weaker rules, findings in the order of `rank`, and the
+    rest."""
+    regressions = {one.key: one for one in comparison.differences if one.change in REGRESSIONS}
+    results = changes.results_by_key(report, regressions.values())
+    ranked = rank(report, _findings(report, regressions, results, advice=False))
+    numbers = {result.key: (one.number, result is not one.result) for one in ranked for result in one.results}
+    of_outsiders = {one.result.key for one in ranked if one.tier == "outsider"}
+
+    def weigh(difference: Difference) -> tuple[int, int, bool]:
+        if difference.key in numbers:
+            return (0 if difference.key in of_outsiders else 3), *numbers[difference.key]
+        if difference.control == PEOPLE_CONTROL and difference.change in FAILING:
+            return 3, len(ranked) + 1, False
+        control = report.controls.get(difference.control)
+        weight = -SEVERITIES.index(control.severity) if control is not None else 0
+        return (5 if control is None or control.enforced else 6), weight, difference.change == "newly unknown"
+
+    def position(entry: Entry) -> tuple[int, int, bool]:
+        first = weigh(entry.differences[0]) if entry.differences else (7, 0, False)
+        groups = [first[0], *(_weigh_path(service.paths[opened.path]) for service, opened in entry.paths)]
+        groups += [2 if changes.weakens(setting) else 5 for setting in entry.settings]
+        groups += [2] if entry.cause is not None and entry.cause.cause.weakens else []
+        return min(groups), *(first[1:] if first[0] < 4 else (len(ranked) + len(SEVERITIES) + first[1], False))
+
+    return sorted(_group(report, comparison, sorted(regressions.values(), key=weigh), results), key=position)
+
+
+def _weigh_path(path: ProductionPath) -> int:
+    is_outsider = path.actor == "outsider"
+    return (0 if is_outsider else 1) if path.most else (3 if is_outsider else 4)
+
+
+def _findings(
+    report: Report, differences: Mapping[Key, Difference], results: Mapping[Key, Result], *, advice: bool
+) -> Iterator[Result]:
+    """Yield the results with only their new findings. That of a service is left out, because its paths replace it."""
+    for key, difference in differences.items():
+        if difference.change in FAILING and key in results and difference.control != PEOPLE_CONTROL:
+            result = changes.with_new_findings(results[key], difference)
+            yield replace(result, status="fail", enforced=result.enforced or advice)
+
+
+def _group(
+    report: Report, comparison: Comparison, regressions: list[Difference], results: Mapping[Key, Result]
+) -> list[Entry]:
+    explained, _ = causes.split(comparison)
+    entries: dict[Hashable, Entry] = {
+        number: Entry(one) for number, one in enumerate(explained) if one.cause.weakens or one.cause.fix
+    }
+    known = {key: n for n, one in enumerate(explained) if one.cause.kind != "unknown" for key in one.cause.results}
+    in_files = {key: cause for cause in comparison.causes if cause.kind == "file" for key in cause.results}
+    homes: dict[str, Hashable] = {}
+    for difference in regressions:
+        key: Hashable
+        cause = None
+        if difference.key in known:
+            key, cause = known[difference.key], explained[known[difference.key]]
+        elif difference.at is not None:
+            key = _edit_key(difference.at, difference.edit)
+        elif difference.change != "newly unknown" and (in_file := in_files.get(difference.key)):
+            key, cause = in_file.file, causes.Explained(in_file, [])
+        elif difference.change in FAILING:
+            key = difference.control
+        else:
+            result = results.get(difference.key)
+            key = difference.why or (result and tuple(shared.short_reasons(report, result)))
+        entries.setdefault(key, Entry(cause)).differences.append(difference)
+        homes.setdefault(difference.subject, key)
+    for change in comparison.services:
+        service = report.services.get(change.service)
+        for opened in change.opened if service is not None else ():
+            assert service is not None
+            job = f"{change.service}#{service.paths[opened.path].name}"
+            key = _edit_key(opened.at, opened.edit) if opened.at else homes.get(job, homes.get(change.service, job))
+            entries.setdefault(key, Entry()).paths.append((service, opened))
+    settings = [setting for setting in comparison.settings if setting.breaks or setting.switches_off]
+    return [*entries.values(), *([Entry(settings=settings)] if settings else [])]
+
+
+def _edit_key(at: At, edit: Edit | UnsetType) -> Hashable:
+    return at.source, edit.start if isinstance(edit, Edit) else at.line
+
+
+def layouts(count: int) -> list[tuple[int, int]]:
+    """Return the numbers of shown and of detailed entries to try, the best first. Details give way to further entries,
+    but the first entry keeps them."""
+    fewer_details = [(count, detailed) for detailed in range(count, 0, -1)]
+    return [*fewer_details, *((shown, 1) for shown in range(count - 1, 0, -1)), (1, 0)]
+
+
+def summarize(report: Report, entry: Entry, results: Mapping[Key, Result]) -> Summary:
+    """Return what to show of an entry. Call it only for entries that are shown, because it ranks their findings."""
+    if entry.settings:
+        return _summarize_settings(entry.settings)
+    differences = {difference.key: difference for difference in entry.differences}
+    ranked = rank(report, _findings(report, differences, results, advice=True))
+    service, opened = min(entry.paths, key=lambda one: _weigh_path(one[0].paths[one[1].path]), default=(None, None))
+    path = service.paths[opened.path] if service is not None and opened is not None else None
+    people = [one for one in entry.differences if one.control == PEOPLE_CONTROL and one.change in FAILING]
+    if ranked:
+        summary = _summarize_findings(report, ranked, differences[ranked[0].result.key])
+    elif (
+        service is not None
+        and opened is not None
+        and (people or not entry.differences or service.paths[opened.path].most)
+    ):
+        summary = _summarize_path(report, service, opened)
+    elif people and people[0].key in results:
+        summary = _summarize_findings(
+            report, rank(report, [replace(results[people[0].key], status="fail", enforced=True)]), people[0]
+        )
+    elif entry.differences:
+        summary = _summarize_losses(report, entry.differences, results)
+    else:
+        summary = Summary(level="warns", title="")
+    if path is not None:
+        summary = replace(summary, path=_describe_path(path))
+    if any(_fails(report, difference) for difference in entry.differences):
+        summary = replace(summary, level="fails")
+    if entry.cause is None:
+        return summary
+    cause = entry.cause.cause
+    summary = replace(summary, cause=causes.describe(cause), fix=one_line(cause.fix) or summary.fix)
+    if cause.fix or not entry.differences:
+        title = "A source was moved" if cause.fix else causes.label(cause)
+        return replace(summary, title=title, at=None, edit=None, message="", example="")
+    return summary
+
+
+def _fails(report: Report, difference: Difference) -> bool:
+    control = report.controls.get(difference.control)
+    is_severe = control is not None and SEVERITIES.index(control.severity) >= SEVERITIES.index(report.fail_on)
+    return difference.change in FAILING and is_severe and report.controls[difference.control].enforced
+
+
+def _edit(located: Difference | OpenedPath) -> Edit | None:
+    return located.edit if isinstance(located.edit, Edit) else None
+
+
+def _summarize_findings(report: Report, ranked: list[Priority], difference: Difference) -> Summary:
+    first = ranked[0]
+    is_advice = not any(report.controls[one.result.control].enforced for one in ranked)
+    return Summary(
+        level="warns",
+        title=first.title,
+        severity="advice" if is_advice else max((one.severity for one in ranked), key=SEVERITIES.index),
+        at=difference.at or first.finding.at,
+        edit=_edit(difference),
+        message=one_line(first.finding.message),
+        fix=first.fix,
+        example=first.example,
+        others=list(dict.fromkeys(shared.headline(report, one.result) for one in ranked[1:])),
+    )
+
+
+def _summarize_path(report: Report, service: Service, opened: OpenedPath) -> Summary:
+    """Return the summary of a path that has no finding of its own."""
+    path = service.paths[opened.path]
+    who = path.outsider or (
+        "A third party" if path.actor == "third_party" else services.describe_who(path.most or path.least)
+    )
+    through = one_line(path.input or f"`{path.name}`")
+    places = {path.at, *(step.at for step in path.steps)}
+    at = opened.at or path.at
+    fixes = [fix.text for fix in service.fixes if (fix.at.source, fix.at.line) == (at.source, at.line)]
+    fixes = fixes or [fix.text for fix in service.fixes if fix.at in places][:2]
+    if path.type == "input" and not fixes:
+        fixes = [f"Pin {through} to a commit, digest or checksum, or remove it from `{path.name}`."]
+    general = (report.controls[name].remediation for name in path.closed_by if name in report.controls)
+    fixes = fixes or [text for kind, text in split_code(next(general, ""))[:1] if kind == "prose"]
+    return Summary(
+        level="warns" if path.most else "unknown",
+        title=one_line(f"{who} {'can' if path.most else 'may be able to'} change production through {through}"),
+        at=at,
+        edit=_edit(opened),
+        fix=one_line(" ".join(dict.fromkeys(fixes))) or "Undo the change, or require an approval on this path.",
+    )
+
+
+def _describe_path(path: ProductionPath) -> str:
+    """Return "New path: An administrator pushes to `main`"."""
+    summary = capitalize(one_line(path.summary).removeprefix("Not proven: "))
+    return f"New path{'' if path.most else ', not proven'}: {summary}"
+
+
+def _summarize_losses(report: Report, differences: list[Difference], results: Mapping[Key, Result]) -> Summary:
+    """Return the summary of results that are unknown or no longer evaluated."""
+    first = differences[0]
+    result = results.get(first.key)
+    reasons = changes.causes(report, result) if result is not None else []
+    names = [
+        f"`{one_line(name)}`"
+        for name in dict.fromkeys(one.subject for one in differences if one.change == first.change)
+    ]
+    what = "can no longer be evaluated" if first.before not in {None, "unknown"} else "cannot be evaluated"
+    subject = f"The number of people for {names[0]}" if first.control == PEOPLE_CONTROL else shorten_list(names, 1)
+    return Summary(
+        level="unknown",
+        title=f"{subject} {what}",
+        at=first.at,
+        edit=_edit(first),
+        message=sentences([capitalize(one_line(first.why)), *(one.reason for one in reasons[:1])]),
+        fix=_RESTORE if first.change == "no longer judged" else next((one.hint for one in reasons if one.hint), ""),
+    )
+
+
+def _summarize_settings(settings: list[SettingChange]) -> Summary:
+    first = settings[0]
+    disabled = [one_line(text) for setting in settings for text in setting.switches_off]
+    name = f"`{one_line(first.file)}`"
+    is_weaker = any(map(changes.weakens, settings))
+    fix = "Undo the change. To allow it with a review, first add a code owner for the file." if is_weaker else ""
+    return Summary(
+        level="fails" if is_weaker else "warns",
+        title=f"{name} can no longer be loaded"
+        if first.breaks
+        else f"{name} relaxes the audit in {plural(len(disabled), 'way')}",
+        cause=changes.describe_setting(first),
+        message=f"Disables: {shorten_list(disabled, _MOST_NAMED, '; ')}" if disabled else "",
+        fix="Correct the file." if first.breaks else fix,
+    )

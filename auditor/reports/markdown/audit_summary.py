@@ -1,0 +1,109 @@
+"""The visible part of an audit: who can change production, the prerequisites, and the first fixes."""
+
+from __future__ import annotations
+
+from auditor.model.report import Report
+from auditor.reports.common import change_answer, changes, no_production, services, unverified, view
+from auditor.reports.common.answer import answer, totals
+from auditor.reports.common.priorities import FIRST, Priority, also_critical, rank
+from auditor.reports.common.stages import stages
+from auditor.reports.common.words import format_time
+from auditor.reports.markdown.diagram import diagram
+from auditor.reports.markdown.escaping import code_block
+from auditor.reports.markdown.page import (
+    MOST_LINES,
+    SIGNS,
+    fix_lines,
+    linked_location,
+    list_item,
+    paragraphs,
+    prose,
+    quote,
+)
+from auditor.words import plural, shorten_list
+
+_MOST_SERVICES = 5
+_MOST_CRITICAL = 3
+_PREREQUISITES = {"1": "signatures", "2": "digests", "3": "migrations", "4": "rollouts", "5": "SBOM"}
+
+
+def head(report: Report) -> str:
+    """Return at most `MOST_LINES` lines."""
+    found, rows, entries = answer(report), services.rows(report), rank(report)
+    numbers = " · ".join([*totals(report).parts, f"exit code {report.exit_code}"])
+    scope = f"{prose(view.audited_name(report))}, {prose(format_time(report.as_of))}"
+    opening = [
+        [f"## auditor: {SIGNS[found.status or 'not_applicable']} {prose(found.headline)}"],
+        [" ".join(filter(None, [prose(found.detail), f"{scope}: {numbers}.", _news(report)]))],
+        *_no_production(report),
+    ]
+    worst = rows[0] if rows and rows[0].service.paths else None
+    path = worst.service.paths[0] if worst is not None else None
+    picture = diagram([(worst.name, change_answer.describe_people(path), worst.service, path)]) if worst else []
+    middle = [picture, _others(rows), _limits(report, rows), [_prerequisites(report)]]
+    for detailed in range(FIRST, -1, -1):
+        items = [line for entry in entries[:FIRST] for line in _item(report, entry, entry.number <= detailed)]
+        fixes = [["### Fix first", *items], _further(entries)] if entries else []
+        if len(lines := paragraphs([*opening, *middle, *fixes])) <= MOST_LINES:
+            return "\n".join(lines)
+    return "\n".join(paragraphs([*opening, middle[-1], *fixes]))
+
+
+def _news(report: Report) -> str:
+    """Return what changed since the previous run. Empty if there is none."""
+    comparison = changes.since_previous_run(report)
+    if comparison is None:
+        return ""
+    return f"**Since {prose(changes.previous_run(comparison))}:** {prose(changes.headlines(comparison)[0])}."
+
+
+def _no_production(report: Report) -> list[list[str]]:
+    """Return what to add to `auditor.yaml` if no production environment was found."""
+    if report.no_production is None:
+        return []
+    sentence = f"**{prose(no_production.sentence(report))}** {prose(no_production.label(report))}"
+    return [[sentence, *code_block(no_production.example(report)).split("\n")]]
+
+
+def _others(rows: list[services.Row]) -> list[str]:
+    """Return the cheapest paths of the next services, one on each line."""
+    lines = []
+    for row in rows[1:_MOST_SERVICES]:
+        found = stages(row.service.paths[0], row.service) if row.service.paths else []
+        path = " → ".join(quote(one.title) if one.type == "job" else prose(one.title) for one in found[:-1])
+        lines.append(f"- {SIGNS[row.result.status]} {quote(row.name)}: {prose(row.number)}. {path}".rstrip())
+    if rest := rows[_MOST_SERVICES:]:
+        failed = sum(row.result.status == "fail" for row in rest)
+        lines.append(f"- and {plural(len(rest), 'more service')}" + (f" ({failed:,} failed)" if failed else ""))
+    return lines
+
+
+def _limits(report: Report, rows: list[services.Row]) -> list[str]:
+    """Return what the numbers do not cover."""
+    texts = [services.describe_not_evaluated(rows)]
+    if count := len(unverified.jobs(report)):
+        texts += [f"Not verified: {plural(count, 'job')} may run without an approval.", unverified.next_step(report)]
+    texts += [f"Not supported: {view.describe_unsupported(report)}."] if report.unsupported else []
+    return [" ".join(prose(text) for text in texts if text)] if any(texts) else []
+
+
+def _prerequisites(report: Report) -> str:
+    statuses = {number: prerequisite.status for number, prerequisite in report.prerequisites.items()}
+    names = (f"{SIGNS[statuses.get(number) or 'not_applicable']} {name}" for number, name in _PREREQUISITES.items())
+    return f"**Prerequisites:** {' · '.join(names)}"
+
+
+def _item(report: Report, entry: Priority, detailed: bool) -> list[str]:
+    """Return an entry with its location and its fix. Only a detailed one has the text to paste."""
+    count = f", {plural(len(entry.results), 'finding')}" if len(entry.results) > 1 else ""
+    where = linked_location(report, entry.finding.at, entry.finding.object_id)
+    fix, example = fix_lines(f"{entry.fix} {entry.effect}", entry.example if detailed else "")
+    lines = [f"**{prose(entry.title)}** ({entry.severity}{count})", f"{where}: {prose(entry.finding.message)}", fix]
+    return list_item(entry.number, lines, example)
+
+
+def _further(entries: list[Priority]) -> list[str]:
+    """Return the other critical entries, or else the number of all others."""
+    if critical := also_critical(entries):
+        return [f"**Also critical:** {shorten_list([prose(one.title) for one in critical], _MOST_CRITICAL, '; ')}."]
+    return [f"The details have {plural(len(entries) - FIRST, 'more fix', 'more fixes')}."] * (len(entries) > FIRST)

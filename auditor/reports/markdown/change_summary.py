@@ -1,0 +1,110 @@
+"""The visible part of a comparison: the verdict, the number of people, the paths before and after, one entry for each
+cause, and what is fixed."""
+
+from __future__ import annotations
+
+from auditor.model.comparison import Comparison, Edit
+from auditor.model.report import Report
+from auditor.reports.common import causes, change_answer, change_entries, changes, unverified
+from auditor.reports.common.change_entries import Entry, Summary
+from auditor.reports.common.shared import web_url
+from auditor.reports.common.words import sentences
+from auditor.reports.markdown.diagram import diagram
+from auditor.reports.markdown.escaping import link
+from auditor.reports.markdown.page import MOST_LINES, fix_lines, linked_location, list_item, paragraphs, prose, quote
+from auditor.words import capitalize, plural, shorten_list
+
+SIGNS = {0: "✅", 1: "❌", 3: "❓"}
+"""Exit code of the comparison -> sign."""
+_LEVELS = {"fails": "❌", "warns": "⚠️", "unknown": "❓"}
+_MOST_ENTRIES = 7
+_MOST_OTHERS = 2
+
+
+def head(report: Report, comparison: Comparison, entries: list[Entry]) -> str:
+    """Return at most `MOST_LINES` lines."""
+    opening, closing = _opening(report, comparison), _closing(report, comparison)
+    results = changes.results_by_key(report, comparison.differences)
+    shown = [(entry, change_entries.summarize(report, entry, results)) for entry in entries[:_MOST_ENTRIES]]
+    for count, detailed in change_entries.layouts(len(shown)):
+        items = [
+            line
+            for number, (entry, summary) in enumerate(shown[:count], 1)
+            for line in _item(report, number, entry, summary, detailed=number <= detailed)
+        ]
+        more = [f"The details list {plural(len(entries) - count, 'more cause')}."] * (len(entries) > count)
+        lines = paragraphs([*opening, items, more, *closing])
+        if len(lines) <= MOST_LINES:
+            break
+    return "\n".join(lines)
+
+
+def _opening(report: Report, comparison: Comparison) -> list[list[str]]:
+    """Return the verdict, the numbers and the diagram."""
+    answer, counts = change_answer.headline(report, comparison), changes.count_all(comparison)
+    changed, unchanged = changes.headlines(comparison)
+    if not answer:
+        answer, counts = (", ".join(counts[:2]), counts[2:]) if comparison.exit_code and counts else (changed, [])
+    sign = SIGNS.get(comparison.exit_code, "❌")
+    if not comparison.exit_code:
+        sign = "⚠️" if change_answer.is_riskier(comparison) else "➖" if comparison.unread else sign
+    numbers = sentences([change_answer.numbers(report, comparison), capitalize(", ".join(counts)), unchanged])
+    rows = change_answer.rows(report, comparison)
+    return [
+        [f"## auditor: {sign} {prose(answer)}"],
+        [prose(numbers)] if numbers else [],
+        diagram([(row.side, row.number, row.service, row.path) for row in rows]) if rows else [],
+    ]
+
+
+def _closing(report: Report, comparison: Comparison) -> list[list[str]]:
+    """Return what is not verified, what is fixed, and what is compared."""
+    warning, fixed = unverified.describe_findings(report, comparison), change_answer.describe_fixed(report, comparison)
+    files = shorten_list([quote(setting.file) for setting in comparison.settings], 3)
+    settings = f" The change edits {files}, which this check did not apply." if files else ""
+    return [
+        [f"❓ **Not verified:** {prose(warning)}"] if warning else [],
+        [f"✅ **Fixed:** {prose(fixed)}."] if fixed else [],
+        [prose(changes.basis(report, comparison)) + settings],
+    ]
+
+
+def _item(report: Report, number: int, entry: Entry, summary: Summary, *, detailed: bool) -> list[str]:
+    """Return an entry with its title, its changed line and its fix."""
+    counts = ", ".join([*filter(None, [summary.severity]), *changes.count_differences(entry.differences)])
+    lines = [f"{_LEVELS[summary.level]} **{prose(summary.title)}**" + (f" ({counts})" if counts else "")]
+    where = _describe_edit(report, summary) if summary.at is not None else ""
+    if summary.cause:
+        url = web_url(causes.url(entry.cause.cause)) if entry.cause is not None else ""
+        where = prose(summary.cause) + (f" ({link('details', url)})" if url else "")
+    if not detailed or not where:
+        is_needed = not (summary.edit and summary.severity)
+        lines.append(" ".join(filter(None, [where and f"{where}.", prose(summary.message) if is_needed else ""])))
+    else:
+        lines += [where, prose(summary.message)]
+    lines.append(prose(summary.path) if detailed else "")
+    if detailed and summary.others:
+        lines.append(f"Also: {prose(shorten_list(summary.others, _MOST_OTHERS, '; '))}.")
+    fix, example = fix_lines(summary.fix, summary.example if detailed else "")
+    return list_item(number, [*lines, fix], example)
+
+
+def _describe_edit(report: Report, summary: Summary) -> str:
+    """Return "`ci.yml:12` adds `hotfix:` and 6 more lines"."""
+    assert summary.at is not None
+    where, edit = linked_location(report, summary.at), summary.edit
+    if not isinstance(edit, Edit):
+        return where
+    if edit.before and edit.after:
+        return f"{where} changes {quote(edit.before)} to {quote(edit.after)}"
+    if edit.added:
+        return f"{where} adds {_lines(edit.after, edit.added)}" + (
+            f", and removes {plural(edit.removed, 'line')}" if edit.removed else ""
+        )
+    return f"After {where}, the change removes {_lines(edit.before, edit.removed)}"
+
+
+def _lines(line: str, count: int) -> str:
+    if not line:
+        return plural(count, "line")
+    return quote(line) + (f" and {plural(count - 1, 'other line')}" if count > 1 else "")

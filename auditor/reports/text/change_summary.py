@@ -1,0 +1,126 @@
+"""A proposed change on one screen: the verdict, the paths before and after, one entry for each cause, and what is
+fixed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from rich.text import Text
+
+from auditor.model.comparison import Comparison
+from auditor.model.report import Report
+from auditor.reports.common import change_answer, change_entries, changes, shared, unverified
+from auditor.reports.common.change_entries import Entry, Summary
+from auditor.reports.common.stages import stages
+from auditor.reports.common.words import escape_controls, one_line
+from auditor.reports.text.fitting import height
+from auditor.reports.text.lines import EMPTY, Line, elide, unbroken
+from auditor.words import plural, shorten, shorten_list
+
+ROWS = 45
+"""Number of rows to fill. The first entry is always shown."""
+_MOST_ENTRIES = 7
+_MOST_EXAMPLE_LINES = 6
+_LONGEST = 600
+_LEVELS = {"fails": ("✕", "red"), "warns": ("!", "yellow"), "unknown": ("?", "yellow")}
+_STYLES = {"person": "green", "open": "bold red", "automatic": "", "unknown": "yellow"}
+
+
+def lines(report: Report, comparison: Comparison, entries: list[Entry], width: int) -> list[Line]:
+    """Return the summary. Details give way to further entries."""
+    start, end = list(opening(report, comparison, width)), list(_closing(report, comparison))
+    results = changes.results_by_key(report, comparison.differences)
+    shown = [(entry, change_entries.summarize(report, entry, results)) for entry in entries[:_MOST_ENTRIES]]
+    for count, detailed in change_entries.layouts(len(shown)):
+        items = [
+            line
+            for number, (entry, summary) in enumerate(shown[:count], 1)
+            for line in _entry(report, number, entry, summary, width, detailed=number <= detailed)
+        ]
+        more = [EMPTY, Line(Text(f"and {plural(len(entries) - count, 'more cause')}", "bold"))] * (len(entries) > count)
+        if height(found := [*start, *items, *more, *end], width) <= ROWS:
+            break
+    return found
+
+
+def opening(report: Report, comparison: Comparison, width: int) -> Iterator[Line]:
+    """Yield the verdict, the number of people, and the paths before and after."""
+    answer = change_answer.headline(report, comparison)
+    if answer:
+        color = "red" if comparison.exit_code else "yellow" if change_answer.is_riskier(comparison) else "green"
+        yield Line(Text(f"{answer}.", f"bold {color}"), 0, 2)
+    yield Line(Text(changes.headline(comparison), "" if answer else "bold"), 0, 2)
+    if numbers := change_answer.numbers(report, comparison):
+        yield Line(Text(numbers), 0, 2)
+    if rows := change_answer.rows(report, comparison):
+        yield EMPTY
+        yield from _paths(rows, width)
+    if warning := unverified.describe_findings(report, comparison):
+        yield EMPTY
+        yield Line(Text.assemble(("NOT VERIFIED: ", "bold yellow"), warning), 0, 2)
+
+
+def _paths(rows: list[change_answer.Row], width: int) -> Iterator[Line]:
+    """Yield both paths in the columns of an audit."""
+    titles = ["change", "review", "job", "approval"]
+    found = [stages(row.path, row.service)[:4] if row.path is not None else [] for row in rows]
+    sizes = [max([len(title), *(len(one[n].label) for one in found if one)]) for n, title in enumerate(titles)]
+    sizes[2] = max(min(sizes[2], width - 28 - sum(sizes) + sizes[2]), 5)
+    yield Line(Text("   ".join(map(str.ljust, titles, sizes)), "dim"), 10)
+    for row, of_row in zip(rows, found, strict=True):
+        text = Text(f"{row.side.lower():<8}", "bold")
+        line = Text.assemble(text)
+        for stage, size in zip(of_row, sizes, strict=False):
+            label = elide(stage.label, size)
+            line.append(label, _STYLES[stage.state])
+            line.append(f" {'─' * (size - len(label) + 1)}{'▶' * (stage.type == 'approval')} ", "dim")
+        yield Line(line.append("prod" if of_row else row.number), 2, 8)
+
+
+def _closing(report: Report, comparison: Comparison) -> Iterator[Line]:
+    if fixed := change_answer.describe_fixed(report, comparison):
+        yield EMPTY
+        yield Line(Text.assemble(("✓ Fixed: ", "bold green"), f"{shorten(fixed, _LONGEST)}."), 0, 2)
+    if harmless := [one for one in comparison.settings if not one.breaks and not one.switches_off]:
+        yield EMPTY
+        names = shorten_list([one_line(setting.file) for setting in harmless], 3)
+        yield Line(Text.assemble((f"{names}  ", "bold"), changes.describe_setting(harmless[0])), 0, 2)
+    has_details = bool(comparison.differences or comparison.settings or comparison.services)
+    yield from [EMPTY] * has_details
+    yield Line(Text(changes.basis(report, comparison) + " For all details, add -v." * has_details, "dim"), 0, 2)
+
+
+def _entry(
+    report: Report, number: int, entry: Entry, summary: Summary, width: int, *, detailed: bool
+) -> Iterator[Line]:
+    """Yield an entry with its title, its changed line and its fix."""
+    sign, color = _LEVELS[summary.level]
+    severity = (f" ({summary.severity})" if summary.severity else "", color)
+    yield EMPTY
+    yield Line(
+        Text.assemble((f"{number} {sign} ", f"bold {color}"), (shorten(summary.title, _LONGEST), "bold"), severity),
+        0,
+        4,
+    )
+    if summary.at is not None and not summary.cause:
+        yield Line(Text.assemble(("┌─ ", "dim"), (shared.evidence_location(report, summary.at), "cyan")), 4, 3)
+    if (edit := summary.edit) is not None:
+        quoted = (("-", "red", edit.before, edit.removed), ("+", "green", edit.after, edit.added))
+        for mark, style, source, count in quoted:
+            others = f"   ({plural(count, 'line')})" if count > 1 or not source else ""
+            if count and (source or mark == "+" or not edit.added):
+                text = elide(one_line(source), width - 6 - len(others))
+                yield Line(Text.assemble((f"{mark} {text}", style), (others, "dim")), 4)
+    is_needed = detailed or not (summary.edit and summary.severity)
+    texts = [summary.cause, summary.message if is_needed else "", summary.path if detailed else ""]
+    yield from (Line(Text(shorten(text, _LONGEST)), 4) for text in texts if text)
+    if summary.fix:
+        yield Line(Text.assemble(("= ", "bold green"), shorten(summary.fix, _LONGEST)), 4, 2, keeps_code=True)
+    example = escape_controls(summary.example).strip("\n").expandtabs(4).splitlines() if detailed else []
+    yield from (unbroken(line, 8, "green") for line in (example if len(example) <= _MOST_EXAMPLE_LINES else ()))
+    if entry.differences:
+        first, others_found = entry.differences[0], ", ".join(changes.count_differences(entry.differences[1:]))
+        text = f"{one_line(first.control)}   {changes.NAMES[first.change]}" + f". Also: {others_found}" * bool(
+            others_found
+        )
+        yield Line(Text(text, "dim"), 4, 2)
