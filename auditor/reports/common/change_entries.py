@@ -143,10 +143,12 @@ def _edit_key(at: At, edit: Edit | UnsetType) -> Hashable:
 
 
 def layouts(count: int) -> list[tuple[int, int]]:
-    """Return the numbers of shown and of detailed entries to try, the best first. Details give way to further entries,
-    but the first entry keeps them."""
-    fewer_details = [(count, detailed) for detailed in range(count, 0, -1)]
-    return [*fewer_details, *((shown, 1) for shown in range(count - 1, 0, -1)), (1, 0)]
+    """Return the numbers of shown and of detailed entries to try, the best first. Details give way to further
+    entries."""
+    return [
+        *((count, detailed) for detailed in range(count, -1, -1)),
+        *((shown, 0) for shown in range(count - 1, 0, -1)),
+    ]
 
 
 def summarize(report: Report, entry: Entry, results: Mapping[Key, Result]) -> Summary:

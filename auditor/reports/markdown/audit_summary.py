@@ -19,6 +19,7 @@ from auditor.reports.markdown.page import (
     paragraphs,
     prose,
     quote,
+    with_breaks,
 )
 from auditor.words import plural, shorten_list
 
@@ -34,7 +35,7 @@ def head(report: Report) -> str:
     scope = f"{prose(view.audited_name(report))}, {prose(format_time(report.as_of))}"
     opening = [
         [f"## auditor: {SIGNS[found.status or 'not_applicable']} {prose(found.headline)}"],
-        [" ".join(filter(None, [prose(found.detail), f"{scope}: {numbers}.", _news(report)]))],
+        with_breaks([prose(found.detail), f"{scope}: {numbers}", _news(report)]),
         *_no_production(report),
     ]
     worst = rows[0] if rows and rows[0].service.paths else None

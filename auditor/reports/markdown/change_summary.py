@@ -11,7 +11,16 @@ from auditor.reports.common.shared import web_url
 from auditor.reports.common.words import sentences
 from auditor.reports.markdown.diagram import diagram
 from auditor.reports.markdown.escaping import link
-from auditor.reports.markdown.page import MOST_LINES, fix_lines, linked_location, list_item, paragraphs, prose, quote
+from auditor.reports.markdown.page import (
+    MOST_LINES,
+    fix_lines,
+    linked_location,
+    list_item,
+    paragraphs,
+    prose,
+    quote,
+    with_breaks,
+)
 from auditor.words import capitalize, plural, shorten_list
 
 SIGNS = {0: "✅", 1: "❌", 3: "❓"}
@@ -48,11 +57,11 @@ def _opening(report: Report, comparison: Comparison) -> list[list[str]]:
     sign = SIGNS.get(comparison.exit_code, "❌")
     if not comparison.exit_code:
         sign = "⚠️" if change_answer.is_riskier(comparison) else "➖" if comparison.unread else sign
-    numbers = sentences([change_answer.numbers(report, comparison), capitalize(", ".join(counts)), unchanged])
+    texts = [change_answer.numbers(report, comparison), sentences([capitalize(", ".join(counts)), unchanged])]
     rows = change_answer.rows(report, comparison)
     return [
         [f"## auditor: {sign} {prose(answer)}"],
-        [prose(numbers)] if numbers else [],
+        with_breaks(map(prose, texts)),
         diagram([(row.side, row.number, row.service, row.path) for row in rows]) if rows else [],
     ]
 
@@ -82,7 +91,7 @@ def _item(report: Report, number: int, entry: Entry, summary: Summary, *, detail
         lines.append(" ".join(filter(None, [where and f"{where}.", prose(summary.message) if is_needed else ""])))
     else:
         lines += [where, prose(summary.message)]
-    lines.append(prose(summary.path) if detailed else "")
+    lines.append(prose(summary.path))
     if detailed and summary.others:
         lines.append(f"Also: {prose(shorten_list(summary.others, _MOST_OTHERS, '; '))}.")
     fix, example = fix_lines(summary.fix, summary.example if detailed else "")

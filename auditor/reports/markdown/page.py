@@ -50,14 +50,16 @@ class Section:
 
 
 def fit_sections(head: str, sections: list[Section]) -> str:
-    """Return the page with at most `MOST_BYTES` bytes. The head gets at most half of them. A section gets at most two
-    thirds of the remaining space, so that findings do not displace unknown results. Every section has at least its
+    """Return the page with at most `MOST_BYTES` bytes. The head gets at most half of them. A section leaves a third
+    of the remaining space to later ones that need it, so that findings do not displace unknown results. Every section has at least its
     title."""
     head = _cut_bytes(head, MOST_BYTES // 2)
     blocks, room, missing = [head], MOST_BYTES - _count_bytes(head) - _SPARE, 0
+    sizes = [_SPARE + sum(_count_bytes(entry) + 1 for entry in section.entries) for section in sections]
     for number, section in enumerate(sections):
         following = len(sections) - number - 1
-        block, shown = _section(section, min(room - following * _SPARE, room * 2 // 3) if following else room)
+        share = max(room * 2 // 3, room - sum(sizes[number + 1 :]))
+        block, shown = _section(section, min(room - following * _SPARE, share))
         missing += len(section.entries) - shown
         blocks.append(block)
         room -= _count_bytes(block) + 2
@@ -134,7 +136,12 @@ def fix_lines(fix: str, example: str) -> tuple[str, list[str]]:
     return (f"**Fix:** {prose(fix)}" if fix.strip() else ""), block
 
 
+def with_breaks(lines: Iterable[str]) -> list[str]:
+    """Return the lines that are not empty as one paragraph with line breaks."""
+    return "  \n".join(filter(None, lines)).splitlines()
+
+
 def list_item(number: int, lines: Iterable[str], block: list[str]) -> list[str]:
-    """Return an item of a numbered list, with a line break after each line that is not empty, and a code block."""
-    first, *others = "  \n".join(filter(None, lines)).split("\n")
+    """Return an item of a numbered list, with its lines and a code block."""
+    first, *others = with_breaks(lines)
     return [f"{number}. {first}", *(f"   {line}" for line in (*others, *block))]

@@ -21,7 +21,7 @@ ROWS = 45
 """Number of rows to fill. The first entry is always shown."""
 _MOST_ENTRIES = 7
 _MOST_EXAMPLE_LINES = 6
-_LONGEST = 600
+_LONGEST, _LONGEST_TITLE = 600, 200
 _LEVELS = {"fails": ("✕", "red"), "warns": ("!", "yellow"), "unknown": ("?", "yellow")}
 _STYLES = {"person": "green", "open": "bold red", "automatic": "", "unknown": "yellow"}
 
@@ -37,7 +37,11 @@ def lines(report: Report, comparison: Comparison, entries: list[Entry], width: i
             for number, (entry, summary) in enumerate(shown[:count], 1)
             for line in _entry(report, number, entry, summary, width, detailed=number <= detailed)
         ]
-        more = [EMPTY, Line(Text(f"and {plural(len(entries) - count, 'more cause')}", "bold"))] * (len(entries) > count)
+        more = [_title(number, summary) for number, (_, summary) in enumerate(shown, 1) if number > count]
+        more += [Line(Text(f"and {plural(len(entries) - len(shown), 'more cause')}", "bold"))] * (
+            len(entries) > len(shown)
+        )
+        more = [EMPTY, *more] if more else []
         if height(found := [*start, *items, *more, *end], width) <= ROWS:
             break
     return found
@@ -90,18 +94,18 @@ def _closing(report: Report, comparison: Comparison) -> Iterator[Line]:
     yield Line(Text(changes.basis(report, comparison) + " For all details, add -v." * has_details, "dim"), 0, 2)
 
 
+def _title(number: int, summary: Summary) -> Line:
+    sign, color = _LEVELS[summary.level]
+    severity = (f" ({summary.severity})" if summary.severity else "", color)
+    title = (shorten(summary.title, _LONGEST_TITLE), "bold")
+    return Line(Text.assemble((f"{number} {sign} ", f"bold {color}"), title, severity), 0, 4)
+
+
 def _entry(
     report: Report, number: int, entry: Entry, summary: Summary, width: int, *, detailed: bool
 ) -> Iterator[Line]:
     """Yield an entry with its title, its changed line and its fix."""
-    sign, color = _LEVELS[summary.level]
-    severity = (f" ({summary.severity})" if summary.severity else "", color)
-    yield EMPTY
-    yield Line(
-        Text.assemble((f"{number} {sign} ", f"bold {color}"), (shorten(summary.title, _LONGEST), "bold"), severity),
-        0,
-        4,
-    )
+    yield from (EMPTY, _title(number, summary))
     if summary.at is not None and not summary.cause:
         yield Line(Text.assemble(("┌─ ", "dim"), (shared.evidence_location(report, summary.at), "cyan")), 4, 3)
     if (edit := summary.edit) is not None:
@@ -112,7 +116,11 @@ def _entry(
                 text = elide(one_line(source), width - 6 - len(others))
                 yield Line(Text.assemble((f"{mark} {text}", style), (others, "dim")), 4)
     is_needed = detailed or not (summary.edit and summary.severity)
-    texts = [summary.cause, summary.message if is_needed else "", summary.path if detailed else ""]
+    texts = [
+        summary.cause,
+        summary.message if is_needed else "",
+        summary.path if detailed or not summary.severity else "",
+    ]
     yield from (Line(Text(shorten(text, _LONGEST)), 4) for text in texts if text)
     if summary.fix:
         yield Line(Text.assemble(("= ", "bold green"), shorten(summary.fix, _LONGEST)), 4, 2, keeps_code=True)
