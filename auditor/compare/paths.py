@@ -103,6 +103,8 @@ def _way(path: ProductionPath) -> tuple[str, object, str]:
 
 def _covers(other: ProductionPath, path: ProductionPath, required: int, surely: bool) -> bool:
     """Return whether `other` is at least as dangerous as `path`."""
+    if (other.type, path.type) == ("job file", "job") and not surely:
+        return False  # the path no longer needs an edit of the pipeline
     if 0 < path.most < required:
         return other.least <= path.most if surely else 0 < other.most <= path.most
     return other.least <= path.least
