@@ -109,6 +109,7 @@ def test_page_shows_the_days(folder, tmp_path):
     page = html.render(report)
     assert "No differences since run 29 of 2026-11-30" in page
     assert "30 stored; 1 missing, 1 incomplete since 2026-11-01" in page
+    assert "Findings since 2026-11-02" in page
     lines_of = dict(re.findall(r"<code>([a-z_.]+)</code></h4>.*?<title>(.*?)</title>", page))
     assert lines_of["duties.gate_quorum"] == "31 days: failed on 4 days, unknown on 1 day, no run on 1 day"
     assert lines_of["credentials.workload_identity"].startswith("31 days: failed on 11 days")

@@ -137,8 +137,8 @@ def test_code_scanning_gets_all_results() -> None:
 
 def test_html_shows_regressions_at_the_top_and_in_rows() -> None:
     page = html.render(compared.report())
-    assert "<h1>Changes in <bdi>my-org</bdi></h1>" in page
-    assert page.index("Cause:</span> <code>gate.required changed from 3 to 1") < page.index('<main id="main"')
+    assert "Changes in <b><bdi>my-org</bdi></b>" in page
+    assert page.index("Cause:</span> <code>gate.required changed from 3 to 1") < page.index('<h2 class="answer"')
     assert page.count('<span class="chg bad">new</span>') == 2
 
 

@@ -93,7 +93,7 @@ def test_page_folds_less_urgent_controls() -> None:
     shown, _, folded = page.partition('<details class="later">')
     assert 'id="c-duties.production_gated"' in shown
     assert 'id="c-rollouts.watched"' in folded.partition("</section>")[0]
-    assert "nothing watches" not in shown  # not among the findings to fix first either
+    assert 'id="c-rollouts.watched"' not in shown
 
 
 @pytest.mark.parametrize(

@@ -69,8 +69,8 @@ def test_html_shows_each_distinct_finding_first_and_keeps_all_for_the_filters():
 
 def test_html_summary_states_how_many_resources_a_finding_affects():
     page = html.render(organization([failed(name) for name in NAMES]))
-    summary = page.partition('<ol class="worst">')[2].partition("</ol>")[0]
-    assert "The same finding affects 11 other resources" in summary
+    summary = page.partition('<ol class="causes">')[2].partition("</ol>")[0]
+    assert re.findall(r"Resolves (\d+) finding", summary) == ["12"]
 
 
 @pytest.mark.parametrize("name", ["csv", "json", "sarif"])

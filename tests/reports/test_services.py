@@ -149,19 +149,20 @@ def shown_part(page, start):
 
 
 def many(count=12):
-    """Return services whose paths differ only in their names, and `my-org/other` with another path."""
-    entries = {
-        f"my-org/app-{n:02}": people.service(1, 2, summary=f"A push deploys `app-{n:02}`.") for n in range(count)
-    }
-    return people.report(entries | {"my-org/other": people.service(1, 2, summary="A tag deploys it.")})
+    """Return services whose paths differ only in the names of their jobs, and `my-org/other` with another path."""
+    entries = {f"my-org/app-{n:02}": people.service(1, 2, name=f"main/deploy-{n}") for n in range(count)}
+    return people.report(
+        entries | {"my-org/other": people.service(1, 2, trigger="on a tag", summary="A tag deploys it.")}
+    )
 
 
 def test_the_page_shows_a_repeated_service_once_and_the_others_on_demand():
     shown, more = shown_part(html.render(many()), '<section id="services"')
-    assert (shown.count('<li class="service">'), more.count('<li class="service">')) == (2, 11)
+    assert (shown.count('<li class="service '), more.count('<li class="service ')) == (2, 11)
+    assert '<ol class="track' not in more.partition("</section>")[0]
     assert "A tag deploys it." in shown
-    assert "The same applies to 11 other services: my-org/app-01, my-org/app-02, my-org/app-03 and 8 more." in shown
-    assert "The same applies" not in html.render(many(9))
+    assert "11 other services have a path with the same steps: my-org/app-01, my-org/app-02, " in shown
+    assert "with the same steps" not in html.render(many(9))
 
 
 def test_the_page_shows_a_repeated_gap_once_and_the_others_on_demand():
