@@ -44,6 +44,7 @@ _VALUED = frozenset(
      "--origin", "--orphan", "--output", "--prefix", "--reference", "-R", "--repo", "-s", "--source", "--strategy", "-X"}
 )  # fmt: skip
 _CREATING = ("-b", "-B", "-c", "--create", "--orphan")
+_REDIRECTED = "it is unknown whether the values that the step selects for forks lead to production"
 Audience = dict[int, str]
 """Number of each kind of run in which an outsider takes part -> why it may end earlier, "" if it does not."""
 ANY_RUN = -1
@@ -77,6 +78,8 @@ class CheckedOutCode(Struct):
     context: JobContext
     audience: Audience = {}
     """The runs in which the current step runs."""
+    redirected: set[int] = set()
+    """The part of the audience for which the current step has other arguments, such as the target of a preview."""
     archive: At | None = None
     """The step that has downloaded an artifact of another run as an archive."""
     _artifacts: list[_Code] = []
@@ -125,6 +128,8 @@ class CheckedOutCode(Struct):
             if uses and (is_run or any(self._contains(code, self.resolve_path(folder, path)) for path in names)):
                 if code.is_artifact and not code.run_by:
                     code.inputs = [replace(each, at=at) for each in code.inputs]
+                if code.is_artifact and not is_run:
+                    uses = {(key, _REDIRECTED if key in self.redirected else why) for key, why in uses}
                 (code.run_by if is_run else code.named_by).update(uses)
 
     def _move_artifacts(self, program: str, arguments: options.Options, folder: str) -> None:

@@ -17,6 +17,7 @@ _BUILDING, _READING = (
     _LISTS.words("reading") | _LISTS.words("editing") | _LISTS.words("filters"),
 )
 _CODE_OPTIONS = {name: names.split() for name, names in _LISTS.mapping("code_options").items()}
+_LAUNCHERS, _LAUNCHER_FLAGS = _LISTS.words("launchers"), _LISTS.words("launcher_flags")
 _CONTAINERS = frozenset({"docker", "kubectl", "oc", "podman"})
 _SSH_OPTIONS = frozenset(f"-{letter}" for letter in "BDEFIJLORSWbceilmopw")
 _EXEC_OPTIONS = frozenset({"--env", "--user", "--workdir", "-e", "-u", "-w", "--namespace", "-n", "--container", "-c"})
@@ -54,6 +55,13 @@ def list_used_files(program: str, arguments: Sequence[str], *, is_project: bool)
         return [program], paths
     if name in _READING:
         return [], paths[:-1] if name in {"cp", "mv"} else []
+    words = [name, *(text for text in arguments if text not in _LAUNCHER_FLAGS)]
+    for length in (length for length in (1, 2) if " ".join(words[:length]) in _LAUNCHERS):
+        if words[length:] and not words[length].startswith("-"):
+            runs, names = list_used_files(words[length], words[length + 1 :], is_project=is_project)
+            return [".", words[length], *runs], names
+    if words[:2] == ["cargo", "run"] and "--" in arguments:
+        return list_used_files(name, arguments[: arguments.index("--")], is_project=is_project)[0], paths
     if name in _BUILDING or (name in _INTERPRETERS and "-m" in arguments):
         return [".", *paths], []
     if name in _INTERPRETERS or name in SHELLS:

@@ -42,6 +42,10 @@ building: [
   bazel, bun, bundle, cargo, cmake, composer, deno, dotnet, go, gradle, just, make, mvn, nix, nox, npm, npx, pip, pip3, pnpm,
   poetry, pre-commit, pytest, rake, task, terraform, tofu, tox, uv, yarn,
 ]
+# Commands that start the program in their next argument, which decides whether the later arguments are code.
+launchers: [bundle exec, bunx, npm exec, npx, pipenv run, pipx run, pnpm dlx, pnpm exec, poetry run, uv run, uvx, yarn dlx]
+# Their options without a value.
+launcher_flags: [--, --frozen, --locked, --no-dev, --no-install, --no-project, --no-sync, --quiet, --yes, -q, -y]
 # Variables with which programs load code or get further options.
 loading: [
   BASH_ENV, GIT_SSH_COMMAND, JAVA_TOOL_OPTIONS, LD_PRELOAD, NODE_OPTIONS, PERL5OPT, RUBYOPT, TF_CLI_ARGS,

@@ -13,7 +13,7 @@ from auditor.collectors.github_actions.event_origins import lacks_request_runs
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.legs import environment_names
-from auditor.collectors.github_actions.lookup import Lookup, RunContext
+from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.outcomes import JobGraph, Result
 from auditor.collectors.github_actions.outsider_context import Outsider
 from auditor.collectors.github_actions.pipelines import Pipeline, running_jobs
@@ -36,6 +36,8 @@ _CHECKS_CODE = compile_lazily(
     r"(?i)repo\.fork|isCrossRepository|full_name\W{0,6}[!=]=|(?:pushed|committed|updated)_?(?:at|date)|committer\.date"
 )
 _CHECKING_ACTION = compile_lazily(r"(?i)permission|member|authoriz|access|-teams?\b|command|branch-deploy")
+_CHECKING_FILE = compile_lazily(r"(?i)(?:permission|member|authoriz)[\w-]{0,40}\.(?:[cm]?js|py|sh|ts)\b")
+_LOADS_MODULE = compile_lazily(r"""\b(?:require|import)\(\s*['"`](?:\$\{|\.)""")
 
 
 class Visit(Struct):
@@ -116,7 +118,7 @@ class Guards(Struct):
             if visit.results.get(node.id) == "skipped" or not visit.graph.can_start(node.id, visit.results):
                 continue
             setting = node.job.environment
-            names = environment_names(_enter(lookup, visit.graph.run).value_of(setting.name)) if setting else ()
+            names = environment_names(lookup.enter(visit.graph.run).value_of(setting.name)) if setting else ()
             if names and self.environment is not None and self.environment.lower() not in map(str.lower, names):
                 continue
             earlier = sorted(visit.graph.preceding_jobs(node.id) & visit.doubts.keys())
@@ -131,7 +133,7 @@ class Guards(Struct):
         """Return the visits in which a step runs. `outer`: those of its job or composite action."""
         audience = {}
         for index in outer:
-            inner = _enter(lookup, self.visits[index].graph.run)
+            inner = lookup.enter(self.visits[index].graph.run)
             after_failure = step.condition is not None and is_possible(step.condition, inner, FAILED)
             if after_failure if index in self._failed else may_run(step, inner):
                 audience[index] = self._started[index]
@@ -145,10 +147,12 @@ class Guards(Struct):
             self.fail(step, lookup, audience)
             return
         text = " ".join([script, *(value.text for value in step.env.values())])
+        has_unread_outputs = bool(step.id and _LOADS_MODULE.search(script)) and _can_decide(step, lookup)
+        is_named_check = _CHECKING_ACTION.search(name.partition("@")[0]) or _CHECKING_FILE.search(script)
         for index in audience:
             visit = self.visits[index]
             is_check = bool(step.id or _DECIDES.search(script)) and _checks(text, visit)
-            if is_check or (visit.outsider.is_actor and _CHECKING_ACTION.search(name.partition("@")[0])):
+            if is_check or has_unread_outputs or (visit.outsider.is_actor and is_named_check):
                 self._started[index] = f"the check in line {step.at.line} is not evaluated"
                 visit.doubts[lookup.node.id] = self._started[index]
 
@@ -156,17 +160,18 @@ class Guards(Struct):
         """Record that a step fails in these visits whenever it runs."""
         for index in audience if step.continue_on_error is None and lookup.call is None else ():
             visit = self.visits[index]
-            if not can_be_skipped(step, _enter(lookup, visit.graph.run)):
+            if not can_be_skipped(step, lookup.enter(visit.graph.run)):
                 self._failed.add(index)
                 visit.results |= {lookup.node.id: "failure"} if lookup.node.job.continue_on_error is None else {}
+
+
+def _can_decide(step: Step, lookup: Lookup) -> bool:
+    """Return whether the outputs of a step can reach a condition."""
+    job = lookup.node.job
+    texts = [*job.outputs.values(), *(each.condition for each in job.steps if each.condition is not None)]
+    return lookup.call is not None or any(f"steps.{step.id}." in text.text for text in texts)
 
 
 def _checks(text: str, visit: Visit) -> bool:
     """Return whether a script or expression reads what tells this visit from the runs of members."""
     return bool(_CHECKS_CODE.search(text) or (visit.outsider.is_actor and _CHECKS_PERSON.search(text)))
-
-
-def _enter(lookup: Lookup, run: RunContext) -> Lookup:
-    """Return the same position in another run."""
-    call = lookup.call and replace(lookup.call, outer=_enter(lookup.call.outer, run))
-    return replace(lookup, run=run, call=call)

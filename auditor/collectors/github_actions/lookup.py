@@ -247,6 +247,10 @@ class Lookup(Struct, frozen=True, kw_only=True):
                 return UNKNOWN
         return fill_values(text.text, self)
 
+    def enter(self, run: RunContext) -> Lookup:
+        """Return the same position in another run."""
+        return replace(self, run=run, call=self.call and replace(self.call, outer=self.call.outer.enter(run)))
+
     def descend(self, levels: int) -> Lookup:
         """Return the contexts for an expression that is nested `levels` deeper."""
         return replace(self, level=self.level + levels)

@@ -43,6 +43,7 @@ class OutsiderInputs(Struct):
     """Reason, hint and location for each input that an outsider may choose."""
     _deployed: list[Input] = []
     """Files of outsiders that a program only receives. They count if the job changes production."""
+    _deployed_doubts: list[tuple[str, str, At]] = []
     _marked: int = 0
 
     def start_job(self, lookup: Lookup, code: CheckedOutCode) -> None:
@@ -57,6 +58,8 @@ class OutsiderInputs(Struct):
         """Limit the audience to that of a step. Return the previous one."""
         outer = code.audience
         code.audience = self.guards.enter_step(step, lookup, _without_searches(outer)) | {ANY_RUN: ""}
+        visits = _without_searches(code.audience) if any(code.list_foreign()) else {}
+        code.redirected = {index for index in visits if _has_other_values(step, lookup, self.guards.visits[index])}
         return outer
 
     def leave_step(self, step: Step, lookup: Lookup, code: CheckedOutCode, outer: Audience) -> None:
@@ -95,7 +98,7 @@ class OutsiderInputs(Struct):
         """Mark the checkouts and artifacts that a step has run."""
         for files in code.list_foreign():
             for each in files.inputs if files.named_by else ():
-                if (marked := self._mark(each, files.named_by, is_certain=False)).outsiders:
+                if (marked := self._mark(each, files.named_by, self._deployed_doubts)).outsiders:
                     self._deployed.append(marked)
                     if not (files.is_artifact or files.run_by):
                         reason = "A program receives the code of a fork, and it is unknown whether it runs this code."
@@ -110,6 +113,7 @@ class OutsiderInputs(Struct):
     def complete(self, inputs: list[Input], *, changes_production: bool) -> list[Input]:
         """Return the inputs of the job, without those that exist only for forks which cannot reach it."""
         inputs = [*inputs, *(self._deployed if changes_production else ())]
+        self.doubts += self._deployed_doubts if changes_production else ()
         marked = {replace(each, outsiders=UNSET) for each in inputs if each.outsiders}
         kept = (each for each in inputs if each.outsiders or (each.ref != FORK_ONLY and each not in marked))
         return [replace(each, ref="") if each.ref == FORK_ONLY else each for each in kept]
@@ -122,18 +126,20 @@ class OutsiderInputs(Struct):
                 inputs[position] = self._mark(each, _without_searches(code.audience).items())
         self._marked = len(inputs)
 
-    def _mark(self, item: Input, audience: Collection[tuple[int, str]], *, is_certain: bool = True) -> Input:
-        """Return an input with `outsiders` if one of the visits chooses it. `is_certain`: whether it becomes code."""
+    def _mark(
+        self, item: Input, audience: Collection[tuple[int, str]], notes: list[tuple[str, str, At]] | None = None
+    ) -> Input:
+        """Return an input with `outsiders` if one of the visits chooses it. `notes`: the list to use instead of `doubts`."""
         if item.origin not in {"event", "run", "unknown"} or item.outsiders or _OF_MEMBERS.search(item.name):
             return item
         doubts = [doubt for index, doubt in audience if index == ANY_RUN or _chooses(self.guards.visits[index], item)]
         if "" in doubts and item.origin != "unknown":
             events = [self.guards.visits[index].event.name for index, _ in audience if item.origin == "event"]
             return replace(item, outsiders=True, source=item.source or min(events, default=""))
-        if doubts and is_certain:
+        if doubts:
             cause = item.source if item.origin == "unknown" else f"The job may exclude them, but {min(doubts)}."
             reason = f"People without write access may run code through `{item.name[:120]}`. {cause}"
-            self.doubts.append((reason, _GUARD_HINT, item.at))
+            (self.doubts if notes is None else notes).append((reason, _GUARD_HINT, item.at))
         return item
 
     def _note_unread(self, name: str, at: At, hint: str, audience: Audience) -> None:
@@ -159,7 +165,13 @@ class OutsiderInputs(Struct):
     def _limit_checkout(self, step: Step, action: ActionStep, lookup: Lookup, code: CheckedOutCode) -> None:
         """Remove the visits in which `actions/checkout` cannot get the code of a fork."""
         files = code.last_checkout
-        ref, repository = (trace(step.inputs.get(key, Text("", step.at)), lookup) for key in ("ref", "repository"))
+        texts = [step.inputs.get(key, Text("", step.at)) for key in ("ref", "repository")]
+        ref, repository = (trace(text, lookup) for text in texts)
+        files.audience = {
+            index: why
+            for index, why in files.audience.items()
+            if any(trace(text, lookup, self.guards.visits[index].graph.run).origins for text in texts)
+        }
         if not repository.origins and all(origin.form == "name" for origin in ref.origins):
             files.audience = {}  # a branch with this name in the repository itself
             return
@@ -179,6 +191,16 @@ class OutsiderInputs(Struct):
 
 def _without_searches(audience: Audience) -> Audience:
     return {index: doubt for index, doubt in audience.items() if index != ANY_RUN}
+
+
+def _has_other_values(step: Step, lookup: Lookup, visit: Visit) -> bool:
+    """Return whether an expression in a step selects other values for a visit than for other runs of its event."""
+    events = tuple(event for event in lookup.run.events if event.name == visit.event.name)
+    lookup, texts = lookup.enter(replace(lookup.run, events=events)), list(step.inputs.values())
+    if step.run is not None:
+        texts += [text for layer in lookup.env for name, text in layer.items() if name in step.run.text]
+        texts.append(Text(step.run.text, step.at))
+    return any(trace(text, lookup) != trace(text, lookup, visit.graph.run) for text in texts)
 
 
 def _chooses(visit: Visit, item: Input) -> bool:

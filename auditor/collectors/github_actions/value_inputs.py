@@ -50,6 +50,10 @@ _RELEASES = compile_lazily(r"release|tag|commit|changesets|version")
 _CLEANS_OUTPUTS = ("actions/", "aws-actions/", "azure/", "docker/", "google-github-actions/")
 _FIELD = compile_lazily(r"(?:\.\w+)+")
 _SET_OUTPUT = compile_lazily(r"""setOutput\(\s*['"]([\w-]+)['"],\s*(\w+(?:\.\w+)+)\s*\)""")
+_OUTPUT = compile_lazily(r"""setOutput\(\s*['"]([\w-]+)['"],\s*(.*)""")
+_COMPARISON = r"(?:[\w.!]+|/[^/\n]+/\w*)\.(?:test|includes|startsWith|endsWith)\([^()\n]*\)"
+_BOOLEAN = compile_lazily(rf"(?m)\bconst (\w+) = {_COMPARISON};?$")
+_CONSTANT = compile_lazily(rf"""(?:true|false|\d+|'[^'\\]*'|"[^"\\]*"|{_COMPARISON})\s*\);?\s*""")
 _RETURN = compile_lazily(r"(?m)return (\w+(?:\.\w+)+);?$")
 _WORDS = compile_lazily(r"\w+")
 _OF_MEMBERS = compile_lazily(r"(?<!head\.)\blabels?\b|milestone|release")
@@ -170,6 +174,7 @@ class ValueInputs(Struct):
         if _EVALUATES.search(text.replace("exec.exec", "").replace(".exec(", "")):
             reader.record_unknown(values, "The script can run it as a command.")
         outputs, name = dict[str, Traced](), f"steps.{step.id}.outputs"
+        outputs |= dict.fromkeys(_list_constant_outputs(text), OTHER)
         if any(map(is_about_request, lookup.run.events)) and names & {"payload", "pulls", "issues"}:
             for output, value in [*_SET_OUTPUT.findall(text), *(("result", value) for value in _RETURN.findall(text))]:
                 outputs[output.lower()] = reader.look_up(f"{name}.{output}", find_form(value), step.at)
@@ -214,6 +219,13 @@ class ValueInputs(Struct):
         return ScriptInputs(
             code=self.code, read_variable=read_variable, look_up=look_up, locate=lambda _: at, files=self._files
         )
+
+
+def _list_constant_outputs(script: str) -> set[str]:
+    """Return the outputs that JavaScript sets only to literals or to the results of comparisons."""
+    calls, booleans = _OUTPUT.findall(script), _BOOLEAN.findall(script)
+    texts = {name.lower() for name, rest in calls if not (_CONSTANT.fullmatch(rest) or rest.rstrip("); ") in booleans)}
+    return {name.lower() for name, _ in calls} - texts if len(calls) == script.count("setOutput") else set()
 
 
 def step_outputs_key(step: Step, lookup: Lookup) -> str:

@@ -25,7 +25,7 @@ from auditor.analysis.steps.traced_values import (
     plain,
 )
 from auditor.collectors.github_actions.event_origins import is_about_request, trace_field
-from auditor.collectors.github_actions.lookup import MAX_LEVELS, Lookup, Path
+from auditor.collectors.github_actions.lookup import MAX_LEVELS, Lookup, Path, RunContext
 from auditor.model.place import At
 from auditor.readers.github_expressions import Expression, ExpressionError, evaluate, find_expressions, parse
 from auditor.readers.github_expressions.parse import Access, Call, Literal, Logical
@@ -39,7 +39,9 @@ ANY_NAME = "*"
 TEMPORARY = "/runner/temp"
 """Stands for the temporary folder of the runner."""
 _PLACEHOLDER = compile_lazily(r"\{(\d{1,3})\}")
-_WORD = compile_lazily(r"(?i)(?:^|[._-])(?:digest|id|imageid|number|sha|count|token|login|url|outcome|conclusion)$")
+_WORD = compile_lazily(
+    r"(?i)(?:^|[._-]|(?-i:[a-z](?=[A-Z])))(?:digest|id|imageid|number|sha|count|token|login|url|outcome|conclusion)$"
+)
 _OF_REQUEST = compile_lazily(r"(?i)(?:head|pr)[_-]?(?:ref|sha|branch)|(?:comment[_-])?body|title|\w+_files")
 
 
@@ -48,11 +50,11 @@ def list_origins(text: Text, lookup: Lookup) -> tuple[ValueOrigin, ...]:
     return trace(text, lookup).origins
 
 
-def trace(text: Text, lookup: Lookup) -> Traced:
-    """Return the values of a text for all events of the job."""
+def trace(text: Text, lookup: Lookup, run: RunContext | None = None) -> Traced:
+    """Return the values of a text for all events of the job. `run`: the runs that decide `&&` and `||`."""
     if "${{" not in text.text:
         return plain(text.text)
-    value = either(_Tracer().trace_text(text, single) for single in split_events(lookup))
+    value = either(_Tracer(run).trace_text(text, single) for single in split_events(lookup))
     checked = lookup.traced.get(f"{lookup.node.id}#checked", {})
     origins = (replace(origin, form="word") if origin.name in checked else origin for origin in value.origins)
     return Traced(value.texts, tuple(origins)) if checked else value
@@ -67,8 +69,8 @@ def split_events(lookup: Lookup) -> list[Lookup]:
 class _Tracer:
     """Follows expressions for one event."""
 
-    def __init__(self) -> None:
-        self._steps = 0
+    def __init__(self, run: RunContext | None) -> None:
+        self._steps, self._run = 0, run
 
     def trace_text(self, text: Text, lookup: Lookup) -> Traced:
         parts, position = list[Traced](), 0
@@ -112,7 +114,7 @@ class _Tracer:
         """Yield the operands that can be the result. `&&` returns an earlier operand only if it is empty or false."""
         is_or = expression.operator == "||"
         for operand in expression.operands[:-1]:
-            values = evaluate(operand, lookup)
+            values = evaluate(operand, lookup.enter(self._run) if self._run else lookup)
             if is_or and values.can_be(True):
                 value = self._trace(operand, lookup, at)
                 yield Traced(tuple(filter(None, value.texts)) or ("",), value.origins)

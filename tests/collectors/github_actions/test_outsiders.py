@@ -44,6 +44,20 @@ READ = 'N=$(cat "$RUNNER_TEMP/out/number")\n'
 ARCHIVE = script("await github.rest.actions.downloadArtifact({run_id: context.payload.workflow_run.id})")
 AGENT = "anthropics/claude-code-action@v1"
 SECRET = {"token": "${{ secrets.BOT }}"}
+OWN_RUN = "github.event.workflow_run.head_repository.fork == false"
+MODULE = script("await require('./bot.js')(core)") | {"id": "a"}
+MATCH = "const found = /bug/.test(process.env.BODY)\ncore.setOutput('found', found)\n"
+FOUND = run("echo ${{ steps.a.outputs.found }}")
+
+
+def read_body(text):
+    return script(text) | {"id": "a", "env": {"BODY": "${{ github.event.issue.body }}"}}
+
+
+def deploy(release):
+    return run(f"helm upgrade {release} out/pay.tgz --namespace prod")
+
+
 CASES = {
     "discussion": ("open", "discussion", "", [run('echo "${{ github.event.discussion.body }}"')]),
     "label of a discussion": ("closed", "discussion", "", [run('echo "${{ github.event.label.name }}"')]),
@@ -89,6 +103,28 @@ CASES = {
     "artifact from gh": ("open", AFTER, "", [run("gh run download 1 -D out && ./out/tool")]),
     "archive is run": ("open", AFTER, "", [ARCHIVE, run("unzip a.zip"), run("python3 report.py")]),
     "archive elsewhere": ("closed", AFTER, "", [ARCHIVE, run("unzip a.zip -d out"), run("python3 report.py")]),
+    "forks get main": ("closed", TARGET, "", [uses(OLD, ref=HEAD.replace("{{", f"{{{{ {FORK} && 'main' ||")), TEST]),
+    "members get main": ("open", TARGET, "", [uses(OLD, ref=HEAD.replace("{{", f"{{{{ !{FORK} && 'main' ||")), TEST]),
+    "artifact for production": ("open", AFTER, "", [download("out"), deploy("pay")]),
+    "target depends on the fork": (
+        "unknown", AFTER, "", [download("out"), deploy(f"${{{{ {OWN_RUN} && 'pay' || 'preview' }}}}")],
+    ),
+    "check before production": (
+        "unknown", AFTER, "", [run('gh api "repos/a/b/collaborators/$A" || exit 1'), download("out"), deploy("pay")],
+    ),
+    "launched program reads": ("closed", AFTER, "", [download("out"), run("uv run --frozen report out; npx report out")]),
+    "launched script": ("open", AFTER, "", [download("out"), run("poetry run python out/a.py")]),
+    "launched project": ("open", AFTER, "", [download("out"), run("uv run --project out report")]),
+    "launched tests": ("open", AFTER, "", [download("out"), run("uv run pytest out")]),
+    "built program reads": ("closed", AFTER, "", [download("out"), run("cargo run -- out")]),
+    "module decides": ("unknown", COMMENT, "", [MODULE, BODY[0] | {"if": "steps.a.outputs.allowed"}]),
+    "module greets": ("open", COMMENT, "", [MODULE, *BODY]),
+    "file checks": ("unknown", COMMENT, "", [run("python3 ci/check_permission.py"), *BODY]),
+    "commit in an output": (
+        "closed", COMMENT, "", [script("run()") | {"id": "a"}, run("echo ${{ steps.a.outputs.headSha }}")],
+    ),
+    "output is a comparison": ("closed", "issues", "", [read_body(MATCH), FOUND]),
+    "output is also a text": ("unknown", "issues", "", [read_body(f"{MATCH}core.setOutput('found', process.env.BODY)"), FOUND]),
     "agent for anyone": ("open", "issues", "", [uses(AGENT, allowed_non_write_users="*")]),
     "agent for writers": ("closed", "issues", "", [uses(AGENT, **SECRET)]),
     "unread action": ("unknown", "issues", "", [uses("a/b@v1", **SECRET)]),
