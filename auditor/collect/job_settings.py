@@ -69,6 +69,7 @@ def list_wanted(jobs: Mapping[str, Job], scope: Scope, gathered: EvidenceBuilder
 def _select(jobs: list[Job], scope: Scope, name_environments: partial[tuple[str, ...]]) -> WantedSettings:
     """Return the settings on which the jobs of one repository depend."""
     deploying = [job for job in jobs if _may_change_production(job, scope)]
+    is_released = bool(deploying) or any(job.publishes or job.uploads for job in jobs)
     uses = [use for job in jobs for use in job.accounts or ()]
     declared = {name.upper(): account for name, account in (scope.credentials or {}).items()}
     accounts = [declared.get(secret.name.upper(), "") for job in jobs for secret in job.secrets]
@@ -79,10 +80,7 @@ def _select(jobs: list[Job], scope: Scope, name_environments: partial[tuple[str,
     ]
     holders = [*with_keys, *(job for job in jobs if deploying and _has_key(job))]
     inputs = [
-        (job, each)
-        for job in jobs
-        for each in job.inputs or ()
-        if deploying or job.publishes or job in with_keys or each.outsiders
+        (job, each) for job in jobs for each in job.inputs or () if is_released or job in with_keys or each.outsiders
     ]
     return WantedSettings(
         secrets=name_environments(holders) or (("",) if with_keys else ()),

@@ -80,6 +80,8 @@ STARTS = other(TITLE, permissions=WRITE | {"actions": "write"})
 BOTH = {"push": {"branches": ["main"]}, "pull_request_target": {}}
 PREPARE = {"build": {"steps": [HEAD, BUILD, {"uses": "actions/upload-artifact@v4", "with": {"path": "tool"}}]}}
 BUILT = ({"uses": "actions/download-artifact@v4"}, {"run": "./tool"})
+ELSEWHERE = BUILT[0] | {"with": {"path": "${{ runner.temp }}/out"}}
+AFTER_FORK = {"on": "pull_request_target", "before": PREPARE, "needs": "build", "permissions": WRITE}
 RELEASE = {"run": "gh release download --pattern tool && ./tool"}
 
 # name: files, settings, and the people of the cheapest path of an outsider ("?" if it is not proven, 0 for none)
@@ -100,6 +102,15 @@ CASES = {
     "title in the deployment": (deploy(TITLE, on="issues"), {}, 1),
     "issues are off": (deploy(TITLE, on="issues"), {"repository": {"has_issues": False}}, 0),
     "fork builds for the deployment": (deploy(*BUILT, on=BOTH, before=PREPARE, needs="build"), {}, 1),
+    "artifact of a fork gets the token": (deploy() | other(BUILT[0], BUILD, **AFTER_FORK), {"rules": None}, 1),
+    "artifact of a fork stays data": (deploy() | other(ELSEWHERE, BUILD, **AFTER_FORK), {"rules": None}, 0),
+    "runner builds a package": (
+        workflow(
+            [BUILT[0], NPM], before={"build": {"runs-on": "big", "steps": PREPARE["build"]["steps"][1:]}}, needs="build"
+        ),
+        {"more": RUNNERS | forks("first_time_contributors")},
+        1,
+    ),
     "only pushes deploy": (
         deploy(*BUILT, on=BOTH, before=PREPARE, needs="build", **{"if": "github.event_name == 'push'"}),
         {},

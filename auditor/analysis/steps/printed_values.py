@@ -6,6 +6,7 @@ import re
 from collections.abc import Callable, Sequence
 from itertools import pairwise
 
+from auditor.analysis.steps import outsider_texts
 from auditor.analysis.steps.checked_out_code import NEWEST_TAG
 from auditor.analysis.steps.traced_values import (
     CHOSEN,
@@ -13,6 +14,7 @@ from auditor.analysis.steps.traced_values import (
     Form,
     Traced,
     blend,
+    chosen,
     derive,
     either,
     join,
@@ -41,6 +43,7 @@ _SELECTED = compile_lazily(r"select\((?:[^()]|\([^()]*\))*\)")
 _OF_REQUESTS = compile_lazily(r"^gh (?:pr|issue) (?:view|list|diff)|^(?:gh api|curl) .*/(?:pulls|issues)\b")
 _OF_RELEASES = compile_lazily(r"^gh release (?:view|list)|^(?:gh api|curl) .*/releases\b")
 _MESSAGE = compile_lazily(r"%(?:[sBb]|[ac][ne])")
+_SCRIPTS = compile_lazily(r"python[\d.]*|node|perl|php|ruby|tsx|.*\.(?:[cm]?js|py|rb|ts)")
 _KEY = compile_lazily(r"\.[A-Za-z_]")
 
 
@@ -51,6 +54,11 @@ def is_safe_pattern(pattern: str) -> bool:
         outer = _GROUP.sub("", outer)
     is_anchored = all(part.startswith("^") and part.endswith("$") for part in outer.split("|"))
     return is_anchored and len(pattern) < 400 and _SAFE_PATTERN.fullmatch(pattern) is not None
+
+
+def captures_words(pattern: str) -> bool:
+    """Return whether the groups of a regular expression match no spaces and special characters."""
+    return len(pattern) < 400 and all(map(_SAFE_PATTERN.fullmatch, _GROUP.findall(pattern) or [pattern]))
 
 
 def removes_special_characters(argument: str) -> bool:
@@ -84,6 +92,8 @@ def trace_output(name: str, arguments: Sequence[Traced], stdin: Traced, head: Tr
         whole = blend([*arguments, stdin])
         return value.limit(form) if value.origins and (form := _find_limit(name, texts, value)) else whole
     line = " ".join([name, *texts])
+    if name in {"curl", "gh", "wget"} and (content := outsider_texts.download_fork(arguments)):
+        return content
     if name in {"gh", "curl"} and (_OF_REQUESTS.search(line) or _OF_RELEASES.search(line)):
         filters = [after for flag in ("--jq", "-q", "--json") for text, after in pairwise(texts) if text == flag]
         form = find_form(filters[0]) if filters else "lines"
@@ -92,6 +102,8 @@ def trace_output(name: str, arguments: Sequence[Traced], stdin: Traced, head: Tr
         command = " ".join(line.split()[: 3 if texts[0] != "api" and name == "gh" else 2]).split(" -")[0]
         return look_up(f"{command} (base)" if filters and _BASE_FIELD.fullmatch(filters[0]) else command, form)
     if name == "git":
+        if {"--name-only", "--name-status"} & set(texts) and (forks := outsider_texts.select_fork([head, value])):
+            return outsider_texts.rename(forks, "git diff", "line")
         if {"log", "show"} & set(texts) and (fields := _MESSAGE.findall(line)):
             return look_up("git log", "lines" if {"%B", "%b"} & set(fields) else "line")
         if {"log", "show"} & set(texts) and "%h" in line.lower() and not value.origins:
@@ -104,7 +116,8 @@ def trace_output(name: str, arguments: Sequence[Traced], stdin: Traced, head: Tr
             return head
     if name in {"curl", "wget"}:  # the address determines the response
         return derive([value.limit("word"), *(word for word in arguments if word.text.startswith(CHOSEN))])
-    return value.limit("word")
+    doubts = outsider_texts.doubt_output([value], name) if _SCRIPTS.fullmatch(name) else ()
+    return derive([value.limit("word"), chosen(*doubts)])
 
 
 def _format(template: Traced, arguments: Sequence[Traced]) -> Traced:

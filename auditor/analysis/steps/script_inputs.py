@@ -11,11 +11,13 @@ from functools import partial
 
 from msgspec import Struct
 
+from auditor.analysis.steps import options, outsider_texts
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.code_arguments import find_inner_command, list_code
 from auditor.analysis.steps.deployed_data import DeployedData
 from auditor.analysis.steps.printed_values import (
     FILTERS,
+    captures_words,
     find_form,
     is_safe_pattern,
     removes_special_characters,
@@ -29,6 +31,7 @@ from auditor.analysis.steps.traced_values import (
     Traced,
     ValueOrigin,
     blend,
+    chosen,
     derive,
     either,
     has_data,
@@ -53,6 +56,9 @@ _FIRST_WORD = compile_lazily(r"\s*(?:\$\{\{[^{}]*\}\}|\S)*")
 _SET_OUTPUT = compile_lazily(r"::set-output name=([\w-]+)::")
 _VERSION_FILE = compile_lazily(r"(?i)(?:version|ref|commit|revision|sha|tag)(?:\.txt)?$")
 _VERSION = compile_lazily(r"[\w./-]{1,100}\s*")
+_OUTPUTS = frozenset({"--output", "--output-document", "-O", "-o"})
+_INSTALLED = "/installed"
+"""Stands for the folder in which a program builds what it fetches itself."""
 _NAME = compile_lazily(r"[A-Za-z_]\w*")
 Output = list[Traced]
 """What commands print, in order."""
@@ -153,10 +159,13 @@ class ScriptInputs(Struct, kw_only=True):
         if not isinstance(node, tree.SimpleCommand) or not node.words or node.words[0].raw != "[[":
             return {}, {}
         words = [word for word in node.words[1:] if word.raw != "!"]
-        if len(words) != 3 or words[1].raw != "=~" or (name := _name_variable(words[0])) is None:
+        if len(words) != 3 or words[1].raw != "=~":
             return {}, {}
-        variable = _name_variable(words[2])
-        if not all(map(is_safe_pattern, self._read(variable).texts if variable else [words[2].raw])):
+        name, variable = _name_variable(words[0]), _name_variable(words[2])
+        patterns = self._read(variable).texts if variable else [words[2].raw]
+        is_word = all(map(captures_words, patterns))
+        self._variables["BASH_REMATCH"] = derive([self._expand(words[0])]).limit("word" if is_word else "line")
+        if name is None or not all(map(is_safe_pattern, patterns)):
             return {}, {}
         self._tested.add(name)
         checked = {name: self._read(name).limit("word")}
@@ -377,9 +386,10 @@ class ScriptInputs(Struct, kw_only=True):
             return self._run_text(" ".join(texts), None, at)
         if inner := find_inner_command(name, arguments):
             self._run_nested(partial(self._run_command, inner, stdin, at))
+        self._note_outsiders(name, arguments, stdin, at)
         if name == "git":
             self.code.run_git(arguments, self.folder, at, is_certain=self.is_certain)
-        elif name == "gh" and texts[:2] == ["pr", "checkout"]:
+        elif name in {"gh", "hub"} and texts[:2] == ["pr", "checkout"]:
             request = self.look_up("gh pr checkout", "word", at)
             selected = derive(arguments)
             ref = join([plain("pull/"), selected]) if selected.origins else request
@@ -397,6 +407,25 @@ class ScriptInputs(Struct, kw_only=True):
         printed = (self.data.run(name, arguments, stdin, at), self.code.print_file(name, arguments, self.folder, at))
         output = [self._trace_output(name, arguments, stdin, at)]
         return [blend([*output, *printed])] if any(map(has_data, printed)) else output
+
+    def _note_outsiders(self, name: str, arguments: Sequence[Traced], stdin: Traced, at: At) -> None:
+        """Record a command that gives a text of an outsider to an agent, or gets a fork without a checkout."""
+        texts = [word.text for word in arguments]
+        if name in outsider_texts.AGENT_PROGRAMS:
+            self.record([outsider_texts.rename(outsider_texts.list_open([*arguments, stdin]), f"prompt of {name}")], at)
+        elif name in {"curl", "wget"} and (content := outsider_texts.download_fork(arguments)):
+            for path in options.parse(texts, _OUTPUTS).all(*_OUTPUTS):
+                self._write(path, [content], at)
+        elif name in {"patch", "tar", "unzip"} or (name == "git" and {"am", "apply"} & set(texts[:3])):
+            contents = [stdin, *(part for text in texts for part in self.files.get(text, ()))]
+            if origins := outsider_texts.list_open(contents):
+                target = options.parse(texts, frozenset({"-C", "-d"})).last("-C", "-d") or "."
+                folder = self.code.resolve_path(self.folder, target)
+                self.code.check_out(folder, EMPTY, chosen(*origins), at, is_certain=False)
+        elif name not in {"echo", "gh", "git", "printf"} and (origins := outsider_texts.find_package(arguments)):
+            self.code.check_out(_INSTALLED, EMPTY, chosen(*origins), at)
+            self.code.note_command(_INSTALLED)
+            self.code.note_run("", [], _INSTALLED, at)
 
     def _read_event(self, word: Traced, at: At) -> Traced:
         """Replace the path of the event file with its content."""

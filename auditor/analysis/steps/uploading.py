@@ -17,13 +17,19 @@ _LISTS = WordLists(__file__, "uploading.yaml")
 # Program -> the subcommands that publish a package.
 _COMMANDS = {
     **dict.fromkeys(
-        ("npm", "pnpm", "bun", "cargo", "poetry", "uv", "flit", "hatch", "pdm", "vsce", "ovsx", "lerna", "changeset"),
+        ("pnpm", "bun", "poetry", "uv", "flit", "hatch", "pdm", "vsce", "ovsx", "lerna", "changeset"),
         ("publish",),
     ),
+    **dict.fromkeys(("deno", "jsr", "rye"), ("publish",)),
+    "npm": ("publish", "stage publish"),
+    "cargo": ("publish", "release", "workspaces publish", "ws publish"),
+    "maturin": ("publish", "upload"),
+    "pod": ("trunk push",),
+    **dict.fromkeys(("rake", "release-plz"), ("release",)),
     "yarn": ("publish", "npm publish", "workspaces foreach npm publish"),
     "nx": ("release publish",),
     **dict.fromkeys(("twine", "conan", "anaconda"), ("upload",)),
-    **dict.fromkeys(("gem", "nuget"), ("push",)),
+    **dict.fromkeys(("choco", "gem", "nuget"), ("push",)),
     "dotnet": ("nuget push",),
     "mix": ("hex.publish",),
     **dict.fromkeys(("dart", "flutter"), ("pub publish",)),
@@ -41,6 +47,7 @@ _CHARTS = {"helm": ("push", "cm-push", "s3 push", "gcs push"), "cr": ("upload",)
 _PROGRAMS = frozenset({*_COMMANDS, *_GOALS, *_CHARTS})
 _DRY_RUNS = _LISTS.words("dry_run_options")
 _OPTION = compile_lazily(r"([a-z_]+)=([^,]*)")
+_STATEMENT = compile_lazily(r"(?m)(?:^|[;{])[ \t&]*([A-Za-z][^;{}\n]*)")
 _STORES = frozenset({"registry", "s3", "azblob", "gcs"})
 
 
@@ -56,6 +63,8 @@ def record_upload(
 def record_package_upload(command: Command, context: JobContext, arguments: list[str] | None = None) -> None:
     """Record a command that publishes a package or a chart. Other commands are ignored. `arguments`: its arguments
     without the options that precede the subcommand."""
+    if command.name in {"release-it", "semantic-release"} and _DRY_RUNS.isdisjoint(command.words):
+        record_release_upload(command.name, command.at, context)
     if command.name not in _PROGRAMS:
         return
     words = [str(word) for word in command.words[1:]]
@@ -69,6 +78,21 @@ def record_package_upload(command: Command, context: JobContext, arguments: list
         record_upload(context, "package", command.name, "", command.at)
     elif _starts_with_any(plain, _CHARTS.get(command.name, ())):
         record_upload(context, "chart", command.name, "", command.at)
+
+
+def record_powershell_uploads(script: str, at: At, context: JobContext) -> None:
+    """Record the lines of a PowerShell script that publish a package."""
+    for name, *words in (line.split() for line in _STATEMENT.findall(script)):
+        name = name.lower().removesuffix(".exe")  # noqa: PLW2901
+        is_upload = _starts_with_any(words, _COMMANDS.get(name, ())) or name in {"publish-module", "publish-psresource"}
+        if is_upload and not _DRY_RUNS & set(words):
+            record_upload(context, "package", name, "", at)
+
+
+def record_release_upload(tool: str, at: At, context: JobContext) -> None:
+    """Record the package of a release tool that publishes to npm by default, if it receives a token for npm."""
+    if {"NODE_AUTH_TOKEN", "NPM_TOKEN"} & context.variables.keys():
+        record_upload(context, "package", tool, "", at)
 
 
 def _starts_with_any(words: list[str], phrases: tuple[str, ...]) -> bool:

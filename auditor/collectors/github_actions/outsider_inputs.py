@@ -8,7 +8,7 @@ from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor.analysis.steps.checked_out_code import ANY_RUN, Audience, CheckedOutCode
-from auditor.analysis.steps.traced_values import FORK_ONLY
+from auditor.analysis.steps.traced_values import FORK_ONLY, ValueOrigin, chosen
 from auditor.collectors.github_actions import known_actions
 from auditor.collectors.github_actions.account_uses import AGENTS
 from auditor.collectors.github_actions.event_origins import lacks_request_runs
@@ -45,10 +45,15 @@ class OutsiderInputs(Struct):
     """Files of outsiders that a program only receives. They count if the job changes production."""
     _deployed_doubts: list[tuple[str, str, At]] = []
     _marked: int = 0
+    _first: int = 0
+    """The position of the first input of this variant."""
+    _forged: list[str] = []
+    """The IDs of the steps that run after an outsider has taken control, which can replace their outputs."""
 
     def start_job(self, lookup: Lookup, code: CheckedOutCode) -> None:
         """Start a variant of the job."""
         code.audience = self.guards.start_job(lookup) | {ANY_RUN: ""}
+        self._first, self._forged = len(code.context.actions.inputs), []
         self._mark_texts(code)
         job = lookup.node.job
         if lookup.node.problem and job.uses is not None and (job.secrets or job.inherits_secrets):
@@ -67,6 +72,7 @@ class OutsiderInputs(Struct):
         self._mark_texts(code)
         if audience := _without_searches(code.audience):
             self.guards.leave_step(step, lookup, audience)
+            self._forged += [step.id] if step.id and lookup.call is None and self._list_entries(code) else []
         code.audience = outer
 
     def add_action(
@@ -106,9 +112,18 @@ class OutsiderInputs(Struct):
                             (reason, "Read the files in a workflow that `pull_request` starts.", each.at)
                         )
             files.inputs = [self._mark(each, files.run_by) for each in files.inputs]
-        inputs = [*code.context.actions.inputs, *(each for files in code.list_foreign() for each in files.inputs)]
-        if any(each.outsiders for each in inputs):
-            lookup.traced[f"{lookup.node.id}#outsiders"] = {}
+        entries = self._list_entries(code)
+        if entries or any(each.outsiders for each in code.context.actions.inputs):
+            forged = lookup.traced[f"{lookup.node.id}#outsiders"] = {}
+            for name, text in lookup.node.job.outputs.items() if entries else ():
+                if any(f"steps.{step}.outputs" in text.text for step in self._forged):
+                    output, is_fixed = f"needs.{lookup.node.job.id}.outputs.{name}", all(e.fixed for e in entries)
+                    forged[name] = chosen(ValueOrigin(output, "event", "", text.at, fixed=is_fixed, ref=FORK_ONLY))
+
+    def _list_entries(self, code: CheckedOutCode) -> list[Input]:
+        """Return the inputs with which an outsider has taken control of this variant so far."""
+        files = (self._mark(each, files.run_by, []) for files in code.list_foreign() for each in files.inputs)
+        return [each for each in (*code.context.actions.inputs[self._first :], *files) if each.outsiders]
 
     def complete(self, inputs: list[Input], *, changes_production: bool) -> list[Input]:
         """Return the inputs of the job, without those that exist only for forks which cannot reach it."""

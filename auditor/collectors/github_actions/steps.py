@@ -15,6 +15,7 @@ from auditor.analysis.steps.digest_origin import output_origin
 from auditor.analysis.steps.inputs.downloads import finish_downloads, record_powershell_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
 from auditor.analysis.steps.scripts import read_outputs, run_script
+from auditor.analysis.steps.uploading import record_powershell_uploads
 from auditor.collectors.github_actions import DeclaredAction, known_actions, other_actions, request_code
 from auditor.collectors.github_actions.account_uses import AccountUses
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS
@@ -187,6 +188,7 @@ class StepReader(Struct, kw_only=True):
         self.value_inputs.run_script(step, script, lookup, is_shell=is_shell, is_optional=may_fail)
         if not is_shell:
             record_powershell_downloads(script.text, script.at, self.context)
+            record_powershell_uploads(script.text, script.at, self.context)
             first = next((line.strip() for line in script.text.splitlines() if line.strip()), "")
             self.context.add_unknown_command(first[:60], script.at, f"{shell[:40]} script")
             self._set_outputs(step, lookup, {}, has_unknown_outputs=True)

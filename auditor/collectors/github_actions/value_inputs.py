@@ -8,6 +8,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
+from auditor.analysis.steps.outsider_texts import OPEN_EVENTS, doubt_output
 from auditor.analysis.steps.printed_values import find_form
 from auditor.analysis.steps.script_inputs import LOADING, Output, ScriptInputs
 from auditor.analysis.steps.traced_values import (
@@ -16,15 +17,18 @@ from auditor.analysis.steps.traced_values import (
     Form,
     Traced,
     ValueOrigin,
+    blend,
     chosen,
     derive,
     either,
     own_ref,
     plain,
 )
+from auditor.collectors.github_actions import known_actions
 from auditor.collectors.github_actions.event_origins import has_own_code, ignores_results, is_about_request
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.script_copies import find_copies, is_json_literal
 from auditor.collectors.github_actions.value_origins import ANY_NAME, TEMPORARY, trace
 from auditor.collectors.github_actions.workflow import Script, Step
 from auditor.model.facts.inputs import Input, InputType
@@ -33,12 +37,12 @@ from auditor.readers.github_expressions import find_expressions
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
-_RELEVANT = compile_lazily(r"\$|\bg(?:it|h)\b|\./|sh\b|env")
+_RELEVANT = compile_lazily(r"\$|\bg(?:it|h)\b|\./|sh\b|env|hub\b")
 _CODE_INPUT = compile_lazily(
     r"(?:inline|pre|post|custom)?[-_]?(?:script|commands?|cmd|run)|entrypoint|(?:(?:extra|helm|helmfile)[-_])?args|flags"
 )
 _FILE_INPUT = compile_lazily(r"manifests|task-definition|template|(?:values?|env[-_]vars|compose|var)[-_]?files?")
-_PAYLOAD = compile_lazily(r"\bcontext\.payload((?:\??\.\w+)*)")
+_PAYLOAD = compile_lazily(r"\bcontext\.payload((?:\??\.\w+\b(?!\())*)")
 _WRITE_FILE = compile_lazily(r"""(?:write|append)File(?:Sync)?\(\s*['"`]([^'"`]+)""")
 _WITH_PAYLOAD = frozenset({"deployment", "deployment_status", "repository_dispatch", "workflow_dispatch"})
 _EVALUATES = compile_lazily(r"(?i)\b(?:eval|exec|execSync|iex|Invoke-Expression|system|shell\s*=\s*True)\b")
@@ -48,6 +52,10 @@ _READS_FILES = compile_lazily(r"artifact|cache|comment|label|changed-files|paths
 _LOADED = compile_lazily(r"""\b(?:require|import)\(\s*['"`](?:\$\{[^}]*WORKSPACE\}|\.|/workspace)/([^'"`]+)""")
 _RELEASES = compile_lazily(r"release|tag|commit|changesets|version")
 _CLEANS_OUTPUTS = ("actions/", "aws-actions/", "azure/", "docker/", "google-github-actions/")
+_PARSES_ISSUE = compile_lazily(r"issue.*pars|pars.*issue")
+_READS_EVENT = compile_lazily(r"branch|changed-files|command|find-comment|request-action")
+_CHECKS_OUT_REQUEST = compile_lazily(r"checkout-(?:pr|pull)|(?:pr|pull-request)-checkout")
+_RUNS_PROGRAM = compile_lazily(r"\b(?:python3?|node|ruby|tsx|deno|(?:bun|go|npm|pnpm|uv|yarn) run)\s")
 _FIELD = compile_lazily(r"(?:\.\w+)+")
 _SET_OUTPUT = compile_lazily(r"""setOutput\(\s*['"]([\w-]+)['"],\s*(\w+(?:\.\w+)+)\s*\)""")
 _OUTPUT = compile_lazily(r"""setOutput\(\s*['"]([\w-]+)['"],\s*(.*)""")
@@ -86,7 +94,8 @@ class ValueInputs(Struct):
     def finish_job(self, lookup: Lookup) -> None:
         """Record the checkouts, and keep the outputs for later jobs."""
         self.code.context.actions.inputs += self.code.list_inputs()
-        keep_outputs(f"outputs#{lookup.node.id}", lookup.node.job.outputs, lookup)
+        forged = lookup.traced.get(f"{lookup.node.id}#outsiders", {})
+        keep_outputs(f"outputs#{lookup.node.id}", lookup.node.job.outputs, lookup, forged)
 
     def run_script(self, step: Step, script: Script, lookup: Lookup, *, is_shell: bool, is_optional: bool) -> None:
         """Record the inputs of a script. `is_optional`: whether the job can continue without its success."""
@@ -96,6 +105,10 @@ class ValueInputs(Struct):
         reader.locate, reader.is_certain = script.locate, not is_optional
         reader.folder = self.code.resolve_path(".", trace(folder, lookup).text) if folder is not None else "."
         has_files = self.code.written or self.code.archive or any(self.code.list_foreign())
+        unread: dict[str, Traced] = {}
+        if step.id and (program := _RUNS_PROGRAM.search(script.text)):
+            doubts = doubt_output(map(reader.read_variable, step.env), program[0].strip())
+            unread = lookup.traced[step_outputs_key(step, lookup)] = {ANY_NAME: chosen(*doubts)}
         if is_shell and not (has_files or _RELEVANT.search(script.text)):
             self.code.note_command(
                 reader.folder, [self.code.resolve_path(reader.folder, w) for w in script.text.split()]
@@ -105,7 +118,7 @@ class ValueInputs(Struct):
         for start, end, _ in find_expressions(script.text):
             written, at = script.text[start:end], script.locate(script.text.count("\n", 0, start))
             value = trace(Text(written, at), lookup)
-            reader.record([value], at)
+            reader.record(() if is_shell and is_json_literal(script.text, start, end, is_shell=True) else [value], at)
             is_literal = len(value.texts) == 1 and not {"$", "\n"} & set(value.text) and "\n" not in written
             placeholder = f"${{{{ #{len(values)}{chr(10) * written.count(chr(10))} }}}}"
             parts += [script.text[position:start], value.text if is_literal else placeholder]
@@ -124,7 +137,7 @@ class ValueInputs(Struct):
             variables[name] = either([variables[name], value]) if name in variables and is_optional else value
             reader.record([value] if name in LOADING else (), script.at)
         outputs = _parse_assignments(self._files.pop("$GITHUB_OUTPUT", []))
-        lookup.traced[step_outputs_key(step, lookup)] = {name.lower(): value for name, value in outputs.items()}
+        lookup.traced[step_outputs_key(step, lookup)] = unread | {key.lower(): each for key, each in outputs.items()}
 
     def run_action(self, step: Step, uses: Text, lookup: Lookup) -> None:
         """Record the inputs of an action whose steps are not evaluated."""
@@ -138,8 +151,12 @@ class ValueInputs(Struct):
             repository, at = values.get("repository", EMPTY), inputs.get("ref", inputs.get("repository", uses)).at
             self.code.check_out(folder, repository, values.get("ref", EMPTY), at, is_certain=step.condition is None)
             return
-        self._record("text", (text for key, text in inputs.items() if _CODE_INPUT.fullmatch(key)), lookup)
-        data = self._start_script(lookup, uses.at).data
+        for key in filter(_CODE_INPUT.fullmatch, inputs):
+            self._record("text", _list_expressions(step, key, inputs[key], name), lookup)
+        reader = self._start_script(lookup, uses.at)
+        data = reader.data
+        if _CHECKS_OUT_REQUEST.search(name):
+            self.code.check_out(".", EMPTY, reader.look_up(name, "word", uses.at), uses.at, is_certain=False)
         for key, value in values.items():
             if _FILE_INPUT.fullmatch(key) and ("deploy" in name or "helm" in name or "ecs" in name):
                 data.apply_files(value.text.split(), inputs[key].at)
@@ -158,35 +175,54 @@ class ValueInputs(Struct):
             self.code.note_run("", words[1:], values.get("working-directory", plain(".")).text, uses.at)
         if name == "actions/github-script" and "script" in inputs:
             self._run_other_language(step, inputs["script"].text, self._start_script(lookup, uses.at), lookup)
-        elif step.id and not name.startswith(_CLEANS_OUTPUTS):
+        elif step.id and _PARSES_ISSUE.search(name):
+            body = values.get("body", values.get("issue-body")) or reader.look_up(".issue.body", "lines", uses.at)
+            lookup.traced[step_outputs_key(step, lookup)] = {ANY_NAME: derive([body])}
+        elif step.id and (not name.startswith(_CLEANS_OUTPUTS) or "inference" in name):
             reason = f"It is unknown whether the outputs of `{name[:120]}` contain it."
             origins = [
                 origin for value in values.values() for origin in value.free_texts if origin.origin != "variable"
             ]
-            unknown = chosen(*(replace(origin, origin="unknown", source=reason) for origin in origins))
             is_release = not origins and _RELEASES.search(name)  # it tags or commits what the run has checked out
+            doubts = [replace(origin, origin="unknown", source=reason) for origin in origins]
+            if not doubts and (_READS_EVENT.search(name) or not (is_passive or known_actions.is_known(name))):
+                doubts = doubt_output([reader.look_up("github.event", "line", uses.at)], name)
+            unknown = chosen(*doubts)
             lookup.traced[step_outputs_key(step, lookup)] = {ANY_NAME: own_ref() if is_release else unknown}
 
     def _run_other_language(self, step: Step, text: str, reader: ScriptInputs, lookup: Lookup) -> None:
         """Record a script that is not evaluated. Its outputs can contain each variable and field that it names."""
         names = set(_WORDS.findall(text))
         values = [reader.read_variable(name) for layer in lookup.env for name in layer if name in names]
+        fields = (field.replace("?", "") or "." for field in _PAYLOAD.findall(text))
+        events = {event.name for event in lookup.run.events} & (_WITH_PAYLOAD | OPEN_EVENTS)
+        payload = [reader.look_up(field, "lines", step.at) for field in fields if events]
         if _EVALUATES.search(text.replace("exec.exec", "").replace(".exec(", "")):
-            reader.record_unknown(values, "The script can run it as a command.")
+            reader.record_unknown([*values, *payload], "The script can run it as a command.")
+        if "GITHUB_ENV" in names:
+            reader.record_unknown((each.only("lines") for each in values), "The script can write it to `GITHUB_ENV`.")
         outputs, name = dict[str, Traced](), f"steps.{step.id}.outputs"
         outputs |= dict.fromkeys(_list_constant_outputs(text), OTHER)
         if any(map(is_about_request, lookup.run.events)) and names & {"payload", "pulls", "issues"}:
-            for output, value in [*_SET_OUTPUT.findall(text), *(("result", value) for value in _RETURN.findall(text))]:
-                outputs[output.lower()] = reader.look_up(f"{name}.{output}", find_form(value), step.at)
+            for output, field in [*_SET_OUTPUT.findall(text), *(("result", each) for each in _RETURN.findall(text))]:
+                form = find_form(field.removeprefix("context.payload."))
+                outputs[output.lower()] = reader.look_up(f"{name}.{output}", form, step.at)
             values.append(reader.look_up(name, find_form(text), step.at))
-        elif any(event.name in _WITH_PAYLOAD for event in lookup.run.events):
-            fields = (field.replace("?", "") or "." for field in _PAYLOAD.findall(text))
-            values += [reader.look_up(field, "lines", step.at) for field in fields]
+        else:
+            values += payload
         self.code.note_command(reader.folder)
         reason = "It is unknown whether the outputs of the script contain it."
         origins = [
             replace(o, origin="unknown", source=reason) if o.form != "word" else o for o in derive(values).origins
         ]
+        for (is_variable, target), copies in find_copies(text).items():
+            parts = (
+                trace(Text(f"${{{{ {each} }}}}", step.at), lookup) if each else chosen(*origins) for each in copies
+            )
+            if is_variable and (value := blend(parts)).origins:
+                lookup.traced.setdefault(f"{lookup.node.id}#env", {})[target] = value
+            elif any(copies) and not is_variable:
+                outputs[target.lower()] = blend(parts)
         for path in _WRITE_FILE.findall(text):
             reader.data.write(path, [chosen(*origins)])
         lookup.traced[step_outputs_key(step, lookup)] = {ANY_NAME: chosen(*origins)} | outputs
@@ -221,6 +257,14 @@ class ValueInputs(Struct):
         )
 
 
+def _list_expressions(step: Step, key: str, text: Text, action: str) -> Iterator[Text]:
+    """Yield the expressions that become code in an input of an action, each with its line."""
+    script = step.scripts.get(key)
+    for start, end, _ in find_expressions(text.text):
+        if action != "actions/github-script" or not is_json_literal(text.text, start, end, is_shell=False):
+            yield Text(text.text[start:end], script.locate(text.text.count("\n", 0, start)) if script else text.at)
+
+
 def _list_constant_outputs(script: str) -> set[str]:
     """Return the outputs that JavaScript sets only to literals or to the results of comparisons."""
     calls, booleans = _OUTPUT.findall(script), _BOOLEAN.findall(script)
@@ -233,12 +277,16 @@ def step_outputs_key(step: Step, lookup: Lookup) -> str:
     return f"{lookup.node.id}#steps.{lookup.step_prefix}{step.id.lower()}"
 
 
-def keep_outputs(key: str, outputs: Mapping[str, Text], lookup: Lookup) -> None:
-    """Add the outputs of a job, called workflow or composite action to those of its other variants."""
+def keep_outputs(
+    key: str, outputs: Mapping[str, Text], lookup: Lookup, forged: Mapping[str, Traced] | None = None
+) -> None:
+    """Add the outputs of a job, called workflow or composite action to those of its other variants. `forged`: the values
+    that the code of an outsider can give them."""
     owner, separator, name = key.rpartition("/" if "/" in key else "#")
     kept = lookup.traced.setdefault(f"{owner}{separator}{name.lower()}", {})
     for output, text in outputs.items():
-        kept[output.lower()] = either(filter(None, [kept.get(output.lower()), trace(text, lookup)]))
+        values = [kept.get(output.lower()), trace(text, lookup), forged.get(output) if forged else None]
+        kept[output.lower()] = either(filter(None, values))
 
 
 def keep_call_outputs(lookup: Lookup, nodes: Mapping[str, JobNode]) -> None:

@@ -116,6 +116,8 @@ class Step(Struct, frozen=True, kw_only=True):
     run: Script | None = None
     inputs: dict[str, Text] = {}
     """`with`"""
+    scripts: dict[str, Script] = {}
+    """The inputs with several lines."""
     env: dict[str, Text] = {}
     shell: Text | None = None
     folder: Text | None = None

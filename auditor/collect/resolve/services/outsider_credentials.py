@@ -96,7 +96,9 @@ class OutsiderCredentials:
         for job in jobs.values():
             if job.product != "GitHub Actions" or not (job.token_writes or job.secrets or job.all_secrets):
                 continue
-            for write in list_writes(list_uses(job.inputs or (), job, own, self._others, set())):
+            runs_result = any(each.outsiders for each in job.inputs or ())  # otherwise, that of another job is data
+            inputs = [each for each in job.inputs or () if runs_result or each.origin != "job"]
+            for write in list_writes(list_uses(inputs, job, own, self._others, set())):
                 if write.actor != "outsider":
                     continue
                 gates = (*write.gates, *((outsiders.list_gates(job, own) or ()) if write.is_visible else ()))

@@ -183,6 +183,11 @@ def _publish(kind: Literal["package", "chart"], target: str = "") -> Callable[[A
     return lambda step: uploading.record_upload(step.context, kind, step.tool, target and step.value(target), step.at)
 
 
+def _run_maturin(step: ActionStep) -> None:
+    if step.value("command") in {"publish", "upload"}:
+        _publish("package")(step)
+
+
 ACTIONS = {
     **dict.fromkeys(
         ("docker/build-push-action", "depot/build-push-action", "useblacksmith/build-push-action"), build_and_push
@@ -196,7 +201,10 @@ ACTIONS = {
     "kphrx/docker-buildx-imagetools-action": create_manifest,
     "pypa/gh-action-pypi-publish": _publish("package", "repository-url"),
     "js-devtools/npm-publish": _publish("package", "registry"),
-    "determinatesystems/flakehub-push": _publish("package"),
+    **dict.fromkeys(
+        ("determinatesystems/flakehub-push", "katyo/publish-crates", "rubygems/release-gem"), _publish("package")
+    ),
+    "pyo3/maturin-action": _run_maturin,
     "helm/chart-releaser-action": _publish("chart"),
     "stefanprodan/helm-gh-pages": _publish("chart"),
     "appany/helm-oci-chart-releaser": _publish("chart", "registry"),

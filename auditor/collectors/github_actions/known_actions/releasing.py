@@ -51,6 +51,12 @@ def release_from_commits(kind: Literal["tag", "release"]) -> Callable[[ActionSte
     return record
 
 
+def run_semantic_release(step: ActionStep) -> None:
+    """Record the release of semantic-release, and its package."""
+    release_from_commits("release")(step)
+    uploading.record_release_upload(step.tool, step.at, step.context)
+
+
 def run_changesets(step: ActionStep) -> None:
     """Record `changesets/action`. Without a script that publishes, it only creates a pull request."""
     if step.value("publish-script"):
@@ -85,7 +91,7 @@ ACTIONS = {
         ("googleapis/release-please-action", "google-github-actions/release-please-action"),
         release_from_commits("release"),
     ),
-    "cycjimmy/semantic-release-action": release_from_commits("release"),
+    "cycjimmy/semantic-release-action": run_semantic_release,
     **dict.fromkeys(
         ("mathieudutour/github-tag-action", "anothrnick/github-tag-action", "chainguard-dev/actions/git-tag"),
         release_from_commits("tag"),

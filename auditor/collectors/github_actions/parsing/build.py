@@ -137,6 +137,7 @@ class Builder:
             self.text(node.get("id")),
             self.text(node.get("background")),
         )
+        scripts = ((key.lower(), self.script(value)) for key, value in node.pairs("with"))
         return Step(
             at=self.document.at(node),
             id=identity.text if identity is not None else "",
@@ -144,6 +145,7 @@ class Builder:
             condition=self.text(node.get("if")),
             uses=self.text(node.get("uses")),
             run=self.script(node.get("run")),
+            scripts={key: script for key, script in scripts if script is not None and "\n" in script.text},
             inputs=self.text_map(node.get("with")),
             env=self.text_map(node.get("env")),
             shell=self.text(node.get("shell")),

@@ -97,7 +97,13 @@ def list_unknown(use: Use, reason: str) -> Iterator[Write]:
 
 def _write(use: Use, action: str, fix: str, unread: Unread = ()) -> Write:
     """Return a change of a value. `fix` applies unless the value is a text in a command."""
-    if use.input.type == "text":
+    if use.input.name.startswith("prompt of "):
+        fix = "Start the agent only for members: check `author_association` in the `if` of the job."
+    elif use.input.type == "text" and use.input.name.startswith("file "):
+        fix = (
+            f"Do not run the content of `{name_of(use).removeprefix('file ')}`, or write it to `GITHUB_ENV` unchecked."
+        )
+    elif use.input.type == "text":
         fix = f'Pass `{name_of(use)}` in `env`, and use it only as a quoted argument, such as "$VALUE", never as a command.'
     elif use.input.type == "manifests" and use.input.origin != "variable":
         fix = f"Move the values from `{name_of(use)}` into a reviewed file. Pass a description with `--set-literal` or `strenv`."

@@ -52,7 +52,13 @@ def list_writers(use: Use, by_members: list[Write]) -> Iterator[Write]:
     if is_artifact:
         action = "open{s} a pull request whose run uploads an artifact"
     elif each.type != "text":
-        action = f"offer{{s}} code in a pull request, which `{name_of(use)}` selects"
+        action = "open{s} a pull request from a fork"
+    elif each.name.startswith("prompt of "):
+        action = "write{s} an instruction for a coding agent"
+    elif each.name.startswith(("file ", "git diff")):
+        action = "choose{s} the files of a pull request or its artifact"
+    elif each.name.startswith(("gh ", "curl")):
+        action = f"write{{s}} a text that `{name_of(use)}` reads"
     is_visible = each.fixed and not is_artifact  # no reviewer sees the content of an artifact
     write = replace(
         by_members[0],

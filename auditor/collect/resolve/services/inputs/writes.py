@@ -104,5 +104,11 @@ def name_of(use: Use) -> str:
 
 def describe(use: Use) -> str:
     """Return an input as the object of a sentence: "the action `my-org/actions/setup@main`"."""
+    if use.input.name.startswith("prompt of "):
+        return f"the prompt of `{name_of(use).removeprefix('prompt of ')}`"
+    if use.input.type == "text" and use.input.name.startswith("file "):
+        return f"the content of the file `{name_of(use).removeprefix('file ')}` as a command"
+    if use.input.type == "code" and use.input.outsiders:
+        return f"the code that `{name_of(use)}` selects"
     is_artifact = (use.input.type, use.input.origin) == ("file", "run")
     return ("the artifact `{}` of another run" if is_artifact else _TYPES[use.input.type]).format(name_of(use))
