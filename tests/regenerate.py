@@ -113,16 +113,14 @@ def with_control_counts(text: str) -> str:
 
 
 def readme() -> str:
-    """README.md with the current help text and numbers of controls, and one finding as the report of the demo shows it."""
+    """README.md with the current help text and numbers of controls, and the first screen of the demo."""
     text = with_control_counts((ROOT / "README.md").read_text(encoding="utf-8"))
     out = io.StringIO()
-    terminal.show(demo(), Console(file=out, width=100))
-    finding = re.search(r"(?m)^✕ .*duties\.production_gated.*\n(?:  .*\n)+", out.getvalue())
-    assert finding
+    terminal.show(demo(), Console(file=out, width=80), explain="auditor explain --demo")
     command = [sys.executable, "-m", "auditor", "--help"]
     environment = {"COLUMNS": "100", "PATH": ""}
     done = subprocess.run(command, capture_output=True, text=True, check=True, env=environment)
-    shown = iter([finding[0].rstrip(), done.stdout.replace("python -m auditor", "auditor").rstrip()])
+    shown = iter([out.getvalue().rstrip(), done.stdout.replace("python -m auditor", "auditor").rstrip()])
     return re.sub(r"(?ms)^```\n.*?^```$", lambda _: f"```\n{next(shown)}\n```", text)
 
 

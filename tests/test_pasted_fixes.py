@@ -99,7 +99,11 @@ def test_the_printed_fixes_lead_to_two_people_and_no_critical_finding(tmp_path):
 def test_steps_for_signatures_and_attestations_use_the_digest_of_the_build(build, tmp_path):
     files = service(build)
     before = audit(tmp_path, files)
-    for control in ("signatures.release_signs_digest", "attestations.sbom_attested", "attestations.provenance_attested"):
+    for control in (
+        "signatures.release_signs_digest",
+        "attestations.sbom_attested",
+        "attestations.provenance_attested",
+    ):
         example = finding(before, control).example
         assert ("steps.docker.outputs.digest" in example) == ("id" in build)
         assert statuses(audit(tmp_path, with_example(files, example)), control) == {"pass"}, example
@@ -112,7 +116,9 @@ def test_a_smoke_test_passes_only_without_its_placeholders(command, tmp_path):
     control, files = "rollouts.smoke_and_rollback", service(steps=[LOGIN, {"run": command}])
     example = finding(audit(tmp_path, files), control).example
     assert statuses(audit(tmp_path, with_example(files, example)), control) == {"unknown"}
-    filled = example.replace("FILL_IN_HOST", "pay.example.com").replace("FILL_IN_OPTIONS", command.split(" deploy ")[-1])
+    filled = example.replace("FILL_IN_HOST", "pay.example.com").replace(
+        "FILL_IN_OPTIONS", command.split(" deploy ")[-1]
+    )
     assert statuses(audit(tmp_path, with_example(files, filled)), control) == {"pass"}
 
 

@@ -1,13 +1,13 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="auditor my-org: 96 of 107 controls evaluated" tests="498" failures="94" errors="34">
-  <testsuite name="Image signatures" tests="42" failures="8" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
+<testsuites name="auditor my-org: Failed: 97 failed, 34 unknown, 1 waived, 492 passed, 7 not applicable. 96 of 107 controls evaluated." tests="643" failures="97" errors="34">
+  <testsuite name="Image signatures" tests="58" failures="8" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
     <testcase classname="signatures.admission_policy" name="production/prod|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
 kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod`.
-auditor.yaml:8: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`.
+auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`.
 How to fix it: Apply prod-cluster/signatures.yaml again. ClusterPolicy require-cosign-signature in the cluster differs from it.</failure></testcase>
     <testcase classname="signatures.admission_policy" name="production/prod-shop|ghcr.io/my-org/* (design)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod-shop`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
 prod-cluster/signatures.yaml:9: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod-shop`.
-auditor.yaml:8: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`.
+auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`.
 How to fix it: Correct the existing policy, or add this one. Replace the key with the public key of your release pipeline.
 
     apiVersion: policies.kyverno.io/v1 # requires Kyverno 1.19 or newer
@@ -32,7 +32,7 @@ How to fix it: Correct the existing policy, or add this one. Replace the key wit
             .all(image, verifyImageSignatures(image, [attestors.release]) &gt; 0)</failure></testcase>
     <testcase classname="signatures.admission_policy" name="production/prod-shop|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod-shop`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
 kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod-shop`.
-auditor.yaml:8: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`.
+auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`.
 How to fix it: Correct the existing policy, or add this one. Replace the key with the public key of your release pipeline.
 
     apiVersion: policies.kyverno.io/v1 # requires Kyverno 1.19 or newer
@@ -100,23 +100,36 @@ How to fix it: Sign the digest after the scan and before the promotion.
         key-password: ${{ COSIGN_PASSWORD }}</failure></testcase>
     <testcase classname="signatures.admission_live" name="production/ClusterPolicy/require-attestations (implementation)"/>
     <testcase classname="signatures.admission_live" name="production/ClusterPolicy/require-cosign-signature (implementation)"/>
+    <testcase classname="signatures.admission_live" name="production/ImageValidatingPolicy/orders-released-images (implementation)"/>
+    <testcase classname="signatures.admission_policy" name="production/prod-orders|ghcr.io/my-org/* (design)"/>
     <testcase classname="signatures.admission_policy" name="production/prod|ghcr.io/my-org/* (design)"/>
+    <testcase classname="signatures.admission_policy" name="production/prod-orders|ghcr.io/my-org/* (implementation)"/>
     <testcase classname="signatures.fail_closed" name="production/ClusterPolicy/require-attestations (design)"/>
     <testcase classname="signatures.fail_closed" name="production/ClusterPolicy/require-cosign-signature (design)"/>
+    <testcase classname="signatures.fail_closed" name="production/ImageValidatingPolicy/orders-released-images (design)"/>
     <testcase classname="signatures.fail_closed" name="production/ClusterPolicy/require-attestations (implementation)"/>
     <testcase classname="signatures.fail_closed" name="production/ClusterPolicy/require-cosign-signature (implementation)"/>
+    <testcase classname="signatures.fail_closed" name="production/ImageValidatingPolicy/orders-released-images (implementation)"/>
     <testcase classname="signatures.running_images_signed" name="organization/image/ghcr.io/my-org/mail@sha256:3119d3f8d1b64b8121acc25ba85cdb4db56b166acdd177a0402524d8f9260b27 (implementation)"/>
+    <testcase classname="signatures.running_images_signed" name="organization/image/ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30 (implementation)"/>
     <testcase classname="signatures.running_images_signed" name="organization/image/ghcr.io/my-org/pay@sha256:b9545ff7f3c9244af4c18e9d6e91903120330cab582b85bde69f3644dede527c (implementation)"/>
     <testcase classname="signatures.running_images_signed" name="organization/image/ghcr.io/my-org/shop@sha256:4f49eb5066b0f03e5e2a31decbb6eb890104fc7ed0b969cab3249bd6512e80bc (implementation)"/>
     <testcase classname="signatures.trust_anchor" name="production/ClusterPolicy/require-attestations#pay/attestor 1 (design)"/>
     <testcase classname="signatures.trust_anchor" name="production/ClusterPolicy/require-attestations#pay/attestor 2 (design)"/>
     <testcase classname="signatures.trust_anchor" name="production/ClusterPolicy/require-attestations#shop/attestor 1 (design)"/>
     <testcase classname="signatures.trust_anchor" name="production/ClusterPolicy/require-cosign-signature#verify-image-signature/attestor 1 (design)"/>
+    <testcase classname="signatures.trust_anchor" name="production/ImageValidatingPolicy/orders-released-images#validations/attestor 1 (design)"/>
+    <testcase classname="signatures.trust_anchor" name="production/ImageValidatingPolicy/orders-released-images#validations/attestor 2 (design)"/>
     <testcase classname="signatures.trust_anchor" name="production/ClusterPolicy/require-attestations#pay/attestor 1 (implementation)"/>
     <testcase classname="signatures.trust_anchor" name="production/ClusterPolicy/require-attestations#pay/attestor 2 (implementation)"/>
     <testcase classname="signatures.trust_anchor" name="production/ClusterPolicy/require-attestations#shop/attestor 1 (implementation)"/>
     <testcase classname="signatures.trust_anchor" name="production/ClusterPolicy/require-cosign-signature#verify-image-signature/attestor 1 (implementation)"/>
+    <testcase classname="signatures.trust_anchor" name="production/ImageValidatingPolicy/orders-released-images#validations/attestor 1 (implementation)"/>
+    <testcase classname="signatures.trust_anchor" name="production/ImageValidatingPolicy/orders-released-images#validations/attestor 2 (implementation)"/>
     <testcase classname="signatures.key_custody" name="my-org/mail#release.yml/build (design)"/>
+    <testcase classname="signatures.key_custody" name="my-org/orders#release.yml/provenance (design)"/>
+    <testcase classname="signatures.key_custody" name="my-org/orders#release.yml/sbom (design)"/>
+    <testcase classname="signatures.key_custody" name="my-org/orders#release.yml/sign (design)"/>
     <testcase classname="signatures.key_custody" name="my-org/pay#release/attest-sbom (design)"/>
     <testcase classname="signatures.key_custody" name="my-org/pay#release/attest-slsa (design)"/>
     <testcase classname="signatures.key_custody" name="my-org/pay#release/cosign-sign (design)"/>
@@ -124,19 +137,30 @@ How to fix it: Sign the digest after the scan and before the promotion.
     <testcase classname="signatures.key_custody" name="my-org/shop#release/attest-slsa (design)"/>
     <testcase classname="signatures.no_exceptions" name="production/kyverno/ConfigMap/kyverno#resourceFilters [*/*,kyverno,*] (implementation)"/>
     <testcase classname="signatures.release_signs_digest" name="my-org/mail#release.yml/build (design)"/>
+    <testcase classname="signatures.release_signs_digest" name="my-org/orders#release.yml/build (design)"/>
     <testcase classname="signatures.release_signs_digest" name="my-org/pay#release (design)"/>
     <testcase classname="signatures.required_and_pinned" name="production/ClusterPolicy/require-attestations#pay (design)"/>
     <testcase classname="signatures.required_and_pinned" name="production/ClusterPolicy/require-attestations#shop (design)"/>
     <testcase classname="signatures.required_and_pinned" name="production/ClusterPolicy/require-cosign-signature#verify-image-signature (design)"/>
+    <testcase classname="signatures.required_and_pinned" name="production/ImageValidatingPolicy/orders-released-images#validations (design)"/>
     <testcase classname="signatures.required_and_pinned" name="production/ClusterPolicy/require-attestations#pay (implementation)"/>
     <testcase classname="signatures.required_and_pinned" name="production/ClusterPolicy/require-attestations#shop (implementation)"/>
     <testcase classname="signatures.required_and_pinned" name="production/ClusterPolicy/require-cosign-signature#verify-image-signature (implementation)"/>
+    <testcase classname="signatures.required_and_pinned" name="production/ImageValidatingPolicy/orders-released-images#validations (implementation)"/>
     <testcase classname="signatures.unsigned_denied" name="* (implementation)"><skipped message="not evaluated: requires auditor audit --probe">not evaluated: requires auditor audit --probe</skipped></testcase>
   </testsuite>
-  <testsuite name="Digest pinning" tests="86" failures="8" errors="6" skipped="3" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Digest pinning" tests="106" failures="8" errors="6" skipped="3" timestamp="2026-11-24T14:30:00">
     <testcase classname="digests.deploy_by_digest" name="my-org/shop#main/deploy-preview (design)"><failure message="A deployment can run a different image than the one that was built. Job `deploy-preview` sets the image by tag in `image.tag`." type="critical">A deployment can run a different image than the one that was built
 my-org/shop/.gocdnext/main.yaml:41: Job `deploy-preview` sets the image by tag in `image.tag`.
-How to fix it: Deploy the digest that the build outputs. See `auditor explain digests.build_exports_digest`.</failure></testcase>
+How to fix it: Write the digest to the output file after the push, and declare it in `outputs`. If a plugin builds the image, replace it with this script. The next audit shows how to deploy this digest.
+
+    build:
+      outputs:
+        digest: IMAGE_DIGEST
+      script:
+        - docker buildx build --push -t ghcr.io/my-org/shop:main-${CI_COMMIT_SHORT_SHA} .
+        - digest=$(crane digest ghcr.io/my-org/shop:main-${CI_COMMIT_SHORT_SHA})
+        - echo "IMAGE_DIGEST=$digest" &gt;&gt; "$GOCDNEXT_OUTPUT_FILE"</failure></testcase>
     <testcase classname="digests.deploy_by_digest" name="my-org/shop#prod/deploy-prod (design)"><failure message="A deployment can run a different image than the one that was built. Job `deploy-prod` sets the image by tag in `image.tag`." type="critical">A deployment can run a different image than the one that was built
 my-org/shop/.gocdnext/prod.yaml:56: Job `deploy-prod` sets the image by tag in `image.tag`.
 How to fix it: Add a job that outputs the released digest, then deploy that digest. See `auditor explain digests.preflight_match`.</failure></testcase>
@@ -144,7 +168,7 @@ How to fix it: Add a job that outputs the released digest, then deploy that dige
 my-org/shop/charts/shop/templates/rollout.yaml:40: Container `proxy` in Rollout/shop uses `docker.io/envoyproxy/envoy` without a digest.
 How to fix it: Add the digest of the image. To find it, run `crane digest docker.io/envoyproxy/envoy:v1.31.0`.
 
-    image: docker.io/envoyproxy/envoy:v1.31.0@sha256:&lt;64 hexadecimal digits&gt;</failure></testcase>
+    image: docker.io/envoyproxy/envoy:v1.31.0@FILL_IN_DIGEST</failure></testcase>
     <testcase classname="digests.preflight_match" name="my-org/shop#main/deploy-preview (design)"><failure message="A moved release tag is not detected before a production deployment. Job `deploy-preview` deploys to production without a check of the release digest." type="high">A moved release tag is not detected before a production deployment
 my-org/shop/.gocdnext/main.yaml:33: Job `deploy-preview` deploys to production without a check of the release digest.
 How to fix it: Add a job that compares the digest of the tag with the digest that the release recorded. Make the
@@ -176,7 +200,7 @@ deployment wait for it.
     deploy-prod:
       needs: [preflight]</failure></testcase>
     <testcase classname="digests.released_digest_runs" name="organization/image/ghcr.io/my-org/shop@sha256:4f49eb5066b0f03e5e2a31decbb6eb890104fc7ed0b969cab3249bd6512e80bc (implementation)"><failure message="An image tag no longer points to the image used in production. Tag `v1.4.0` of `ghcr.io/my-org/shop` points to sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf, but production uses sha256:4f49eb5066b0f03e5e2a31decbb6eb890104fc7ed0b969cab3249bd6512e80bc." type="high">An image tag no longer points to the image used in production
-auditor.yaml:39: Tag `v1.4.0` of `ghcr.io/my-org/shop` points to sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf, but production uses sha256:4f49eb5066b0f03e5e2a31decbb6eb890104fc7ed0b969cab3249bd6512e80bc.
+auditor.yaml:54: Tag `v1.4.0` of `ghcr.io/my-org/shop` points to sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf, but production uses sha256:4f49eb5066b0f03e5e2a31decbb6eb890104fc7ed0b969cab3249bd6512e80bc.
 How to fix it: Find out who moved or deleted the tag, and why. If production runs the right image, restore the tag with
 `crane tag IMAGE@DIGEST TAG`. If the tag now points to the right image, release that image under a new
 tag and deploy it by digest.
@@ -196,35 +220,44 @@ digest, apply it again: the cluster was changed manually, or the file was never 
 defines the workload, create one or delete the workload. To preview the change, run `kubectl diff -f
 FILE`.</failure></testcase>
     <testcase classname="digests.plugins_pinned" name="my-org/shop#prod/_notify_0 (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Tools in pipelines are pinned by digest or commit
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="digests.plugins_pinned" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Tools in pipelines are pinned by digest or commit
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="digests.plugins_pinned" name="my-org/shop#prod/migrate-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Tools in pipelines are pinned by digest or commit
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="digests.plugins_pinned" name="my-org/shop#prod/preflight (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Tools in pipelines are pinned by digest or commit
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="digests.plugins_pinned" name="my-org/shop#prod/smoke-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Tools in pipelines are pinned by digest or commit
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="digests.plugins_pinned" name="my-org/shop#prod/watch-canary (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Tools in pipelines are pinned by digest or commit
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="digests.no_moving_tags" name="my-org/shop#release/build (design)"><skipped message="waived: Preview environments still pull latest; they move to the commit&#x27;s tag with the new ingress (SHOP-412). (requested by sam, approved by ada according to auditor.yaml, expires 2027-02-28; in force)">waived: Preview environments still pull latest; they move to the commit's tag with the new ingress (SHOP-412). (requested by sam, approved by ada according to auditor.yaml, expires 2027-02-28; in force)</skipped></testcase>
     <testcase classname="digests.deploy_by_digest" name="my-org/mail#deploy.yml/deploy (design)"/>
     <testcase classname="digests.deploy_by_digest" name="my-org/mail#release.yml/stage (design)"/>
+    <testcase classname="digests.deploy_by_digest" name="my-org/orders#release.yml/deploy (design)"/>
+    <testcase classname="digests.deploy_by_digest" name="my-org/orders#release.yml/staging (design)"/>
     <testcase classname="digests.deploy_by_digest" name="my-org/pay#prod/deploy-prod (design)"/>
     <testcase classname="digests.deploy_by_digest" name="my-org/pay#release/deploy-stage (design)"/>
     <testcase classname="digests.deploy_by_digest" name="my-org/shop#release/deploy-stage (design)"/>
     <testcase classname="digests.build_exports_digest" name="my-org/mail#release.yml/build (design)"/>
+    <testcase classname="digests.build_exports_digest" name="my-org/orders#release.yml/build (design)"/>
     <testcase classname="digests.build_exports_digest" name="my-org/pay#release/build (design)"/>
     <testcase classname="digests.build_exports_digest" name="my-org/shop#release/build (design)"/>
+    <testcase classname="digests.chart_renders_digest" name="my-org/orders/charts/orders (design)"/>
     <testcase classname="digests.chart_renders_digest" name="my-org/pay/charts/pay (design)"/>
     <testcase classname="digests.preflight_match" name="my-org/mail#deploy.yml/deploy (design)"/>
+    <testcase classname="digests.preflight_match" name="my-org/orders#release.yml/deploy (design)"/>
     <testcase classname="digests.preflight_match" name="my-org/pay#prod/deploy-prod (design)"/>
     <testcase classname="digests.released_digest_runs" name="organization/image/ghcr.io/my-org/mail@sha256:3119d3f8d1b64b8121acc25ba85cdb4db56b166acdd177a0402524d8f9260b27 (implementation)"/>
+    <testcase classname="digests.released_digest_runs" name="organization/image/ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30 (implementation)"/>
     <testcase classname="digests.released_digest_runs" name="organization/image/ghcr.io/my-org/pay@sha256:b9545ff7f3c9244af4c18e9d6e91903120330cab582b85bde69f3644dede527c (implementation)"/>
     <testcase classname="digests.released_digest_runs" name="organization/image/ghcr.io/my-org/shop@sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf (implementation)"/>
+    <testcase classname="digests.running_by_digest" name="production/prod-orders/Rollout/orders (implementation)"/>
     <testcase classname="digests.running_by_digest" name="production/prod/Rollout/pay (implementation)"/>
     <testcase classname="digests.no_moving_tags" name="my-org/mail#release.yml/build (design)"/>
     <testcase classname="digests.no_moving_tags" name="my-org/mail#release.yml/publish (design)"/>
+    <testcase classname="digests.no_moving_tags" name="my-org/orders#release.yml/build (design)"/>
+    <testcase classname="digests.no_moving_tags" name="my-org/orders#release.yml/publish (design)"/>
     <testcase classname="digests.no_moving_tags" name="my-org/pay#release/build (design)"/>
     <testcase classname="digests.no_moving_tags" name="my-org/pay#release/promote (design)"/>
     <testcase classname="digests.no_moving_tags" name="my-org/shop#release/promote (design)"/>
@@ -232,9 +265,20 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="digests.plugins_pinned" name="my-org/mail#deploy.yml/deploy (design)"/>
     <testcase classname="digests.plugins_pinned" name="my-org/mail#deploy.yml/load-test (design)"/>
     <testcase classname="digests.plugins_pinned" name="my-org/mail#main.yml/test (design)"/>
+    <testcase classname="digests.plugins_pinned" name="my-org/mail#preview.yml/preview (design)"/>
     <testcase classname="digests.plugins_pinned" name="my-org/mail#release.yml/build (design)"/>
     <testcase classname="digests.plugins_pinned" name="my-org/mail#release.yml/publish (design)"/>
     <testcase classname="digests.plugins_pinned" name="my-org/mail#release.yml/stage (design)"/>
+    <testcase classname="digests.plugins_pinned" name="my-org/orders#checks.yml/checks (design)"/>
+    <testcase classname="digests.plugins_pinned" name="my-org/orders#release.yml/build (design)"/>
+    <testcase classname="digests.plugins_pinned" name="my-org/orders#release.yml/deploy (design)"/>
+    <testcase classname="digests.plugins_pinned" name="my-org/orders#release.yml/migrate (design)"/>
+    <testcase classname="digests.plugins_pinned" name="my-org/orders#release.yml/provenance (design)"/>
+    <testcase classname="digests.plugins_pinned" name="my-org/orders#release.yml/publish (design)"/>
+    <testcase classname="digests.plugins_pinned" name="my-org/orders#release.yml/sbom (design)"/>
+    <testcase classname="digests.plugins_pinned" name="my-org/orders#release.yml/sign (design)"/>
+    <testcase classname="digests.plugins_pinned" name="my-org/orders#release.yml/staging (design)"/>
+    <testcase classname="digests.plugins_pinned" name="my-org/orders#release.yml/test (design)"/>
     <testcase classname="digests.plugins_pinned" name="my-org/pay#prod/_notify_0 (design)"/>
     <testcase classname="digests.plugins_pinned" name="my-org/pay#prod/deploy-prod (design)"/>
     <testcase classname="digests.plugins_pinned" name="my-org/pay#prod/migrate-prod (design)"/>
@@ -280,7 +324,7 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="digests.workloads_by_digest" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
     <testcase classname="digests.versions_fixed" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
   </testsuite>
-  <testsuite name="Database migrations" tests="26" failures="7" errors="1" skipped="1" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Database migrations" tests="35" failures="7" errors="1" skipped="1" timestamp="2026-11-24T14:30:00">
     <testcase classname="migrations.before_deploy" name="my-org/shop#prod/migrate-prod (design)"><failure message="Migrations can run too early or too late, or fail unnoticed. Job `deploy-prod` deploys without waiting for the migration job `migrate-prod`. Job `migrate-prod` can succeed although the migration has failed: `|| goose -dir migrations down` ignores its failure." type="high">Migrations can run too early or too late, or fail unnoticed
 my-org/shop/.gocdnext/prod.yaml:60: Job `deploy-prod` deploys without waiting for the migration job `migrate-prod`.
 my-org/shop/Makefile:3: Job `migrate-prod` can succeed although the migration has failed: `|| goose -dir migrations down` ignores its failure.
@@ -293,7 +337,8 @@ How to fix it: Remove the part of the script that hides the error, so that a fai
 my-org/shop/migrations/004_rename_customer.sql:3: This migration renames `carts.customer`, which exists in main at 2ba943c, and no comment names an earlier migration that prepares this change. `carts.customer` may still be in use: this repository does not contain the code that uses it.
 How to fix it: Release the migration that adds the replacement first. Remove the old table or column in a later
 release, when no code uses it. If the code uses the same name for something else, or if other
-repositories use the database, name the migration that added the replacement in a comment. Do not edit
+repositories use the database, name the migration that added the replacement in a comment. In a
+Python or Ruby migration, this comment starts with `#`. Do not edit
 migrations that have already been applied. Instead, add a waiver with a reason, for example with
 `subjects: ["my-org/my-app/migrations/00*"]`.
 
@@ -340,14 +385,23 @@ How to fix it: Remove the setting, or set a timeout that is acceptable in produc
 
     SET lock_timeout = '5s';</failure></testcase>
     <testcase classname="migrations.lock_timeouts" name="my-org/shop#prod/migrate-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Migrations do not disable lock or statement timeouts
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+    <testcase classname="migrations.before_deploy" name="my-org/orders#release.yml/migrate (design)"/>
     <testcase classname="migrations.before_deploy" name="my-org/pay#prod/migrate-prod (design)"/>
     <testcase classname="migrations.expand_contract" name="my-org/pay/migrations/006_drop_mail.sql#drop payers.mail (design)"/>
+    <testcase classname="migrations.forward_only" name="my-org/orders#release.yml/migrate (design)"/>
+    <testcase classname="migrations.forward_only" name="my-org/orders#release.yml/staging (design)"/>
     <testcase classname="migrations.forward_only" name="my-org/pay#prod/migrate-prod (design)"/>
+    <testcase classname="migrations.destructive_gate" name="my-org/orders#release.yml (design)"/>
     <testcase classname="migrations.destructive_gate" name="my-org/pay#prod (design)"/>
     <testcase classname="migrations.destructive_gate" name="my-org/shop#main (design)"/>
+    <testcase classname="migrations.environment_declared" name="my-org/orders#release.yml/migrate (design)"/>
     <testcase classname="migrations.environment_declared" name="my-org/pay#prod/migrate-prod (design)"/>
+    <testcase classname="migrations.contract_documented" name="my-org/orders (design)"/>
     <testcase classname="migrations.contract_documented" name="my-org/pay (design)"/>
+    <testcase classname="migrations.lock_timeouts" name="my-org/orders#release.yml/migrate (design)"/>
+    <testcase classname="migrations.lock_timeouts" name="my-org/orders#release.yml/staging (design)"/>
+    <testcase classname="migrations.lock_timeouts" name="my-org/orders/migrations/001_orders.sql (design)"/>
     <testcase classname="migrations.lock_timeouts" name="my-org/pay#prod/migrate-prod (design)"/>
     <testcase classname="migrations.lock_timeouts" name="my-org/pay/migrations/001_payers.sql (design)"/>
     <testcase classname="migrations.lock_timeouts" name="my-org/pay/migrations/002_payments.sql (design)"/>
@@ -360,7 +414,7 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="migrations.lock_timeouts" name="my-org/shop/migrations/004_rename_customer.sql (design)"/>
     <testcase classname="migrations.lock_friendly" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
   </testsuite>
-  <testsuite name="Progressive delivery" tests="43" failures="21" errors="0" skipped="0" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Progressive delivery" tests="59" failures="21" errors="0" skipped="0" timestamp="2026-11-24T14:30:00">
     <testcase classname="rollouts.analysis_can_fail" name="my-org/shop/charts/shop#Rollout/shop/step 2 (design)"><failure message="An analysis of a production rollout is missing or ineffective. Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements." type="high">An analysis of a production rollout is missing or ineffective
 my-org/shop/charts/shop/templates/analysis-template.yaml:7: Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements.
 How to fix it: Use at least one metric that is measured a fixed number of times and does not tolerate failures.
@@ -463,12 +517,13 @@ my-org/shop/.gocdnext/prod.yaml:53: Job `deploy-prod` does not pass `rollout.ena
 How to fix it: Add this option to the command that deploys the chart. Remove options that set another value.
 
     --set rollout.enabled=true</failure></testcase>
-    <testcase classname="rollouts.deployments_forbidden" name="production/prod#Deployment (implementation)"><failure message="Plain Deployments can bypass progressive delivery. No admission policy rejects every Deployment in namespace `prod` on CREATE and UPDATE." type="high">Plain Deployments can bypass progressive delivery
-auditor.yaml:6: No admission policy rejects every Deployment in namespace `prod` on CREATE and UPDATE.
+    <testcase classname="rollouts.deployments_forbidden" name="production/prod#Deployment (implementation)"><failure message="Plain Deployments can bypass progressive delivery. ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod`. No admission policy rejects every Deployment in namespace `prod` on CREATE and UPDATE." type="high">Plain Deployments can bypass progressive delivery
+kubectl get validatingpolicies.policies.kyverno.io -A: ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod`.
+auditor.yaml:7: No admission policy rejects every Deployment in namespace `prod` on CREATE and UPDATE.
 How to fix it: Apply prod-cluster/rollouts.yaml. It defines ClusterPolicy rollouts-only, which is missing in the cluster.</failure></testcase>
     <testcase classname="rollouts.deployments_forbidden" name="production/prod-shop#Deployment (design)"><failure message="Plain Deployments can bypass progressive delivery. Rule `no-deployments` in ClusterPolicy `rollouts-only` does not reject every Deployment: an override sets the action to Audit in namespace `prod-shop`. No admission policy rejects every Deployment in namespace `prod-shop` on CREATE and UPDATE." type="high">Plain Deployments can bypass progressive delivery
 prod-cluster/rollouts.yaml:8: Rule `no-deployments` in ClusterPolicy `rollouts-only` does not reject every Deployment: an override sets the action to Audit in namespace `prod-shop`.
-auditor.yaml:6: No admission policy rejects every Deployment in namespace `prod-shop` on CREATE and UPDATE.
+auditor.yaml:7: No admission policy rejects every Deployment in namespace `prod-shop` on CREATE and UPDATE.
 How to fix it: Correct the existing policy, or add this one (Kyverno 1.17 or newer).
 
     apiVersion: policies.kyverno.io/v1
@@ -482,8 +537,9 @@ How to fix it: Correct the existing policy, or add this one (Kyverno 1.17 or new
           - {apiGroups: [apps], apiVersions: [v1], resources: [deployments], operations: [CREATE, UPDATE]}
       validations:
         - {expression: "false", message: Use a Rollout.}</failure></testcase>
-    <testcase classname="rollouts.deployments_forbidden" name="production/prod-shop#Deployment (implementation)"><failure message="Plain Deployments can bypass progressive delivery. No admission policy rejects every Deployment in namespace `prod-shop` on CREATE and UPDATE." type="high">Plain Deployments can bypass progressive delivery
-auditor.yaml:6: No admission policy rejects every Deployment in namespace `prod-shop` on CREATE and UPDATE.
+    <testcase classname="rollouts.deployments_forbidden" name="production/prod-shop#Deployment (implementation)"><failure message="Plain Deployments can bypass progressive delivery. ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod-shop`. No admission policy rejects every Deployment in namespace `prod-shop` on CREATE and UPDATE." type="high">Plain Deployments can bypass progressive delivery
+kubectl get validatingpolicies.policies.kyverno.io -A: ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod-shop`.
+auditor.yaml:7: No admission policy rejects every Deployment in namespace `prod-shop` on CREATE and UPDATE.
 How to fix it: Correct the existing policy, or add this one (Kyverno 1.17 or newer).
 
     apiVersion: policies.kyverno.io/v1
@@ -499,15 +555,14 @@ How to fix it: Correct the existing policy, or add this one (Kyverno 1.17 or new
         - {expression: "false", message: Use a Rollout.}</failure></testcase>
     <testcase classname="rollouts.production_uses_rollouts" name="production/prod/Deployment/pay-debug (implementation)"><failure message="A faulty release can reach all users of a service at once. No Rollout or Canary manages Deployment `pay-debug`." type="high">A faulty release can reach all users of a service at once
 kubectl get deployment pay-debug -n prod: No Rollout or Canary manages Deployment `pay-debug`.
-How to fix it: Add a Rollout that takes over the Pods of the Deployment and scales the Deployment down.
+How to fix it: Add this Rollout in the namespace of the Deployment. The cluster needs Argo Rollouts. The Rollout scales the Deployment to 0, so remove `replicas` there and point autoscalers to the Rollout. For a complete example, run `auditor explain release-workflow chart`.
 
     apiVersion: argoproj.io/v1alpha1
     kind: Rollout
-    metadata: {name: my-app, namespace: prod}
+    metadata: {name: "pay-debug"}
     spec:
-      replicas: 10
-      workloadRef: {apiVersion: apps/v1, kind: Deployment, name: my-app, scaleDown: onsuccess}
-      selector: {matchLabels: {app: my-app}}
+      replicas: FILL_IN_NUMBER
+      workloadRef: {apiVersion: apps/v1, kind: Deployment, name: "pay-debug", scaleDown: onsuccess}
       strategy: {canary: {steps: [{setWeight: 10}, {pause: {duration: 10m}}]}}</failure></testcase>
     <testcase classname="rollouts.smoke_and_rollback" name="my-org/shop#main/deploy-preview (design)"><failure message="A broken release can stay in production or go unnoticed. Job `deploy-preview` deploys to production, and no smoke test follows." type="high">A broken release can stay in production or go unnoticed
 my-org/shop/.gocdnext/main.yaml:40: Job `deploy-preview` deploys to production, and no smoke test follows.
@@ -599,34 +654,49 @@ How to fix it: Deploy the release to staging at the end of the release pipeline,
       needs: [deploy-stage]
       script:
         - curl -fsS --retry 5 https://my-app.stage.example.com/healthz</failure></testcase>
+    <testcase classname="rollouts.analysis_can_fail" name="my-org/orders/charts/orders#Rollout/orders/step 2 (design)"/>
+    <testcase classname="rollouts.analysis_can_fail" name="my-org/orders/charts/orders#Rollout/orders/step 5 (design)"/>
     <testcase classname="rollouts.analysis_can_fail" name="my-org/pay/charts/pay#Rollout/pay/step 2 (design)"/>
     <testcase classname="rollouts.analysis_can_fail" name="my-org/pay/charts/pay#Rollout/pay/step 5 (design)"/>
     <testcase classname="rollouts.analysis_can_fail" name="my-org/pay/charts/pay#Rollout/pay/step 8 (design)"/>
+    <testcase classname="rollouts.analysis_can_fail" name="production/prod-orders/Rollout/orders#step 2 (implementation)"/>
+    <testcase classname="rollouts.analysis_can_fail" name="production/prod-orders/Rollout/orders#step 5 (implementation)"/>
     <testcase classname="rollouts.analysis_can_fail" name="production/prod/Rollout/pay#step 2 (implementation)"/>
     <testcase classname="rollouts.analysis_can_fail" name="production/prod/Rollout/pay#step 5 (implementation)"/>
     <testcase classname="rollouts.analysis_can_fail" name="production/prod/Rollout/pay#step 8 (implementation)"/>
+    <testcase classname="rollouts.canary_steps" name="my-org/orders/charts/orders#Rollout/orders (design)"/>
     <testcase classname="rollouts.canary_steps" name="my-org/pay/charts/pay#Rollout/pay (design)"/>
+    <testcase classname="rollouts.canary_steps" name="production/prod-orders/Rollout/orders (implementation)"/>
     <testcase classname="rollouts.canary_steps" name="production/prod/Rollout/pay (implementation)"/>
+    <testcase classname="rollouts.deploy_uses_rollout" name="my-org/orders#release.yml/deploy (design)"/>
     <testcase classname="rollouts.deploy_uses_rollout" name="my-org/pay#prod/deploy-prod (design)"/>
     <testcase classname="rollouts.deployments_forbidden" name="production/prod#Deployment (design)"/>
+    <testcase classname="rollouts.deployments_forbidden" name="production/prod-orders#Deployment (design)"/>
+    <testcase classname="rollouts.deployments_forbidden" name="production/prod-orders#Deployment (implementation)"/>
+    <testcase classname="rollouts.production_uses_rollouts" name="my-org/orders/charts/orders#Rollout/orders (design)"/>
     <testcase classname="rollouts.production_uses_rollouts" name="my-org/pay/charts/pay#Rollout/pay (design)"/>
     <testcase classname="rollouts.production_uses_rollouts" name="my-org/shop/charts/shop#Rollout/shop (design)"/>
+    <testcase classname="rollouts.production_uses_rollouts" name="production/prod-orders/Rollout/orders (implementation)"/>
     <testcase classname="rollouts.production_uses_rollouts" name="production/prod-shop/Rollout/shop (implementation)"/>
     <testcase classname="rollouts.production_uses_rollouts" name="production/prod/Rollout/pay (implementation)"/>
     <testcase classname="rollouts.smoke_and_rollback" name="my-org/mail#deploy.yml/deploy (design)"/>
+    <testcase classname="rollouts.smoke_and_rollback" name="my-org/orders#release.yml/deploy (design)"/>
     <testcase classname="rollouts.smoke_and_rollback" name="my-org/pay#prod/deploy-prod (design)"/>
     <testcase classname="rollouts.watched" name="my-org/mail#deploy.yml/deploy (design)"/>
+    <testcase classname="rollouts.watched" name="my-org/orders#release.yml/deploy (design)"/>
     <testcase classname="rollouts.watched" name="my-org/pay#prod/deploy-prod (design)"/>
+    <testcase classname="rollouts.first_exposure" name="my-org/orders/charts/orders#Rollout/orders (design)"/>
     <testcase classname="rollouts.first_exposure" name="my-org/pay/charts/pay#Rollout/pay (design)"/>
+    <testcase classname="rollouts.first_exposure" name="production/prod-orders/Rollout/orders (implementation)"/>
     <testcase classname="rollouts.first_exposure" name="production/prod/Rollout/pay (implementation)"/>
     <testcase classname="rollouts.stage_first" name="my-org/mail#release.yml (design)"/>
+    <testcase classname="rollouts.stage_first" name="my-org/orders#release.yml (design)"/>
     <testcase classname="rollouts.stage_first" name="my-org/pay#release (design)"/>
   </testsuite>
-  <testsuite name="SBOM and provenance" tests="33" failures="13" errors="0" skipped="0" timestamp="2026-11-24T14:30:00">
-    <testcase classname="attestations.admission_requires" name="production/prod-shop|ghcr.io/my-org/* (design)"><failure message="Images without a trusted SBOM or provenance can be deployed. Rule `pay` in ClusterPolicy `require-attestations` is not sufficient: it matches namespace `prod`, not `prod-shop`. Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no attestors, so anyone can sign it. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`." type="high">Images without a trusted SBOM or provenance can be deployed
-prod-cluster/attestations.yaml:13: Rule `pay` in ClusterPolicy `require-attestations` is not sufficient: it matches namespace `prod`, not `prod-shop`.
+  <testsuite name="SBOM and provenance" tests="44" failures="13" errors="0" skipped="0" timestamp="2026-11-24T14:30:00">
+    <testcase classname="attestations.admission_requires" name="production/prod-shop|ghcr.io/my-org/* (design)"><failure message="Images without a trusted SBOM or provenance can be deployed. Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no attestors, so anyone can sign it. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`." type="high">Images without a trusted SBOM or provenance can be deployed
 prod-cluster/attestations.yaml:62: Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no attestors, so anyone can sign it.
-auditor.yaml:8: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`.
+auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`.
 How to fix it: Correct the existing policy, or add this one. Replace the key with the public key of your release pipeline.
 
     apiVersion: policies.kyverno.io/v1 # requires Kyverno 1.19 or newer
@@ -655,10 +725,9 @@ How to fix it: Correct the existing policy, or add this one. Replace the key wit
             verifyAttestationSignatures(image, attestations.provenance, [attestors.release]) &gt; 0 &amp;&amp;
             extractPayload(image, attestations.provenance).predicate.runDetails.builder.id ==
             'https://gocdnext.example.com/builders/gocdnext-agent')</failure></testcase>
-    <testcase classname="attestations.admission_requires" name="production/prod-shop|ghcr.io/my-org/* (implementation)"><failure message="Images without a trusted SBOM or provenance can be deployed. Rule `pay` in ClusterPolicy `require-attestations` is not sufficient: it matches namespace `prod`, not `prod-shop`. Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no attestors, so anyone can sign it. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`." type="high">Images without a trusted SBOM or provenance can be deployed
-kubectl get clusterpolicy require-attestations: Rule `pay` in ClusterPolicy `require-attestations` is not sufficient: it matches namespace `prod`, not `prod-shop`.
+    <testcase classname="attestations.admission_requires" name="production/prod-shop|ghcr.io/my-org/* (implementation)"><failure message="Images without a trusted SBOM or provenance can be deployed. Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no attestors, so anyone can sign it. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`." type="high">Images without a trusted SBOM or provenance can be deployed
 kubectl get clusterpolicy require-attestations: Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no attestors, so anyone can sign it.
-auditor.yaml:8: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`.
+auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`.
 How to fix it: Correct the existing policy, or add this one. Replace the key with the public key of your release pipeline.
 
     apiVersion: policies.kyverno.io/v1 # requires Kyverno 1.19 or newer
@@ -836,28 +905,39 @@ the tool may also need the lock files of the build.</failure></testcase>
     <testcase classname="attestations.isolated_builder" name="my-org/mail#release.yml/build (design)"><failure message="An image build can falsify its own provenance. Job `build` creates the provenance in a workflow that this repository can change." type="low">An image build can falsify its own provenance
 my-org/mail/.github/workflows/release.yml:13: Job `build` creates the provenance in a workflow that this repository can change.
 How to fix it: Build and attest the image in a workflow of another repository, and call it by its commit.</failure></testcase>
+    <testcase classname="attestations.admission_requires" name="production/prod-orders|ghcr.io/my-org/* (design)"/>
     <testcase classname="attestations.admission_requires" name="production/prod|ghcr.io/my-org/* (design)"/>
+    <testcase classname="attestations.admission_requires" name="production/prod-orders|ghcr.io/my-org/* (implementation)"/>
     <testcase classname="attestations.admission_requires" name="production/prod|ghcr.io/my-org/* (implementation)"/>
     <testcase classname="attestations.builder_pinned" name="production/ClusterPolicy/require-attestations#pay/attestation 2 (design)"/>
+    <testcase classname="attestations.builder_pinned" name="production/ImageValidatingPolicy/orders-released-images#validations/attestation 2 (design)"/>
     <testcase classname="attestations.builder_pinned" name="production/ClusterPolicy/require-attestations#pay/attestation 2 (implementation)"/>
+    <testcase classname="attestations.builder_pinned" name="production/ImageValidatingPolicy/orders-released-images#validations/attestation 2 (implementation)"/>
     <testcase classname="attestations.promotion_waits" name="my-org/mail#release.yml/publish (design)"/>
+    <testcase classname="attestations.promotion_waits" name="my-org/orders#release.yml/publish (design)"/>
     <testcase classname="attestations.promotion_waits" name="my-org/pay#release/promote (design)"/>
     <testcase classname="attestations.promotion_waits" name="my-org/shop#release/promote (design)"/>
     <testcase classname="attestations.provenance_attested" name="my-org/mail#release.yml/build (design)"/>
+    <testcase classname="attestations.provenance_attested" name="my-org/orders#release.yml/build (design)"/>
     <testcase classname="attestations.provenance_attested" name="my-org/pay#release (design)"/>
     <testcase classname="attestations.provenance_true" name="organization/image/ghcr.io/my-org/mail@sha256:3119d3f8d1b64b8121acc25ba85cdb4db56b166acdd177a0402524d8f9260b27 (implementation)"/>
+    <testcase classname="attestations.provenance_true" name="organization/image/ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30 (implementation)"/>
     <testcase classname="attestations.provenance_true" name="organization/image/ghcr.io/my-org/pay@sha256:b9545ff7f3c9244af4c18e9d6e91903120330cab582b85bde69f3644dede527c (implementation)"/>
     <testcase classname="attestations.running_images_attested" name="organization/image/ghcr.io/my-org/mail@sha256:3119d3f8d1b64b8121acc25ba85cdb4db56b166acdd177a0402524d8f9260b27 (implementation)"/>
+    <testcase classname="attestations.running_images_attested" name="organization/image/ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30 (implementation)"/>
     <testcase classname="attestations.running_images_attested" name="organization/image/ghcr.io/my-org/pay@sha256:b9545ff7f3c9244af4c18e9d6e91903120330cab582b85bde69f3644dede527c (implementation)"/>
     <testcase classname="attestations.running_images_attested" name="organization/image/ghcr.io/my-org/shop@sha256:4f49eb5066b0f03e5e2a31decbb6eb890104fc7ed0b969cab3249bd6512e80bc (implementation)"/>
     <testcase classname="attestations.sbom_attested" name="my-org/mail#release.yml/build (design)"/>
+    <testcase classname="attestations.sbom_attested" name="my-org/orders#release.yml/build (design)"/>
     <testcase classname="attestations.sbom_attested" name="my-org/pay#release (design)"/>
     <testcase classname="attestations.sbom_complete" name="organization/image/ghcr.io/my-org/mail@sha256:3119d3f8d1b64b8121acc25ba85cdb4db56b166acdd177a0402524d8f9260b27 (implementation)"/>
+    <testcase classname="attestations.sbom_complete" name="organization/image/ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30 (implementation)"/>
     <testcase classname="attestations.sbom_complete" name="organization/image/ghcr.io/my-org/pay@sha256:b9545ff7f3c9244af4c18e9d6e91903120330cab582b85bde69f3644dede527c (implementation)"/>
+    <testcase classname="attestations.isolated_builder" name="my-org/orders#release.yml/provenance (design)"/>
     <testcase classname="attestations.isolated_builder" name="my-org/pay#release/attest-slsa (design)"/>
     <testcase classname="attestations.isolated_builder" name="my-org/shop#release/attest-slsa (design)"/>
   </testsuite>
-  <testsuite name="Separation of duties" tests="88" failures="18" errors="15" skipped="6" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Separation of duties" tests="122" failures="19" errors="15" skipped="6" timestamp="2026-11-24T14:30:00">
     <testcase classname="duties.gate_quorum" name="my-org/shop#prod/deploy-prod (design)"><failure message="Too few people are needed to approve changes to production. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`." type="critical">Too few people are needed to approve changes to production
 my-org/shop/.gocdnext/prod.yaml:14: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
 my-org/shop/.gocdnext/prod.yaml:22: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
@@ -938,32 +1018,32 @@ How to fix it: Have pull request 7 reviewed now, and record the result as a waiv
 my-org/shop/.github/CODEOWNERS:7: `.github/CODEOWNERS` has only one code owner, @sam, who cannot review their own changes.
 How to fix it: At the end of CODEOWNERS, assign `.github/CODEOWNERS` to a team that can review it. Later lines replace earlier ones.
 
-    /.github/CODEOWNERS  @my-org/platform-maintainers</failure></testcase>
+    /.github/CODEOWNERS  @my-org/FILL_IN_TEAM</failure></testcase>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/.github/workflows/ (design)"><failure message="Critical files have no code owner, or only one person. `.github/workflows/translations.yml` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
 my-org/shop/.github/CODEOWNERS:7: `.github/workflows/translations.yml` has only one code owner, @sam, who cannot review their own changes.
 How to fix it: At the end of CODEOWNERS, assign `.github/workflows/` to a team that can review it. Later lines replace earlier ones.
 
-    /.github/workflows/  @my-org/platform-maintainers</failure></testcase>
+    /.github/workflows/  @my-org/FILL_IN_TEAM</failure></testcase>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/.gocdnext/ (design)"><failure message="Critical files have no code owner, or only one person. `.gocdnext/main.yaml` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
 my-org/shop/.github/CODEOWNERS:7: `.gocdnext/main.yaml` has only one code owner, @sam, who cannot review their own changes.
 How to fix it: At the end of CODEOWNERS, assign `.gocdnext/` to a team that can review it. Later lines replace earlier ones.
 
-    /.gocdnext/  @my-org/platform-maintainers</failure></testcase>
+    /.gocdnext/  @my-org/FILL_IN_TEAM</failure></testcase>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/charts/ (design)"><failure message="Critical files have no code owner, or only one person. `charts/shop/Chart.yaml` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
 my-org/shop/.github/CODEOWNERS:7: `charts/shop/Chart.yaml` has only one code owner, @sam, who cannot review their own changes.
 How to fix it: At the end of CODEOWNERS, assign `charts/` to a team that can review it. Later lines replace earlier ones.
 
-    /charts/  @my-org/platform-maintainers</failure></testcase>
+    /charts/  @my-org/FILL_IN_TEAM</failure></testcase>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/infra/ (design)"><failure message="Critical files have no code owner, or only one person. `infra/trust.tf` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
 my-org/shop/.github/CODEOWNERS:7: `infra/trust.tf` has only one code owner, @sam, who cannot review their own changes.
 How to fix it: At the end of CODEOWNERS, assign `infra/` to a team that can review it. Later lines replace earlier ones.
 
-    /infra/  @my-org/platform-maintainers</failure></testcase>
+    /infra/  @my-org/FILL_IN_TEAM</failure></testcase>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/migrations/ (design)"><failure message="Critical files have no code owner, or only one person. `migrations/001_carts.sql` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
 my-org/shop/.github/CODEOWNERS:7: `migrations/001_carts.sql` has only one code owner, @sam, who cannot review their own changes.
 How to fix it: At the end of CODEOWNERS, assign `migrations/` to a team that can review it. Later lines replace earlier ones.
 
-    /migrations/  @my-org/platform-maintainers</failure></testcase>
+    /migrations/  @my-org/FILL_IN_TEAM</failure></testcase>
     <testcase classname="duties.environments_guarded" name="my-org/shop#environments/prod (implementation)"><failure message="A GitHub production environment is not fully protected. Environment `prod` is not fully protected, and no workflow uses it." type="high">A GitHub production environment is not fully protected
 https://github.com/my-org/shop/settings/environments: Environment `prod` is not fully protected, and no workflow uses it.
 How to fix it: Delete the environment under Settings &gt; Environments of my-org/shop, or complete its rules.</failure></testcase>
@@ -978,86 +1058,122 @@ How to fix it: Have commit 60908a6 reviewed now, and record the result as a waiv
         requested_by: REQUESTER
         approved_by: APPROVER
         expires: 2027-06-30</failure></testcase>
+    <testcase classname="duties.two_people_at_least" name="my-org/mail (design)"><failure message="Anyone on GitHub can change production. Anyone on GitHub can change production. Anyone on GitHub writes the text of `github.event.comment.body`, and `preview.yml/preview`, which has the role `prod-deployer@my-prod.iam.gserviceaccount.com`, uses `github.event.comment.body` as a command." type="high">Anyone on GitHub can change production
+my-org/mail/.github/workflows/preview.yml:17: Anyone on GitHub can change production. Anyone on GitHub writes the text of `github.event.comment.body`, and `preview.yml/preview`, which has the role `prod-deployer@my-prod.iam.gserviceaccount.com`, uses `github.event.comment.body` as a command.
+How to fix it: Pass `github.event.comment.body` in `env`, and use it only as a quoted argument, such as "$VALUE", never as a command. After this fix, a change needs 2 people.</failure></testcase>
     <testcase classname="duties.two_people_at_least" name="my-org/shop (design)"><failure message="One person can bring unreviewed code to production. 1 person is enough to change production, but 2 are required. An administrator bypasses the rules of `main` to add a change without a review, and `main/deploy-preview` runs without an approval gate." type="high">One person can bring unreviewed code to production
 my-org/shop/.gocdnext/main.yaml:33: 1 person is enough to change production, but 2 are required. An administrator bypasses the rules of `main` to add a change without a review, and `main/deploy-preview` runs without an approval gate.
 How to fix it: Store the secret `ROBOT_TOKEN` of my-org/shop only in an environment that only production branches can use, and set `environment` in its jobs. Do not allow an administrator to bypass the rules of `main`. After these 2 fixes, a change needs 1 or 2 people, depending on evidence that could not be read.</failure></testcase>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Only dedicated production pipelines change production
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/shop#prod/migrate-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Only dedicated production pipelines change production
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/shop#prod/smoke-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Only dedicated production pipelines change production
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="duties.production_gated" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Every job that changes production waits for an approval
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="duties.production_gated" name="my-org/shop#prod/migrate-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Every job that changes production waits for an approval
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="duties.production_gated" name="my-org/shop#prod/smoke-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Every job that changes production waits for an approval
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="duties.author_excluded" name="my-org/pay#prod/deploy-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`." type="unknown">Production approvals come from a second person
-gate.author_excluded of my-org/pay#prod/approve-prod is unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
+my-org/pay#prod/approve-prod: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
     <testcase classname="duties.author_excluded" name="my-org/pay#prod/migrate-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`." type="unknown">Production approvals come from a second person
-gate.author_excluded of my-org/pay#prod/approve-prod is unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
+my-org/pay#prod/approve-prod: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
     <testcase classname="duties.author_excluded" name="my-org/pay#prod/smoke-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`." type="unknown">Production approvals come from a second person
-gate.author_excluded of my-org/pay#prod/approve-prod is unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
+my-org/pay#prod/approve-prod: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
     <testcase classname="duties.author_excluded" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`." type="unknown">Production approvals come from a second person
-gate.author_excluded of my-org/shop#prod/approve-sre is unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
+my-org/shop#prod/approve-sre: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
     <testcase classname="duties.author_excluded" name="my-org/shop#prod/migrate-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`." type="unknown">Production approvals come from a second person
-gate.author_excluded of my-org/shop#prod/approve-sre is unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
+my-org/shop#prod/approve-sre: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
     <testcase classname="duties.author_excluded" name="my-org/shop#prod/smoke-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`." type="unknown">Production approvals come from a second person
-gate.author_excluded of my-org/shop#prod/approve-sre is unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
+my-org/shop#prod/approve-sre: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
     <testcase classname="duties.gate_approvers" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Production approvals are assigned to named groups
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="duties.gate_approvers" name="my-org/shop#prod/migrate-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Production approvals are assigned to named groups
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="duties.gate_approvers" name="my-org/shop#prod/smoke-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Production approvals are assigned to named groups
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+    <testcase classname="duties.gate_quorum" name="my-org/orders#release.yml/deploy (design)"/>
+    <testcase classname="duties.gate_quorum" name="my-org/orders#release.yml/migrate (design)"/>
     <testcase classname="duties.gate_quorum" name="my-org/pay#prod/deploy-prod (design)"/>
     <testcase classname="duties.gate_quorum" name="my-org/pay#prod/migrate-prod (design)"/>
     <testcase classname="duties.gate_quorum" name="my-org/pay#prod/smoke-prod (design)"/>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/mail#deploy.yml/deploy (design)"/>
+    <testcase classname="duties.only_production_pipeline_deploys" name="my-org/orders#release.yml/deploy (design)"/>
+    <testcase classname="duties.only_production_pipeline_deploys" name="my-org/orders#release.yml/migrate (design)"/>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/pay#prod/deploy-prod (design)"/>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/pay#prod/migrate-prod (design)"/>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/pay#prod/smoke-prod (design)"/>
+    <testcase classname="duties.production_gated" name="my-org/orders#release.yml/deploy (design)"/>
+    <testcase classname="duties.production_gated" name="my-org/orders#release.yml/migrate (design)"/>
     <testcase classname="duties.production_gated" name="my-org/pay#prod/deploy-prod (design)"/>
     <testcase classname="duties.production_gated" name="my-org/pay#prod/migrate-prod (design)"/>
     <testcase classname="duties.production_gated" name="my-org/pay#prod/smoke-prod (design)"/>
+    <testcase classname="duties.author_excluded" name="my-org/orders#release.yml/deploy (design)"/>
+    <testcase classname="duties.author_excluded" name="my-org/orders#release.yml/migrate (design)"/>
     <testcase classname="duties.bypasses_explained" name="my-org/mail@main (operation)"/>
+    <testcase classname="duties.bypasses_explained" name="my-org/orders@main (operation)"/>
     <testcase classname="duties.bypasses_explained" name="my-org/pay@main (operation)"/>
     <testcase classname="duties.changes_reviewed" name="my-org/mail@main/6bef57d2a431 (operation)"/>
+    <testcase classname="duties.changes_reviewed" name="my-org/mail@main/b1992649e5d3 (operation)"/>
+    <testcase classname="duties.changes_reviewed" name="my-org/orders@main/0595fd7ea226 (operation)"/>
     <testcase classname="duties.changes_reviewed" name="my-org/pay@main/765f27e5279e (operation)"/>
     <testcase classname="duties.changes_reviewed" name="my-org/pay@main/b62014981129 (operation)"/>
     <testcase classname="duties.code_owner_review_required" name="my-org/mail@main (implementation)"/>
+    <testcase classname="duties.code_owner_review_required" name="my-org/orders@main (implementation)"/>
     <testcase classname="duties.code_owner_review_required" name="my-org/pay@main (implementation)"/>
     <testcase classname="duties.code_owner_review_required" name="my-org/shop@main (implementation)"/>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/mail/.github/CODEOWNERS (design)"/>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/mail/.github/workflows/ (design)"/>
+    <testcase classname="duties.code_owners_cover_risk" name="my-org/orders/.github/CODEOWNERS (design)"/>
+    <testcase classname="duties.code_owners_cover_risk" name="my-org/orders/.github/actions/ (design)"/>
+    <testcase classname="duties.code_owners_cover_risk" name="my-org/orders/.github/workflows/ (design)"/>
+    <testcase classname="duties.code_owners_cover_risk" name="my-org/orders/auditor.yaml (design)"/>
+    <testcase classname="duties.code_owners_cover_risk" name="my-org/orders/charts/ (design)"/>
+    <testcase classname="duties.code_owners_cover_risk" name="my-org/orders/cluster/ (design)"/>
+    <testcase classname="duties.code_owners_cover_risk" name="my-org/orders/infra/ (design)"/>
+    <testcase classname="duties.code_owners_cover_risk" name="my-org/orders/migrations/ (design)"/>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/pay/.github/CODEOWNERS (design)"/>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/pay/.gocdnext/ (design)"/>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/pay/charts/ (design)"/>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/pay/infra/ (design)"/>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/pay/migrations/ (design)"/>
     <testcase classname="duties.code_owners_valid" name="my-org/mail (design)"/>
+    <testcase classname="duties.code_owners_valid" name="my-org/orders (design)"/>
     <testcase classname="duties.code_owners_valid" name="my-org/pay (design)"/>
     <testcase classname="duties.code_owners_valid" name="my-org/shop (design)"/>
     <testcase classname="duties.code_owners_valid" name="my-org/mail (implementation)"/>
+    <testcase classname="duties.code_owners_valid" name="my-org/orders (implementation)"/>
     <testcase classname="duties.code_owners_valid" name="my-org/pay (implementation)"/>
     <testcase classname="duties.code_owners_valid" name="my-org/shop (implementation)"/>
     <testcase classname="duties.deployments_approved" name="my-org/mail#deployments/802 (operation)"/>
     <testcase classname="duties.deployments_approved" name="my-org/mail#deployments/803 (operation)"/>
+    <testcase classname="duties.deployments_approved" name="my-org/orders#deployments/803 (operation)"/>
+    <testcase classname="duties.deployments_approved" name="my-org/orders#deployments/804 (operation)"/>
     <testcase classname="duties.environments_guarded" name="my-org/mail#environments/production (implementation)"/>
+    <testcase classname="duties.environments_guarded" name="my-org/orders#environments/production (implementation)"/>
+    <testcase classname="duties.environments_guarded" name="my-org/orders#environments/production-database (implementation)"/>
     <testcase classname="duties.environments_guarded" name="my-org/pay#environments/prod (implementation)"/>
+    <testcase classname="duties.gate_approvers" name="my-org/orders#release.yml/deploy (design)"/>
+    <testcase classname="duties.gate_approvers" name="my-org/orders#release.yml/migrate (design)"/>
     <testcase classname="duties.gate_approvers" name="my-org/pay#prod/deploy-prod (design)"/>
     <testcase classname="duties.gate_approvers" name="my-org/pay#prod/migrate-prod (design)"/>
     <testcase classname="duties.gate_approvers" name="my-org/pay#prod/smoke-prod (design)"/>
     <testcase classname="duties.no_direct_pushes" name="my-org/mail@main/6bef57d2a431 (operation)"/>
+    <testcase classname="duties.no_direct_pushes" name="my-org/mail@main/b1992649e5d3 (operation)"/>
+    <testcase classname="duties.no_direct_pushes" name="my-org/orders@main/0595fd7ea226 (operation)"/>
     <testcase classname="duties.no_direct_pushes" name="my-org/pay@main/765f27e5279e (operation)"/>
     <testcase classname="duties.no_direct_pushes" name="my-org/pay@main/b62014981129 (operation)"/>
     <testcase classname="duties.no_direct_pushes" name="my-org/shop@main/09c1b67427ec (operation)"/>
     <testcase classname="duties.no_gate_bypass" name="my-org/mail#deployments/802 (operation)"/>
     <testcase classname="duties.no_gate_bypass" name="my-org/mail#deployments/803 (operation)"/>
-    <testcase classname="duties.two_people_at_least" name="my-org/mail (design)"/>
+    <testcase classname="duties.no_gate_bypass" name="my-org/orders#deployments/803 (operation)"/>
+    <testcase classname="duties.no_gate_bypass" name="my-org/orders#deployments/804 (operation)"/>
+    <testcase classname="duties.two_people_at_least" name="my-org/orders (design)"/>
     <testcase classname="duties.two_people_at_least" name="my-org/pay (design)"/>
     <testcase classname="duties.dismissal_restricted" name="my-org/mail@main (implementation)"/>
+    <testcase classname="duties.dismissal_restricted" name="my-org/orders@main (implementation)"/>
     <testcase classname="duties.dismissal_restricted" name="my-org/pay@main (implementation)"/>
     <testcase classname="duties.dismissal_restricted" name="my-org/shop@main (implementation)"/>
     <testcase classname="duties.quorum_overrides" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
@@ -1067,7 +1183,7 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="duties.author_exclusion_in_force" name="* (operation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
     <testcase classname="duties.freezes_respected" name="* (operation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
   </testsuite>
-  <testsuite name="Branch protection" tests="42" failures="3" errors="0" skipped="0" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Branch protection" tests="57" failures="3" errors="0" skipped="0" timestamp="2026-11-24T14:30:00">
     <testcase classname="branches.no_bypass" name="my-org/shop@main (implementation)"><failure message="Unauthorized people, apps or workflows can bypass branch protection. For branch `main`, everyone with role `admin` can bypass these rules: pull requests, approvals, code owner reviews, dismissal of stale approvals, approval of the last push, status checks and linear history." type="high">Unauthorized people, apps or workflows can bypass branch protection
 https://github.com/my-org/shop/settings/branches: For branch `main`, everyone with role `admin` can bypass these rules: pull requests, approvals, code owner reviews, dismissal of stale approvals, approval of the last push, status checks and linear history.
 How to fix it: Turn on "Do not allow bypassing the above settings" for branch `main` under Settings &gt; Branches of my-org/shop.
@@ -1084,46 +1200,66 @@ How to fix it: Merge finished work in small parts, behind a feature flag if nece
 example with `git push origin --delete BRANCH`. To delete branches automatically after a merge, turn on
 "Automatically delete head branches" under Settings &gt; General.</failure></testcase>
     <testcase classname="branches.approvals_required" name="my-org/mail@main (implementation)"/>
+    <testcase classname="branches.approvals_required" name="my-org/orders@main (implementation)"/>
     <testcase classname="branches.approvals_required" name="my-org/pay@main (implementation)"/>
     <testcase classname="branches.approvals_required" name="my-org/shop@main (implementation)"/>
     <testcase classname="branches.last_push_approved" name="my-org/mail@main (implementation)"/>
+    <testcase classname="branches.last_push_approved" name="my-org/orders@main (implementation)"/>
     <testcase classname="branches.last_push_approved" name="my-org/pay@main (implementation)"/>
     <testcase classname="branches.last_push_approved" name="my-org/shop@main (implementation)"/>
     <testcase classname="branches.no_bypass" name="my-org/mail@main (implementation)"/>
+    <testcase classname="branches.no_bypass" name="my-org/orders@main (implementation)"/>
     <testcase classname="branches.no_bypass" name="my-org/pay@main (implementation)"/>
     <testcase classname="branches.no_deletion" name="my-org/mail@main (implementation)"/>
+    <testcase classname="branches.no_deletion" name="my-org/orders@main (implementation)"/>
     <testcase classname="branches.no_deletion" name="my-org/pay@main (implementation)"/>
     <testcase classname="branches.no_deletion" name="my-org/shop@main (implementation)"/>
     <testcase classname="branches.no_force_push" name="my-org/mail@main (implementation)"/>
+    <testcase classname="branches.no_force_push" name="my-org/orders@main (implementation)"/>
     <testcase classname="branches.no_force_push" name="my-org/pay@main (implementation)"/>
     <testcase classname="branches.no_force_push" name="my-org/shop@main (implementation)"/>
     <testcase classname="branches.pull_request_required" name="my-org/mail@main (implementation)"/>
+    <testcase classname="branches.pull_request_required" name="my-org/orders@main (implementation)"/>
     <testcase classname="branches.pull_request_required" name="my-org/pay@main (implementation)"/>
     <testcase classname="branches.pull_request_required" name="my-org/shop@main (implementation)"/>
     <testcase classname="branches.required_checks" name="my-org/mail@main (implementation)"/>
+    <testcase classname="branches.required_checks" name="my-org/orders@main (implementation)"/>
     <testcase classname="branches.required_checks" name="my-org/pay@main (implementation)"/>
     <testcase classname="branches.required_checks" name="my-org/shop@main (implementation)"/>
     <testcase classname="branches.stale_approvals_dismissed" name="my-org/mail@main (implementation)"/>
+    <testcase classname="branches.stale_approvals_dismissed" name="my-org/orders@main (implementation)"/>
     <testcase classname="branches.stale_approvals_dismissed" name="my-org/pay@main (implementation)"/>
     <testcase classname="branches.stale_approvals_dismissed" name="my-org/shop@main (implementation)"/>
     <testcase classname="branches.tags_restricted" name="my-org/mail (implementation)"/>
+    <testcase classname="branches.tags_restricted" name="my-org/orders (implementation)"/>
     <testcase classname="branches.tags_restricted" name="my-org/pay (implementation)"/>
     <testcase classname="branches.tags_restricted" name="my-org/shop (implementation)"/>
     <testcase classname="branches.linear_history" name="my-org/mail@main (implementation)"/>
+    <testcase classname="branches.linear_history" name="my-org/orders@main (implementation)"/>
     <testcase classname="branches.linear_history" name="my-org/pay@main (implementation)"/>
     <testcase classname="branches.linear_history" name="my-org/shop@main (implementation)"/>
     <testcase classname="branches.squash_only" name="my-org/mail@main (implementation)"/>
+    <testcase classname="branches.squash_only" name="my-org/orders@main (implementation)"/>
     <testcase classname="branches.squash_only" name="my-org/pay@main (implementation)"/>
     <testcase classname="branches.squash_only" name="my-org/shop@main (implementation)"/>
     <testcase classname="branches.conventional_titles" name="my-org/mail@main/6bef57d2a431 (operation)"/>
+    <testcase classname="branches.conventional_titles" name="my-org/mail@main/b1992649e5d3 (operation)"/>
+    <testcase classname="branches.conventional_titles" name="my-org/orders@main/0595fd7ea226 (operation)"/>
     <testcase classname="branches.conventional_titles" name="my-org/pay@main/765f27e5279e (operation)"/>
     <testcase classname="branches.conventional_titles" name="my-org/pay@main/b62014981129 (operation)"/>
     <testcase classname="branches.small_changes" name="my-org/mail@main/6bef57d2a431 (operation)"/>
+    <testcase classname="branches.small_changes" name="my-org/mail@main/b1992649e5d3 (operation)"/>
+    <testcase classname="branches.small_changes" name="my-org/orders@main/0595fd7ea226 (operation)"/>
     <testcase classname="branches.small_changes" name="my-org/pay@main/765f27e5279e (operation)"/>
     <testcase classname="branches.small_changes" name="my-org/pay@main/b62014981129 (operation)"/>
     <testcase classname="branches.small_changes" name="my-org/shop@main/09c1b67427ec (operation)"/>
   </testsuite>
-  <testsuite name="Pipelines" tests="51" failures="8" errors="2" skipped="3" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Pipelines" tests="64" failures="9" errors="2" skipped="3" timestamp="2026-11-24T14:30:00">
+    <testcase classname="pipelines.pr_never_publishes" name="my-org/mail#preview.yml/preview (design)"><failure message="People without write access can use the secrets or token of a workflow. Job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. The production job `deploy.yml/deploy` uses it too. Job `preview` runs `github.event.comment.body`, which people without write access choose, as code, with the role `prod-deployer@my-prod.iam.gserviceaccount.com`." type="critical">People without write access can use the secrets or token of a workflow
+my-org/mail/.github/workflows/preview.yml:17: Job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. The production job `deploy.yml/deploy` uses it too.
+my-org/mail/.github/workflows/preview.yml:18: Job `preview` runs `github.event.comment.body`, which people without write access choose, as code, with the role `prod-deployer@my-prod.iam.gserviceaccount.com`.
+How to fix it: Give job `preview.yml/preview` a role of its own that cannot change production. In the trust policy of `prod-deployer@my-prod.iam.gserviceaccount.com`, accept only production jobs.
+How to fix it: Pass the text in `env`, and use it only as a quoted argument, such as `"$TEXT"`, or as `process.env.TEXT`. Do not pass it to `eval` or write it to `GITHUB_ENV`.</failure></testcase>
     <testcase classname="pipelines.pr_never_publishes" name="my-org/shop#pr (design)"><failure message="Unreviewed code can publish, deploy or use production secrets. Pipeline `pr` publishes `ghcr.io/my-org/shop:pr-${CI_PULL_REQUEST_KEY}`." type="critical">Unreviewed code can publish, deploy or use production secrets
 my-org/shop/.gocdnext/pr.yaml:55: Pipeline `pr` publishes `ghcr.io/my-org/shop:pr-${CI_PULL_REQUEST_KEY}`.
 How to fix it: Set `push` of job `build` to `false`.
@@ -1198,15 +1334,19 @@ How to fix it: Set `exit-code` of job `trivy-fs` to `1`.
         with:
           exit-code: "1"</failure></testcase>
     <testcase classname="pipelines.production_manual_only" name="my-org/shop#prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Production changes only when a person decides it
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="pipelines.failure_notified" name="my-org/shop#prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Failed production pipelines send a notification
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="pipelines.pr_never_publishes" name="my-org/mail#checks.yml/test (design)"/>
+    <testcase classname="pipelines.pr_never_publishes" name="my-org/orders#checks.yml/checks (design)"/>
     <testcase classname="pipelines.pr_never_publishes" name="my-org/pay#pr (design)"/>
     <testcase classname="pipelines.honoured_keys" name="my-org/mail/.github/workflows/checks.yml (design)"/>
     <testcase classname="pipelines.honoured_keys" name="my-org/mail/.github/workflows/deploy.yml (design)"/>
     <testcase classname="pipelines.honoured_keys" name="my-org/mail/.github/workflows/main.yml (design)"/>
+    <testcase classname="pipelines.honoured_keys" name="my-org/mail/.github/workflows/preview.yml (design)"/>
     <testcase classname="pipelines.honoured_keys" name="my-org/mail/.github/workflows/release.yml (design)"/>
+    <testcase classname="pipelines.honoured_keys" name="my-org/orders/.github/workflows/checks.yml (design)"/>
+    <testcase classname="pipelines.honoured_keys" name="my-org/orders/.github/workflows/release.yml (design)"/>
     <testcase classname="pipelines.honoured_keys" name="my-org/pay/.gocdnext/main.yaml (design)"/>
     <testcase classname="pipelines.honoured_keys" name="my-org/pay/.gocdnext/pr.yaml (design)"/>
     <testcase classname="pipelines.honoured_keys" name="my-org/pay/.gocdnext/prod.yaml (design)"/>
@@ -1216,34 +1356,42 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="pipelines.honoured_keys" name="my-org/shop/.gocdnext/pr.yaml (design)"/>
     <testcase classname="pipelines.honoured_keys" name="my-org/shop/.gocdnext/release.yaml (design)"/>
     <testcase classname="pipelines.main_green_before_tag" name="my-org/mail#release.yml (design)"/>
+    <testcase classname="pipelines.main_green_before_tag" name="my-org/orders#release.yml (design)"/>
     <testcase classname="pipelines.main_green_before_tag" name="my-org/pay#release (design)"/>
     <testcase classname="pipelines.main_never_releases" name="my-org/mail#main.yml (design)"/>
     <testcase classname="pipelines.main_never_releases" name="my-org/pay#main (design)"/>
     <testcase classname="pipelines.main_never_releases" name="my-org/shop#translations.yml (design)"/>
     <testcase classname="pipelines.pr_validates" name="my-org/mail (design)"/>
+    <testcase classname="pipelines.pr_validates" name="my-org/orders (design)"/>
     <testcase classname="pipelines.pr_validates" name="my-org/pay#pr (design)"/>
     <testcase classname="pipelines.production_manual_only" name="my-org/mail#deploy.yml (design)"/>
+    <testcase classname="pipelines.production_manual_only" name="my-org/orders#release.yml (design)"/>
     <testcase classname="pipelines.production_manual_only" name="my-org/pay#prod (design)"/>
     <testcase classname="pipelines.roles" name="my-org/mail (design)"/>
+    <testcase classname="pipelines.roles" name="my-org/orders (design)"/>
     <testcase classname="pipelines.roles" name="my-org/pay (design)"/>
     <testcase classname="pipelines.roles" name="my-org/shop (design)"/>
     <testcase classname="pipelines.scan_before_publish" name="my-org/mail#release.yml (design)"/>
+    <testcase classname="pipelines.scan_before_publish" name="my-org/orders#release.yml (design)"/>
     <testcase classname="pipelines.scan_before_publish" name="my-org/pay#release (design)"/>
     <testcase classname="pipelines.scan_blocks" name="my-org/mail#checks.yml/test (design)"/>
     <testcase classname="pipelines.scan_blocks" name="my-org/mail#release.yml/build (design)"/>
+    <testcase classname="pipelines.scan_blocks" name="my-org/orders#checks.yml/checks (design)"/>
+    <testcase classname="pipelines.scan_blocks" name="my-org/orders#release.yml/build (design)"/>
     <testcase classname="pipelines.scan_blocks" name="my-org/pay#pr/gitleaks (design)"/>
     <testcase classname="pipelines.scan_blocks" name="my-org/pay#pr/trivy-fs (design)"/>
     <testcase classname="pipelines.scan_blocks" name="my-org/pay#release/trivy-image (design)"/>
     <testcase classname="pipelines.scan_blocks" name="my-org/shop#pr/gitleaks (design)"/>
     <testcase classname="pipelines.scan_blocks" name="my-org/shop#release/trivy-image (design)"/>
     <testcase classname="pipelines.failure_notified" name="my-org/mail#deploy.yml (design)"/>
+    <testcase classname="pipelines.failure_notified" name="my-org/orders#release.yml (design)"/>
     <testcase classname="pipelines.failure_notified" name="my-org/pay#prod (design)"/>
     <testcase classname="pipelines.failure_notified" name="my-org/shop#main (design)"/>
     <testcase classname="pipelines.definition_drift" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
     <testcase classname="pipelines.production_manual_only" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url or the run history on GitHub, which is not supported">not evaluated: requires sources.gocdnext.url or the run history on GitHub, which is not supported</skipped></testcase>
     <testcase classname="pipelines.reviewed_definition_only" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
   </testsuite>
-  <testsuite name="Credentials" tests="78" failures="5" errors="10" skipped="4" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Credentials" tests="86" failures="6" errors="10" skipped="4" timestamp="2026-11-24T14:30:00">
     <testcase classname="credentials.not_on_argv" name="my-org/shop#prod/smoke-prod (design)"><failure message="Secrets can leak through process lists, logs or image history. Job `smoke-prod` passes secret `PROD_SMOKE_TOKEN` as a command-line argument: `curl -fsS --retry 5 -H Authorization: Bearer ${PROD_SMOKE_TOKEN} https://shop.example.com/healthz`." type="high">Secrets can leak through process lists, logs or image history
 my-org/shop/.gocdnext/prod.yaml:91: Job `smoke-prod` passes secret `PROD_SMOKE_TOKEN` as a command-line argument: `curl -fsS --retry 5 -H Authorization: Bearer ${PROD_SMOKE_TOKEN} https://shop.example.com/healthz`.
 How to fix it: Pass the secret through standard input, a file or an environment variable.
@@ -1260,6 +1408,9 @@ Example for curl:
 Example for goose:
 
     GOOSE_DRIVER=postgres GOOSE_DBSTRING="$DB_URL" goose -dir migrations up</failure></testcase>
+    <testcase classname="credentials.scoped" name="my-org/mail#preview.yml/preview#prod-deployer@my-prod.iam.gserviceaccount.com (design)"><failure message="Unrelated jobs or pull requests can read production secrets. Job `preview` runs for pull requests, so unreviewed code can use the role `prod-deployer@my-prod.iam.gserviceaccount.com`. The production job `deploy.yml/deploy` uses it too." type="high">Unrelated jobs or pull requests can read production secrets
+my-org/mail/.github/workflows/preview.yml:17: Job `preview` runs for pull requests, so unreviewed code can use the role `prod-deployer@my-prod.iam.gserviceaccount.com`. The production job `deploy.yml/deploy` uses it too.
+How to fix it: Give job `preview.yml/preview` a role of its own that cannot change production. In the trust policy of `prod-deployer@my-prod.iam.gserviceaccount.com`, accept only production jobs.</failure></testcase>
     <testcase classname="credentials.scoped" name="my-org/shop#main/test#PROD_DB_URL (design)"><failure message="Unrelated jobs or pull requests can read production secrets. Job `test` can read `PROD_DB_URL`, but neither changes production nor signs artifacts." type="high">Unrelated jobs or pull requests can read production secrets
 my-org/shop/.gocdnext/main.yaml:12: Job `test` can read `PROD_DB_URL`, but neither changes production nor signs artifacts.
 How to fix it: Remove `PROD_DB_URL` from `secrets` of job `test`, or from the template that it extends. Move steps that need it to a job that changes production or signs artifacts, in a pipeline that no pull request starts.</failure></testcase>
@@ -1311,29 +1462,33 @@ instead of the secret. Keep your deployment command, including the image digest.
           - gcloud container clusters get-credentials prod --region europe-west1 --project my-prod
           - helm upgrade --install my-app charts/my-app --namespace prod    # your deployment command</failure></testcase>
     <testcase classname="credentials.not_on_argv" name="my-org/shop#prod/_notify_0 (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Secrets do not appear in process arguments, URLs or image history
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="credentials.not_on_argv" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Secrets do not appear in process arguments, URLs or image history
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="credentials.not_on_argv" name="my-org/shop#prod/migrate-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Secrets do not appear in process arguments, URLs or image history
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="credentials.not_on_argv" name="my-org/shop#prod/preflight (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Secrets do not appear in process arguments, URLs or image history
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="credentials.not_on_argv" name="my-org/shop#prod/watch-canary (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Secrets do not appear in process arguments, URLs or image history
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="credentials.scoped" name="my-org/shop#prod/deploy-prod#PROD_KUBECONFIG (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Production secrets are available only to jobs that need them
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="credentials.scoped" name="my-org/shop#prod/migrate-prod#GOOSE_DBSTRING (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Production secrets are available only to jobs that need them
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="credentials.scoped" name="my-org/shop#prod/smoke-prod#PROD_KUBECONFIG (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Production secrets are available only to jobs that need them
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="credentials.scoped" name="my-org/shop#prod/smoke-prod#PROD_SMOKE_TOKEN (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Production secrets are available only to jobs that need them
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="credentials.scoped" name="my-org/shop#prod/watch-canary#PROD_KUBECONFIG (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Production secrets are available only to jobs that need them
-pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
+    <testcase classname="credentials.least_privilege" name="production/User/orders-deployer@my-prod.iam.gserviceaccount.com (implementation)"/>
     <testcase classname="credentials.least_privilege" name="production/User/prod-deployer@my-prod.iam.gserviceaccount.com (implementation)"/>
     <testcase classname="credentials.least_privilege" name="production/prod-shop/ServiceAccount/deployer (implementation)"/>
     <testcase classname="credentials.no_direct_access" name="production (implementation)"/>
     <testcase classname="credentials.not_on_argv" name="my-org/mail#deploy.yml/deploy (design)"/>
+    <testcase classname="credentials.not_on_argv" name="my-org/orders#release.yml/migrate (design)"/>
+    <testcase classname="credentials.not_on_argv" name="my-org/orders#release.yml/notify (design)"/>
+    <testcase classname="credentials.not_on_argv" name="my-org/orders#release.yml/staging (design)"/>
     <testcase classname="credentials.not_on_argv" name="my-org/pay#main/_notify_0 (design)"/>
     <testcase classname="credentials.not_on_argv" name="my-org/pay#main/build (design)"/>
     <testcase classname="credentials.not_on_argv" name="my-org/pay#pr/_notify_0 (design)"/>
@@ -1372,6 +1527,7 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="credentials.not_on_argv" name="my-org/shop#release/trivy-image (design)"/>
     <testcase classname="credentials.not_on_argv" name="my-org/shop#release/verify-main-green (design)"/>
     <testcase classname="credentials.not_on_argv" name="my-org/shop#translations.yml/propose (design)"/>
+    <testcase classname="credentials.scoped" name="my-org/orders#release.yml/migrate#PROD_DATABASE_URL (design)"/>
     <testcase classname="credentials.scoped" name="my-org/pay#prod/migrate-prod#GOOSE_DBSTRING (design)"/>
     <testcase classname="credentials.scoped" name="my-org/pay#release/attest-sbom#COSIGN_PASSWORD (design)"/>
     <testcase classname="credentials.scoped" name="my-org/pay#release/attest-sbom#COSIGN_PRIVATE_KEY (design)"/>
@@ -1386,15 +1542,17 @@ pipeline of my-org/shop#prod is unknown: gocdnext rejects my-org/shop/.gocdnext/
     <testcase classname="credentials.scoped" name="my-org/shop#release/attest-slsa#COSIGN_PRIVATE_KEY (design)"/>
     <testcase classname="credentials.scoped" name="my-org/shop#release/cosign-sign#COSIGN_PASSWORD (design)"/>
     <testcase classname="credentials.scoped" name="my-org/shop#release/cosign-sign#COSIGN_PRIVATE_KEY (design)"/>
+    <testcase classname="credentials.trust_condition" name="my-org/orders/infra/trust.tf#google_service_account_iam_member.deployer (design)"/>
     <testcase classname="credentials.trust_condition" name="my-org/pay/infra/trust.tf#google_service_account_iam_member.deployer (design)"/>
     <testcase classname="credentials.workload_identity" name="my-org/mail#deploy.yml/deploy (design)"/>
+    <testcase classname="credentials.workload_identity" name="my-org/orders#release.yml/deploy (design)"/>
     <testcase classname="credentials.workload_identity" name="my-org/pay#prod/deploy-prod (design)"/>
     <testcase classname="credentials.no_direct_access" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
     <testcase classname="credentials.auth_enabled" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
     <testcase classname="credentials.rotated" name="* (implementation)"><skipped message="not evaluated: requires `secrets: true` under sources.kubernetes">not evaluated: requires `secrets: true` under sources.kubernetes</skipped></testcase>
     <testcase classname="credentials.server_secrets_rotated" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
   </testsuite>
-  <testsuite name="Audit integrity" tests="9" failures="3" errors="0" skipped="2" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Audit integrity" tests="12" failures="3" errors="0" skipped="2" timestamp="2026-11-24T14:30:00">
     <testcase classname="audit.cluster_matches_files" name="production/ClusterPolicy/require-cosign-signature (implementation)"><failure message="The cluster has drifted from its manifests. ClusterPolicy `require-cosign-signature` differs from its manifest: `spec.validationFailureActionOverrides[0].namespaces[1]` is prod in the cluster, but not set in signatures.yaml." type="medium">The cluster has drifted from its manifests
 prod-cluster/signatures.yaml:10: ClusterPolicy `require-cosign-signature` differs from its manifest: `spec.validationFailureActionOverrides[0].namespaces[1]` is prod in the cluster, but not set in signatures.yaml.
 How to fix it: Apply the manifest again with `kubectl apply -f FILE`, or add the state of the cluster to the manifest.
@@ -1406,11 +1564,14 @@ How to fix it: Apply the manifest again with `kubectl apply -f FILE`, or add the
 To see all changes first, run `kubectl diff -f FILE`. Flux, and Argo CD with `selfHeal`, revert manual
 changes automatically.</failure></testcase>
     <testcase classname="audit.waivers_sound" name="organization/waiver/pipelines.pr_never_publishes:my-org/shop#pr (design)"><failure message="A waiver is invalid, expired or no longer needed. The waiver for `pipelines.pr_never_publishes` was approved by the person who requested it." type="medium">A waiver is invalid, expired or no longer needed
-auditor.yaml:49: The waiver for `pipelines.pr_never_publishes` was approved by the person who requested it.
+auditor.yaml:65: The waiver for `pipelines.pr_never_publishes` was approved by the person who requested it.
 How to fix it: Let another person approve the waiver, and enter their name under `approved_by`.</failure></testcase>
     <testcase classname="audit.cluster_matches_files" name="production/ClusterPolicy/require-attestations (implementation)"/>
+    <testcase classname="audit.cluster_matches_files" name="production/ImageValidatingPolicy/orders-released-images (implementation)"/>
     <testcase classname="audit.cluster_matches_files" name="production/Namespace/prod (implementation)"/>
+    <testcase classname="audit.cluster_matches_files" name="production/Namespace/prod-orders (implementation)"/>
     <testcase classname="audit.cluster_matches_files" name="production/Namespace/prod-shop (implementation)"/>
+    <testcase classname="audit.cluster_matches_files" name="production/ValidatingPolicy/orders-rollouts-only (implementation)"/>
     <testcase classname="audit.waivers_sound" name="organization/waiver/digests.no_moving_tags:my-org/shop#release* (design)"/>
     <testcase classname="audit.rules_owned" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
     <testcase classname="audit.ran_on_schedule" name="* (operation)"><skipped message="not evaluated: requires `store` with `every` in auditor.yaml">not evaluated: requires `store` with `every` in auditor.yaml</skipped></testcase>

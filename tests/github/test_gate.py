@@ -66,7 +66,7 @@ def test_the_demo_holds_the_files_of_the_demo():
         files = {
             path.relative_to(folder).as_posix(): path.read_bytes()
             for path in folder.rglob("*")
-            if path.is_file() and path.name != "releases.yaml"
+            if path.is_file() and path.name not in {"releases.yaml", "translations.yml"}
         }
         assert made.commits[made.branches["main"]].files == files
         for tag, sha in made.tags.items():

@@ -41,7 +41,7 @@ def create_inputs(identity, job, random):
         inputs[random.choice(sorted(inputs))].append({"origin": "job", "source": builder})
         inputs[builder] = []
     for fields in inputs.values():
-        fields += random.choices(RESOLVED, k=random.randint(1, 2))
+        fields.extend(random.choices(RESOLVED, k=random.randint(1, 2)))
     return inputs
 
 

@@ -31,6 +31,7 @@ from auditor.readers.github_expressions import Expression, ExpressionError, eval
 from auditor.readers.github_expressions.parse import Access, Call, Literal, Logical
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
+from auditor.words import clip
 
 MAX_STEPS = 2000
 """Expressions that are followed for one text. Inputs that repeat each other multiply them."""
@@ -77,7 +78,7 @@ class _Tracer:
         for start, end, body in find_expressions(text.text):
             self._steps += 1
             if lookup.level > MAX_LEVELS or self._steps > MAX_STEPS:
-                return chosen(ValueOrigin(body.strip()[:80], "unknown", "It has too many levels.", text.at))
+                return chosen(ValueOrigin(clip(body.strip()), "unknown", "It has too many levels.", text.at))
             try:
                 parts += [plain(text.text[position:start]), self._trace(parse(body), lookup, text.at)]
             except ExpressionError:

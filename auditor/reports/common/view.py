@@ -72,7 +72,7 @@ class UnevaluatedControls(Record, frozen=True, kw_only=True):
     """ID and aspect of each control."""
 
 
-def count_statuses(results: Iterable[Result]) -> dict[str, int]:
+def count_statuses(results: Iterable[Result]) -> dict[Status, int]:
     """Return the number of results by status, worst first, without zeros."""
     counts = Counter(result.status for result in results)
     return {status: counts[status] for status in ALL_STATUSES if counts[status]}
