@@ -171,7 +171,7 @@ def details(report: Report, alike: list[Result], width: int) -> Iterator[Line]:
         yield Line(Text.assemble(("Advice: ", "dim"), "This control does not affect the exit code."), 2, 2)
     counted = f"{plural(control.population.count, 'resource')} ({one_line(control.population.how)})"
     counts = ", ".join(
-        f"{number:,} {AFTER_NUMBER[status]}"  # type: ignore[index]
+        f"{number:,} {AFTER_NUMBER[status]}"
         for status, number in view.count_statuses(r for r in report.results if r.control == result.control).items()
     )
     yield Line(Text.assemble(("Evaluated: ", "dim"), f"{counted}: {counts}"), 2, 2)
