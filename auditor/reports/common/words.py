@@ -162,7 +162,7 @@ def format_count(number: int, status: Status) -> str:
     return plural(number, name) if status in {"error", KNOWN} else f"{number:,} {name}"
 
 
-def tally(counts: dict[Status, int], critical: int = 0) -> str:
+def tally(counts: dict[str, int] | dict[Status, int], critical: int = 0) -> str:
     """Return `2 failed (1 critical), 1 unknown, 4 passed`, worst first, without zeros; `no results` if all are zero."""
     texts = {status: format_count(counts[status], status) for status in STATUS_NAMES if counts.get(status)}
     if critical and "fail" in texts:
