@@ -90,10 +90,22 @@ def renderings() -> dict[Path, str]:
 
 
 def picture() -> None:
-    """reports/demo/report.png, as headless Chromium shows the HTML report; not compared by a test, since fonts differ."""
-    from tests import real
+    """Write reports/demo/report.png: the HTML report down to the families and the first three fixes, of which
+    one is open. No test compares it, because fonts differ."""
+    from tests.reports.browsing import ROOM, Page, browsers
 
-    real.browser_screenshot(ROOT / "reports/demo/report.html", 1280, 1560, ROOT / "reports/demo/report.png")
+    for browser in browsers():
+        with Page(browser, ROOT / "reports/demo/report.html") as page:
+            height = page.evaluate("""() => {
+              for (const fix of document.querySelectorAll(".causes > li + li > details")) fix.open = false;
+              const later = ".causes > :nth-child(n + 4), .causes + p, #scope, .below ~ *, .foot";
+              for (const part of document.querySelectorAll(later)) part.remove();
+              document.querySelector(".below").style.alignItems = "stretch";
+              for (const column of document.querySelectorAll(".below > div")) column.style.display = "grid";
+              return Math.ceil(document.querySelector(".below").getBoundingClientRect().bottom) + 24;
+            }""")
+            page.page.set_viewport_size({**ROOM, "height": height})
+            page.page.screenshot(path=ROOT / "reports/demo/report.png")
 
 
 def with_control_counts(text: str) -> str:

@@ -9,8 +9,10 @@ import pytest
 from auditor.model.history import Past, RunTotals
 from auditor.model.report import Report
 from auditor.reports import html
+from auditor.reports.common import shared
 from auditor.reports.html import fixes, trend_chart
-from tests.reports import hostile, minimal, people
+from tests import regenerate
+from tests.reports import compared, hostile, minimal, people
 from tests.reports.test_html import Reader
 
 
@@ -101,6 +103,46 @@ def test_fix_has_source_lines_and_text_to_paste(lines: int, is_folded: bool) -> 
     assert ("<summary>Text to paste" in top) == is_folded
 
 
+def test_first_instruction_is_below_the_headline() -> None:
+    finding = minimal.finding("Too few.", "prod", 3, fix="Set `required: 2`. Then push.")
+    report = people.report({"a/b": people.service(2, 2)})
+    failed = minimal.make([minimal.result("duties.gate_quorum", "fail", findings=[finding])])
+    report = minimal.changed(
+        report, results=[*report.results, *failed.results], controls={**report.controls, **failed.controls}
+    )
+    assert "Fix first:</a> Set <code>required: 2</code>. <span" in html.render(report)
+
+
+def test_fixes_that_complete_an_effect_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(fixes, "MOST_FIXES", 3)
+    listed = {fix.priority.number: fix.priority.effect for fix in fixes.first_fixes(regenerate.demo())[0]}
+    named = {int(number) for effect in listed.values() for number in re.findall(r"fix (\d+)", effect)}
+    assert named - {1, 2, 3}
+    assert named <= set(listed)
+
+
+@pytest.mark.parametrize("code", range(5))
+def test_verdict_follows_from_the_exit_code(code: int) -> None:
+    """The word is that of `auditor store list`. If a run passes with an unknown answer, the page states why."""
+    page = html.render(minimal.changed(people.report({"a/b": people.service(1, 0)}), exit_code=code))
+    assert re.findall(r'class="verdict.*?>(.*?)<', page) == [shared.VERDICTS[code].capitalize()]
+    assert ('<p class="rests">Exit code 0: no finding' in page) == (code == 0)
+
+
+def test_comparison_has_only_its_own_verdict() -> None:
+    report = compared.report()
+    report = minimal.changed(report, exit_code=1, comparison=minimal.changed(report.comparison, exit_code=0))
+    top = html.render(report).partition("<main")[2].partition('<section id="findings"')[0]
+    assert re.findall(r">(Passed|Failed)<", top) == ["Passed"]
+
+
+def test_equal_paths_are_drawn_once() -> None:
+    report = people.report({f"my-org/s{n}": people.service(1 + n % 2, 1 + n % 2) for n in range(1000)})
+    visible = section(report, "services").partition('<details class="more"')[0]
+    assert visible.count('<li class="service ') == 2
+    assert visible.count("499 other services have a path with the same steps") == 2
+
+
 def test_report_without_findings_has_nothing_to_fix() -> None:
     top = section(people.report({"a/b": people.service(2, 2)}), "fixes")
     assert "There is no finding to fix." in top
@@ -111,7 +153,7 @@ def test_trend_is_drawn_by_time_and_described_in_words() -> None:
     findings, needed = trend_chart.trends(with_paths())
     assert findings.line == "M40 10H51V10H150V38"
     assert findings.description == "Findings: 4 on 2026-11-01, 1 on 2026-11-11"
-    assert needed.description == "Fewest people: 2 on 2026-11-01, 1–2 on 2026-11-02, 1 on 2026-11-11"
+    assert needed.description == "People needed: 2 on 2026-11-01, 1–2 on 2026-11-02, 1 on 2026-11-11"
     assert f"<title>{needed.description}</title>" in html.render(with_paths())
 
 

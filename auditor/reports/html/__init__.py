@@ -139,6 +139,7 @@ def _environment(report: Report) -> jinja2.Environment:
         ROWS=pages.ROWS,
         SERVICE_ROWS=SERVICE_ROWS,
         STATUSES=[status for status in ALL_STATUSES if status != KNOWN or report.known],
+        VERDICTS=dict(enumerate(shared.VERDICTS)),
         SIGNS=SIGNS,
         ORIGIN_SIGNS=ORIGIN_SIGNS,
         ORIGIN_MEANINGS=ORIGIN_MEANINGS,

@@ -61,6 +61,11 @@ def missing_evidence(rows: list[Row], causes: dict[str, list[shared.Cause]]) -> 
     return max(group_by(found, lambda cause: cause.hint).values(), key=len, default=[])[:1]
 
 
+def count_not_evaluated(rows: list[Row]) -> int:
+    """Return the number of different paths that no configured source covers."""
+    return len({text for row in rows for text in row.service.not_evaluated})
+
+
 def path_status(path: ProductionPath, required: int) -> Status:
     """Return whether a path needs enough people."""
     if path.least >= required:

@@ -43,7 +43,7 @@ def trends(report: Report) -> list[Trend]:
         "Findings with existing ones" if report.known else "Findings": [
             (run, run.findings, f"{run.findings:,}") for run in runs
         ],
-        "Fewest people": [(run, run.least, figure(run.least, run.most)) for run in runs if run.least],
+        "People needed": [(run, run.least, figure(run.least, run.most)) for run in runs if run.least],
     }
     return [_chart(name, values) for name, values in series.items() if len(values) > 1 and values[-1][0] is runs[-1]]
 
