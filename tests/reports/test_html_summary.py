@@ -6,6 +6,7 @@ import re
 
 import pytest
 
+from auditor.model.comparison import OpenedPath, ServiceChange
 from auditor.model.history import Past, RunTotals
 from auditor.model.report import Report
 from auditor.reports import html
@@ -134,6 +135,13 @@ def test_comparison_has_only_its_own_verdict() -> None:
     report = minimal.changed(report, exit_code=1, comparison=minimal.changed(report.comparison, exit_code=0))
     top = html.render(report).partition("<main")[2].partition('<section id="findings"')[0]
     assert re.findall(r">(Passed|Failed)<", top) == ["Passed"]
+
+
+def test_opened_path_is_the_headline_of_a_comparison() -> None:
+    change = ServiceChange(service="a/b", before=people.service(2, 2), opened=[OpenedPath(path=0)])
+    comparison = minimal.changed(compared.report().comparison, services=[change], differences=[], causes=[])
+    page = html.render(minimal.changed(people.report({"a/b": people.service(1, 1)}), comparison=comparison))
+    assert '<h1 class="answer">One person can now change production</h1>' in page
 
 
 def test_equal_paths_are_drawn_once() -> None:

@@ -9,10 +9,10 @@ import msgspec
 from auditor.model.comparison import REGRESSIONS, Comparison, Difference
 from auditor.model.record import Record
 from auditor.model.report import Report, Result
-from auditor.reports.common import causes, changes, shared
+from auditor.reports.common import causes, change_answer, changes, shared, unverified
 from auditor.reports.common.words import sentences
 from auditor.reports.html.pages import anchor
-from auditor.words import plural
+from auditor.words import capitalize, plural
 
 MARKS = {
     "newly failing": "new", "worse": "worse", "newly unknown": "new unknown", "fails otherwise": "another reason",
@@ -59,7 +59,7 @@ class ComparisonSummary(Record, frozen=True, kw_only=True):
     """The summary of a comparison at the top of the page."""
 
     differences: str
-    """Number of differences by type, as text."""
+    """The effect on the paths to production, or else the number of differences by type."""
     basis: str
     """What did not change, and what the report is compared with."""
     causes: list[ShownCause]
@@ -107,9 +107,11 @@ def summarize(report: Report, comparison: Comparison) -> ComparisonSummary:
     other_regressions = regressions(ungrouped.differences)
     others = [difference for difference in comparison.differences if difference.change not in REGRESSIONS]
     differences, unchanged = changes.headlines(comparison)
+    answer = change_answer.headline(report, comparison)
+    notes = [capitalize(differences) if answer else "", unchanged, unverified.describe_findings(report, comparison)]
     return ComparisonSummary(
-        differences=differences,
-        basis=f"{unchanged}. {changes.basis(report, comparison)}" if unchanged else changes.basis(report, comparison),
+        differences=answer.replace("`", "") or differences,
+        basis=sentences([*notes, changes.basis(report, comparison)]),
         causes=shown_causes,
         regressions=other_regressions,
         more_count=hidden + len(entries) - len(shown_causes),
