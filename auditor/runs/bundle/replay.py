@@ -74,6 +74,8 @@ LATER_FIELDS = frozenset(
     }
 )
 """Fields that are empty in the evidence of earlier versions. No built-in control reads them."""
+DERIVED_FIELDS = frozenset({("branch", "pushing_jobs"), ("branch", "writers")})
+"""Fields that the audit derives from other facts, not from responses. Only the texts of fixes use them."""
 WORDED_FIELDS = frozenset(
     {("image_signature", "fault"), ("image_attestation", "fault"), ("image_attestation", "problems")}
 )
@@ -255,7 +257,7 @@ class _Comparison:
         return Changes(old, replace(old, **{kind: self._replayed.facts[kind] for kind in SERVER_KINDS}), {}).all_changes
 
     def _add_change(self, change: FactChange) -> None:
-        if _explains(self._missing_responses, change):
+        if (change.kind, change.field) in DERIVED_FIELDS or _explains(self._missing_responses, change):
             return
         if _is_newer_than_run(f"{change.kind}.{change.field}", self._evidence):
             return
