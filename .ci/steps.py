@@ -10,6 +10,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import zipfile
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
@@ -119,6 +120,10 @@ class Run:
         run("uv", "export", "--locked", "--all-extras", "--no-emit-project", "--no-hashes", "--output-file", locked)
         run("uv", "build", "--wheel", "--out-dir", self.work)
         [wheel] = self.work.glob("*.whl")
+        with zipfile.ZipFile(wheel) as archive:
+            packed = {name.replace("auditor/_data/", "fixtures/") for name in archive.namelist()}
+        if missing := set(run("git", "ls-files", "fixtures/demo").splitlines()) - packed:
+            raise StepError(f"The wheel lacks files of the demo: {', '.join(sorted(missing))}")
         reports = set()
         for name, requirement in (("plain", "auditor"), ("helm", "auditor[helm]")):
             home = self.work / name

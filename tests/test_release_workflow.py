@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from auditor import api
 from tests import auditing, real
 from tests.github import compliant
 from tests.github.server import GitHub
@@ -47,6 +48,26 @@ def test_a_copy_meets_all_prerequisites_and_needs_two_people(tmp_path, monkeypat
     assert not problems, auditing.describe(report, problems)
     assert [prerequisite.status for prerequisite in report.prerequisites.values()] == ["pass"] * 5
     assert auditing.statuses(report)["duties.two_people_at_least", "design", "my-org/orders"] == "pass"
+
+
+def test_the_commands_of_the_guide_adapt_a_copy(tmp_path):
+    """Without GitHub's settings, the copy has no finding, with or without its auditor.yaml."""
+    real.needs_helm()
+    real.tool("perl")
+    folder = shutil.copytree(SERVICE, tmp_path / "billing")
+    commands = re.findall(r"(?m)^ {7}(\S.*)", (auditing.ROOT / "docs/release-workflow.md").read_text())
+    assert run("bash", "-ec", "\n".join(commands), cwd=folder).returncode == 0
+    texts = {path.name: path.read_text() for path in folder.rglob("*") if path.is_file()}
+    assert [name for name, text in texts.items() if re.search("my-org|orders|ghcr.io/Acme", text)] == []
+    assert "https://github.com/Acme/billing/" in texts["admission-policy.yaml"]
+    assert 'assertion.environment == "stage"' in (folder / "infra/stage/trust.tf").read_text()
+    for command in ("init", "remote add origin https://github.com/Acme/billing"):
+        run("git", *command.split(), cwd=folder)
+    for _ in range(2):
+        with api.Runtime(offline=True) as runtime:
+            report = api.evaluate(api.collect(folder, runtime), runtime)
+        assert {result.status for result in report.results} - {"not_applicable"} == {"pass", "unknown"}
+        (folder / "auditor.yaml").unlink(missing_ok=True)
 
 
 @pytest.fixture(scope="module")
@@ -167,7 +188,7 @@ def push_images(registry: Served) -> dict[str, str]:
 
 @pytest.mark.kyverno
 def test_kyverno_admits_only_released_images_and_no_deployment(tmp_path: Path):
-    """Kyverno's command line verifies the images in a registry on this machine."""
+    """Kyverno's command line verifies the images in a registry on this machine. It ignores a third-party sidecar."""
     registry = Served()
     try:
         objects = [
@@ -179,6 +200,7 @@ def test_kyverno_admits_only_released_images_and_no_deployment(tmp_path: Path):
             }
             for name, image in push_images(registry).items()
         ]
+        objects[0]["spec"]["containers"].append({"name": "sidecar", "image": f"{registry.name}/other/proxy:1"})
         metadata = {"name": "deployment", "namespace": "prod-orders"}
         objects.append({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata, "spec": {}})
         namespace = {"name": "prod-orders", "labels": {"kubernetes.io/metadata.name": "prod-orders"}}

@@ -22,7 +22,8 @@ def demo():
 
 def test_demo(demo):
     assert {name: (service.least, service.most) for name, service in demo.service.items()} == {
-        "my-org/mail": (2, 2),
+        "my-org/mail": (1, 1),  # an outsider counts as one person
+        "my-org/orders": (2, 2),
         "my-org/pay": (2, 2),
         "my-org/shop": (1, 1),
     }
