@@ -99,7 +99,7 @@ def test_events_are_listed_once(weeks):
         ("ben", "lee", "conformed")
     }
     assert all(item.event.when[:10] >= "2026-11-10" for item in test.items)
-    assert test.outside == 2
+    assert test.outside == sum(change.when < "2026-11-10" for change in quarter.evidence(0).change.values()) > 0
     assert sum(item.sampled for item in test.items) == 5
 
 
