@@ -92,7 +92,7 @@ notification(job) := data.lib.github_actions.notification(job) if {
 } else := _no_advice
 
 # An image build that does not push.
-build_only(id, job) := data.lib.github_actions.build_only(id) if {
+build_only(id, job) := data.lib.github_actions.build_only(id, job) if {
 	is_github(job)
 } else := data.lib.gocdnext.build_only(id, job) if {
 	is_gocdnext(job)

@@ -36,8 +36,8 @@ withhold(id, job, credential) := concat(" ", [
 	credential.name, _store,
 ]) if {
 	credential.through == "workflow"
-} else := sprintf("Remove `%v` from job `%v`, or give the job a secret that cannot change production. %v", [
-	credential.name, data.lib.fixes.name(id), _store,
+} else := sprintf("In job `%v`, replace `%v` with a secret that cannot change production. %v %v", [
+	data.lib.fixes.name(id), credential.name, "Remove it if the job does not need it.", _store,
 ]) if {
 	data.lib.ci.is_github(job)
 } else := data.lib.ci.withhold_secret(id, job, credential.name)

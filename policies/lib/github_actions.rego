@@ -211,11 +211,16 @@ notification(job) := {
 	),
 }
 
-build_only(id) := {
+build_only(id, job) := {
 	"fix": sprintf("Do not push images in job `%v` if a pull request starts it.", [data.lib.fixes.name(id)]),
-	"example": `with:
-  push: ${{ github.event_name != 'pull_request' }}`,
+	"example": _without_push(job),
 }
+
+# Only actions have the input `push`.
+_without_push(job) := "with:\n  push: ${{ github.event_name != 'pull_request' }}" if {
+	some build in job.builds
+	is_string(build.step)
+} else := "if: github.event_name != 'pull_request' # in the step that pushes"
 
 scan_input(id, scan, input_name, value) := {
 	"fix": sprintf("Set `%v` of the step with trivy in job `%v` to `%v`.", [

@@ -129,6 +129,7 @@ test_a_service_needs_a_digest_and_a_command_that_waits if {
 	_watched(_alone([_touch("terraform", {}), wait])) == "pass"
 	_watched(_alone([_service, _stack])) == "fail"
 	contains(_waiting_fixes(_alone([_service])), "aws ecs wait")
+	contains(_waiting_fixes(_alone([_touch("ssh", {"platform": "containers"})])), "compose up --wait")
 	contains(_waiting_fixes(_alone([_touch("flyctl", {"platform": "source"})])), "Remove the option")
 }
 

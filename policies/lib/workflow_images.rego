@@ -58,7 +58,7 @@ _tagged(build) := sprintf("%v:%v", [build.image, tags[0]]) if {
 	portable := [tag | some tag in build.tags; _is_portable(tag)]
 	tags := array.concat([tag | some tag in portable; contains(lower(tag), "sha")], portable)
 	count(tags) > 0
-} else := "FILL_IN_IMAGE"
+} else := concat(":", [name(build), "FILL_IN_TAG"])
 
 _is_portable(text) if {
 	known := regex.replace(text, `\$\{\{ (github|vars|inputs|matrix|needs|secrets|steps)\.[^{}]*\}\}`, "x")
@@ -69,7 +69,7 @@ _is_portable(text) if {
 steps(job, image, purpose) := {
 	"fix": concat("", [
 		sprintf("%v in job `%v` with these steps.", [_purposes[purpose].action, job.name]),
-		digest.first, _in_caller(job),
+		digest.first, _in_caller(job), _before_deployment(job),
 		_purposes[purpose].note, " ", data.lib.fixes.guide(_purposes[purpose].part),
 	]),
 	"example": sprintf("jobs:\n  %v:\n    permissions: # and any others\n%v\n    steps: # after the push%v%v", [
@@ -81,6 +81,12 @@ steps(job, image, purpose) := {
 	build := [other | some other in job.builds; other.image == image; other.pushes == true][0]
 	digest := digest_of(job, build)
 }
+
+# Steps after `kamal deploy` would run when the image is already in production.
+_before_deployment(job) := " Put them between `kamal build push` and `kamal deploy --skip-push`." if {
+	some touch in job.touches
+	touch.tool == "kamal"
+} else := ""
 
 _in_caller(job) := " The calling job needs the same permissions." if {
 	contains(split(job.name, " (")[0], "/")

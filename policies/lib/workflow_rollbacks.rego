@@ -19,12 +19,15 @@ _rollback(touch) := sprintf("helm rollback %v%v --wait", [_name(touch), _namespa
 } else := sprintf("kubectl rollout undo deployment/%v%v", [_name(touch), _namespace(touch)]) if {
 	touch.tool == "kubectl"
 } else := sprintf("%v # options of the deployment, such as %v", [host.command, host.options]) if {
-	host := _hosts[touch.tool]
-} else := sprintf("FILL_IN_COMMAND # deploy the previous version with %v", [touch.tool])
+	host := _host_of(touch)
+} else := "FILL_IN_COMMAND # deploy the previous version"
+
+# The tool is a program, or an action with its name, such as `owner/heroku-deploy`.
+_host_of(touch) := [_hosts[word] | some word in regex.split(`[^a-z]+`, lower(touch.tool))][0]
 
 # The key of a host is usually only in `env` or `with` of the step that deploys.
 _login(touch) := sprintf("\n        env:\n          %v: ${{ secrets.%v }}", [variable, keys[0]]) if {
-	variable := _hosts[touch.tool].variable
+	variable := _host_of(touch).variable
 	keys := [key.name | some key in touch.access; key.kind == "key"]
 	count(keys) > 0
 } else := ""
@@ -41,7 +44,7 @@ _fly := {
 _hosts := {
 	"fly": _fly,
 	"flyctl": _fly,
-	"heroku": _host("heroku releases:rollback", "--app", "HEROKU_API_KEY"),
+	"heroku": _host("npx heroku releases:rollback", "--app", "HEROKU_API_KEY"),
 	"vercel": _host("npx vercel rollback --yes", "--scope", "VERCEL_TOKEN"),
 	"wrangler": _host("npx wrangler rollback --yes", "--env", "CLOUDFLARE_API_TOKEN"),
 }

@@ -60,7 +60,7 @@ test_fail_the_other_version_than_a_policy_asks_for if {
 	doc := _asking({})
 	some failure in data.controls.attestations.provenance_attested.failures with input as doc
 	contains(failure.message, "but P `p` requires https://slsa.dev/provenance/v0.2")
-	failure.absent == ["job.attests"]
+	failure.absent == ["job.attests", "attestation_coverage"]
 }
 
 test_fail_nothing_attested if {

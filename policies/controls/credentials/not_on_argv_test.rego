@@ -48,3 +48,19 @@ test_unknown_disclosures if {
 	messages := _said(doc)
 	messages == set()
 }
+
+test_fail_workflow_gets_a_fix_for_its_program if {
+	every text, fields in {
+		"docker build --secret id=KEY": {"where": "image"},
+		"VERCEL_TOKEN: ${{ secrets.KEY }}": {"command": "vercel deploy --token $KEY"},
+		"--password-stdin": {"command": "docker login -p $KEY"},
+		"printf 'Authorization: Bearer %s'": {"command": "curl -H 'Authorization: Bearer $KEY'"},
+		"add a waiver": {},
+	} {
+		usual := {"secret": "KEY", "where": "argument", "command": "ship $KEY", "at": data.lib.sample_test.at}
+		job := {"secrets": [{"name": "KEY"}], "disclosures": [object.union(usual, fields)]}
+		doc := data.lib.github_sample_test.deploying(job)
+		found := data.controls.credentials.not_on_argv.failures with input as doc
+		[contains(concat(" ", [failure.fix, failure.example]), text) | some failure in found] == [true]
+	}
+}

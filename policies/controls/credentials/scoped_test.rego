@@ -118,9 +118,10 @@ _other(name, after, fields, credential) := _failures(data.lib.github_sample_test
 
 test_fail_pull_request_with_a_fix_for_each_origin if {
 	every text, fields in {
-		"Remove `SHIP` from job `test`": {},
+		"In job `test`, replace `SHIP`": {},
 		"a role of its own": {"kind": "role"},
-		"from `env` of the workflow": {"through": "workflow"},
+		"In `env` of this workflow, replace": {"through": "workflow"},
+		"from `env` of the workflow": {"through": "workflow", "used_by": "o/r#ci.yml/deploy"},
 		"replace `secrets: inherit`": {"through": "inherit"},
 	} {
 		[contains(failure.fix, text) | some failure in _request(fields)] == [true]
@@ -182,4 +183,9 @@ test_fail_same_job_for_another_event if {
 	fields := {"name": name, "pipeline": "o/r#deploy.yml (schedule)", "unread": []}
 	some failure in _other("again", [], fields, {"through": "workflow"})
 	contains(failure.message, "does not change production when `schedule` starts it")
+}
+
+test_fail_pull_request_passes_all_secrets if {
+	some failure in _request({"through": "inherit"})
+	contains(failure.message, "passes all secrets to another workflow")
 }

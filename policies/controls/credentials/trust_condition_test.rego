@@ -267,3 +267,32 @@ test_fail_the_risk_names_the_missing_approval if {
 }
 
 test_unknown_other_runs_of_a_role if _said(_trusting({"exposures": null})) == set()
+
+_user(job, production) := {"job": job, "production": production, "at": _at}
+
+_fixes(fields) := {[failure.fix, object.get(failure, "example", "")] |
+	doc := _trusting(object.union({"product": "GitHub Actions", "resource": "role"}, fields))
+	found := data.controls.credentials.trust_condition.failures with input as doc
+	some failure in found
+}
+
+test_fail_role_rejects_its_production_job if {
+	rejected := {"rejected": [_user("o/r#deploy.yml/deploy", true)]}
+	some [general, _] in _fixes(rejected)
+	contains(general, "it ends in `:environment:NAME`")
+	some [exact, _] in _fixes(object.union(rejected, {"job_subjects": ["repo:o/r:environment:prod"]}))
+	endswith(exact, "Its production jobs need `repo:o/r:environment:prod`.")
+}
+
+test_fail_the_fix_lists_the_subjects_of_production_jobs if {
+	fields := {
+		"job_subjects": ["repo:o/r:environment:prod", "repo:o/s:environment:prod"],
+		"used_by": [_user("o/r#deploy.yml/deploy", true), _user("o/r#deploy.yml/staging", false)],
+		"exposures": [{"through": "branch", "message": "Any branch can assume the role.", "at": _at}],
+	}
+	some [fix, example] in _fixes(fields)
+	contains(fix, "Job `deploy.yml/staging` then needs a role of its own. To separate the repositories too")
+	contains(example, "assertion.sub in ['repo:o/r:environment:prod', 'repo:o/s:environment:prod']")
+	some [_, list] in _fixes(object.union(fields, {"cloud": "aws"}))
+	list == `["repo:o/r:environment:prod", "repo:o/s:environment:prod"]`
+}

@@ -82,3 +82,10 @@ test_not_applicable_nothing_deployed_to_production if {
 	doc := _with_job("prod/deploy-prod", {"touches": []})
 	data.controls.digests.preflight_match.subjects == set() with input as doc
 }
+
+test_fail_workflow_that_builds_the_image_needs_only_its_digest if {
+	touch := data.lib.sample_test.deploy("prod", data.lib.sample_test.source("none", ""))
+	doc := data.lib.github_sample_test.deploying({"builds": [data.lib.sample_test.build], "touches": [touch]})
+	some failure in data.controls.digests.preflight_match.failures with input as doc
+	startswith(failure.fix, "Deploy the digest that job `deploy` pushes.")
+}

@@ -297,8 +297,15 @@ _absent := [
 	"pipeline.starts",
 ]
 
-# The fix and its example.
-_fix(cut) := [fix, example] if {
+# The fix and its example.  When a push starts the release, no run for its commit has finished yet, so a check
+# of other runs would always fail.
+_fix(cut) := [fix, ""] if {
+	data.lib.ci.is_github(cut.job)
+	data.lib.pipelines.main[cut.pipeline]
+	fix := sprintf("Run the tests in a job of this workflow, and add that job to `needs` of job `%v`. %v", [
+		data.lib.github_actions.job_key(split(cut.job.name, "/")[0]), data.lib.fixes.guide("build"),
+	])
+} else := [fix, example] if {
 	main := _main(cut)
 	all := {other.job | some other in _cuts; other.pipeline == cut.pipeline}
 	names := {job.name | some job in all}

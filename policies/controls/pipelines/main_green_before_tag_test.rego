@@ -378,6 +378,15 @@ test_fail_release_without_asking if {
 	other.fix == "Create the tag at the commit of the run (`$GITHUB_SHA`)."
 }
 
+test_fail_a_release_on_each_push_cannot_wait_for_a_finished_run if {
+	released := data.lib.github_sample_test.deploying({"tag_creations": [data.lib.sample_test.tag]})
+	starts := [data.lib.github_sample_test.start("push", "push")]
+	doc := object.union(released, {"pipeline": {"o/r#deploy.yml": {"starts": starts}}})
+	some failure in data.controls.pipelines.main_green_before_tag.failures with input as doc
+	contains(failure.fix, "add that job to `needs` of job `deploy`")
+	failure.example == ""
+}
+
 test_pass_same_workflow_tests_first if {
 	tested := data.lib.github_sample_test.with_job("deploy.yml", "test", [], {
 		"checks": [data.lib.sample_test.check("tests")],

@@ -217,7 +217,7 @@ test_fail_branch_of_a_colleague if {
 test_fail_image_is_pushed if {
 	fields := {"publishes": [_publish("pr-7", "pull_request", "build")]}
 	some failure in _github(fields, _request)
-	contains(failure.example, "push: ${{ github.event_name != 'pull_request' }}")
+	contains(failure.example, "if: github.event_name != 'pull_request'")
 }
 
 _entry(type, name, fields) := object.union(fields, {"inputs": [{

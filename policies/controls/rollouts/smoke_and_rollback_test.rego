@@ -202,3 +202,12 @@ test_fail_example_for_kubectl if {
 	some failure in data.controls.rollouts.smoke_and_rollback.failures with input as doc
 	contains(failure.example, "kubectl rollout undo deployment/FILL_IN_NAME -n prod")
 }
+
+test_fail_existing_smoke_test_needs_only_what_it_lacks if {
+	every text, fields in {"Let this command fail": {"fails": false}, "Add a step with `if: failure()`": {}} {
+		smoke := object.union(_smoke({"rolls_back": false, "follows": ["deploy"]}), fields)
+		doc := data.lib.github_sample_test.deploying({"smokes": [smoke]})
+		found := data.controls.rollouts.smoke_and_rollback.failures with input as doc
+		true in {startswith(failure.fix, text) | some failure in found}
+	}
+}

@@ -304,6 +304,10 @@ _instructions := {
 		"Add `kubectl rollout status deployment/NAME` after the deployment.",
 		"For an Argo Rollout, add `kubectl argo rollouts status NAME`.",
 	]),
+	"ssh": concat(" ", [
+		"Start the containers with `docker compose up --wait`, and give each one a `healthcheck`.",
+		"If your script already waits for the new version, add a waiver.",
+	]),
 	"terraform": "Set `wait_for_steady_state = true` in each `aws_ecs_service`.",
 }
 

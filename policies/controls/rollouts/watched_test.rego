@@ -198,7 +198,7 @@ test_fail_no_step_waits_for_kubectl if {
 	touch := _touch("deploy", "kubectl", {"command": "set image"})
 	doc := data.lib.github_sample_test.deploying({"touches": [touch]})
 	some failure in data.controls.rollouts.watched.failures with input as doc
-	contains(failure.example, "kubectl rollout status deployment/FILL_IN_NAME -n prod")
+	contains(failure.example, "kubectl rollout status deployment/app -n prod")
 }
 
 test_fail_next_run_cancels_the_waiting if {

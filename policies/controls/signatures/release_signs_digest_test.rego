@@ -330,3 +330,12 @@ test_fail_image_in_a_variable_is_unsigned if {
 	some failure in data.controls.signatures.release_signs_digest.failures with input as doc
 	startswith(failure.message, "The pipeline pushes `${IMAGE}`, but no job signs it.")
 }
+
+test_fail_workflow_publishes_the_release_tag_before_it_signs if {
+	doc := data.lib.github_sample_test.deploying({
+		"builds": [_build], "publishes": [_publish("v1.0.0", "release", "build")],
+		"signs": [object.union(_sign, {"target": _source("build", "o/r#deploy.yml/deploy")})],
+	})
+	some failure in data.controls.signatures.release_signs_digest.failures with input as doc
+	startswith(failure.fix, "Push a temporary tag")
+}

@@ -54,7 +54,7 @@ class Credentials:
                 f"Move {name} to an environment that only production branches can use. Set it as `environment` of "
                 f"`{item.name}`, and delete the secret of the repository."
                 if item.secret is None
-                else f"Remove {name} from `{item.name}`, or give this job a secret that cannot change production."
+                else f"In `{item.name}`, replace {name} with a secret that cannot change production, or remove it."
             )
             return [Entrance(ANY_REF, fix=Fix(control="credentials.scoped", text=text, at=(secret or job).at))], ""
         if item.changes and all(touch.commits and not touch.commits[0].repository for touch in item.changes):

@@ -1,0 +1,116 @@
+package lib.workflow_fixes_test
+
+# Fixes for GitHub Actions contain the names, tools and side effects of the audited repository.
+
+_id := "o/r#deploy.yml/deploy"
+
+_touch(fields) := object.union(data.lib.sample_test.deploy("prod", data.lib.sample_test.built), fields)
+
+_build(fields) := object.union(data.lib.sample_test.build, fields)
+
+_job(fields) := data.lib.github_sample_test.deploying(fields).job[_id]
+
+_gate(doc) := advice if advice := data.lib.github_actions.approval_gate(_id, doc.job[_id]) with input as doc
+
+test_an_environment_names_the_trust_policy_and_other_users_of_the_secret if {
+	access := [{"kind": "key", "name": "SHIP"}, {"kind": "key", "name": "arn"}]
+	deploy := data.lib.github_sample_test.deploying({
+		"environment": "", "touches": [_touch({"access": access})],
+		"cloud_logins": [{"role": "arn", "trust_policy": "infra/role.tf:6"}],
+	})
+	other := {"at": data.lib.sample_test.line(9), "secrets": [{"name": "SHIP"}]}
+	fix := _gate(object.union(deploy, {"job": {"o/r#ci.yml/test": other}})).fix
+	contains(fix, "`repo:o/r:environment:production`: update the trust policy in `infra/role.tf:6`")
+	contains(fix, "Store `SHIP` only in this environment.")
+	endswith(fix, "such as `ci.yml/test`.")
+}
+
+test_an_environment_is_skipped_for_pull_requests if {
+	deploy := data.lib.github_sample_test.deploying({"environment": "", "target_input": "stage"})
+	doc := object.union(deploy, {"job": {"o/r#ci.yml/test": {"name": "deploy"}}})
+	contains(_gate(doc).example, "environment: ${{ inputs.stage }}\n    if: github.event_name != 'pull_request'")
+}
+
+test_only_an_action_has_the_input_push if {
+	contains(data.lib.ci.build_only(_id, _job({"builds": [_build({"step": ""})]})).example, "push: ${{")
+	startswith(data.lib.ci.build_only(_id, _job({"builds": [_build({})]})).example, "if: ")
+}
+
+_digest(touch, build, setting) := advice if {
+	doc := data.lib.github_sample_test.deploying({"builds": [_build(build)]})
+	advice := data.lib.digest_fixes.deploy(_id, touch, setting) with input as doc
+}
+
+_setting := {"key": "IMAGE", "form": "tag", "trace": {"text": "ghcr.io/my-org/my-app:latest"}}
+
+test_a_deployment_uses_the_step_that_builds_its_image if {
+	advice := _digest({"tool": "kubectl"}, {"step": "docker"}, _setting)
+	advice.example == "ghcr.io/my-org/my-app@${{ steps.docker.outputs.digest }}"
+	contains(_digest({"tool": "kubectl"}, {"step": ""}, _setting).fix, "Add `id: push`")
+	startswith(_digest({"tool": "kamal"}, {}, _setting).fix, "Kamal deploys tags.")
+}
+
+test_the_digest_needs_an_output_of_the_other_job if {
+	builds := [_build({"step": "", "digest_output": ""}), _build({"image": "other"})]
+	doc := data.lib.github_sample_test.with_job("deploy.yml", "image", [], {"builds": builds})
+	advice := data.lib.digest_fixes.deploy(_id, {"tool": "kubectl"}, _setting) with input as doc
+	contains(advice.example, "digest-1: ${{ steps.push-1.outputs.digest }}")
+	endswith(advice.fix, "The next audit shows how to deploy this digest.")
+}
+
+_sign(build, fields) := data.lib.workflow_images.steps(
+	_job(object.union({"builds": [_build(build)]}, fields)), _build(build).image, "sign",
+)
+
+test_steps_inspect_the_tag_of_the_commit_or_a_placeholder if {
+	contains(_sign({"tags": ["latest", "${{ github.sha }}"]}, {}).example, `my-app:${{ github.sha }}"`)
+	contains(_sign({}, {}).example, `my-app:FILL_IN_TAG"`)
+	contains(_sign({"image": "${image}"}, {}).example, `cosign sign --yes "FILL_IN_IMAGE@`)
+}
+
+test_steps_name_what_else_must_change if {
+	contains(_sign({}, {"name": "release/build"}).fix, "The calling job needs the same permissions.")
+	contains(_sign({}, {"touches": [_touch({"tool": "kamal"})]}).fix, "`kamal deploy --skip-push`")
+}
+
+test_an_attestation_is_added_to_the_job_that_builds if {
+	doc := data.lib.github_sample_test.deploying({"builds": [_build({})]})
+	image := {"origin": _id, "image": data.lib.sample_test.image}
+	contains(data.lib.releases.attestation_fix(image, "sbom").example, "cosign attest") with input as doc
+}
+
+test_gocdnext_needs_an_output_before_an_attestation if {
+	doc := data.lib.sample_test.with_job("release/build", {"builds": [_build({"digest_output": ""})]})
+	image := {"origin": "o/r#release/build", "image": data.lib.sample_test.image}
+	startswith(data.lib.releases.attestation_fix(image, "sbom").fix, "First, add") with input as doc
+	advice := data.lib.releases.attestation_fix(image, "sbom") with input as data.lib.sample_test.sound
+	advice.fix == ""
+}
+
+_rollback(fields) := data.lib.ci.smoke_job(_job({}), _touch(fields))
+
+test_a_rollback_uses_the_tool_and_the_secret_of_the_deployment if {
+	heroku := _rollback({"tool": "owner/heroku-deploy", "access": [{"kind": "key", "name": "SHIP"}]})
+	contains(heroku, "heroku releases:rollback")
+	endswith(heroku, "HEROKU_API_KEY: ${{ secrets.SHIP }}")
+	endswith(_rollback({"tool": "${if}"}), "FILL_IN_COMMAND # deploy the previous version")
+}
+
+test_checks_use_the_build_tool_and_its_folder if {
+	every text, tools in {
+		"run: docker build api": {"docker": "api"},
+		"run: go build ./...\n        working-directory: api": {"go": "api"},
+		"setup-terraform": {"terraform": "."},
+		"run: FILL_IN_COMMAND": {},
+	} {
+		doc := {"repository": {"o/r": {"build_tools": tools}}}
+		contains(data.lib.workflow_checks.workflow("o/r", {"lint", "build"}), text) with input as doc
+	}
+}
+
+test_a_ruleset_names_the_jobs_and_people_that_it_blocks if {
+	doc := {"branch_rule": {}, "branch": {"o/r@main": {"pushing_jobs": ["release.yml/bump"], "writers": 1}}}
+	advice := data.lib.settings.reviews("o/r@main", "main", "reviews", "reviews", {}) with input as doc
+	contains(advice.fix, "`release.yml/bump` must then open a pull request instead of pushing.")
+	contains(advice.fix, "people with write access, not 1.")
+}
