@@ -189,3 +189,26 @@ def test_each_link_to_the_release_workflow_has_its_section_and_files():
         assert all(Path(file.strip()).exists() for file in files)
     with pytest.raises(UsageError, match="no section"):
         read_guide("signs")
+
+
+@pytest.mark.parametrize(("position", "status"), [(1, "pass"), (0, "fail")], ids=["after", "before"])
+def test_a_smoke_test_counts_after_an_action_that_is_not_understood(position, status, tmp_path):
+    action = {"uses": "someone/heroku-deploy@v3", "with": {"key": "${{ secrets.PROD_HEROKU_API_KEY }}"}}
+    control, files = "rollouts.smoke_and_rollback", service(steps=[action])
+    example = finding(audit(tmp_path, files), control).example
+    filled = example.replace("FILL_IN_HOST", "pay.example.com").replace("FILL_IN_OPTIONS", "--app pay")
+    files[DEPLOY]["jobs"]["deploy"]["steps"][position:position] = yaml.safe_load(filled)["jobs"]["deploy"]["steps"]
+    assert statuses(audit(tmp_path, files), control) == {status}
+
+
+def test_the_image_of_kamal_is_signed_before_it_is_deployed(tmp_path):
+    control, folder = "signatures.release_signs_digest", {"run": {"working-directory": "api"}}
+    files = organization.workflow([{"run": "kamal deploy"}], defaults=folder, environment="production")
+    files["pay/api/config/deploy.yml"] = "image: my-org/pay\n"
+    signing = finding(audit(tmp_path, files), control)
+    assert "my-org/pay:${{ github.sha }}" in signing.example
+    push, deploy = re.findall("`(kamal .+?)`", signing.fix)
+    files[DEPLOY]["jobs"]["deploy"]["steps"] = [{"run": push}]
+    files = with_example(files, signing.example)
+    files[DEPLOY]["jobs"]["deploy"]["steps"].append({"run": deploy})
+    assert statuses(audit(tmp_path, files), control) == {"pass"}

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from auditor.analysis.production.access import (
     is_for_git_host,
     is_for_infrastructure,
@@ -22,6 +24,7 @@ from auditor.analysis.production.purposes import (
     stages_of_name,
 )
 from auditor.analysis.production.signs import JobSigns, Question
+from auditor.analysis.steps.context import Actions
 from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.leaked_secrets import is_public_name
@@ -90,7 +93,16 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
         verb = "change" if names_maintenance(nearest) else "deploy"
         tool = find_program(effect.command)
         record_touch(context, effect.at, verb, tool, credentials=credentials[:_MAX_CREDENTIALS], unread=True)
+        if verb == "deploy":
+            _mark_later_probes(effect, context.actions)
     return None
+
+
+def _mark_later_probes(deployment: UnknownCommand, actions: Actions) -> None:
+    """Mark the requests and tests that ran after an unknown command, because they follow a deployment."""
+    for index, probe in enumerate(actions.probes):
+        if "deploy" not in probe.follows and deployment.at in actions.unknown_before.get(probe.at, ()):
+            actions.probes[index] = replace(probe, follows=["deploy", *probe.follows])
 
 
 def _is_named_deployment(effect: UnknownCommand, job: JobSigns) -> bool:

@@ -282,6 +282,8 @@ class Actions(Struct):
 
     probes: list[Smoke] = []
     """Requests and test scripts. They are smoke tests if they run after a deployment."""
+    unknown_before: dict[At, set[At]] = {}
+    """Location of a probe -> the locations of the unknown commands before it, which may turn out to deploy."""
     rollback_commands: set[Command] = set()
     """Commands that restore the previous version after a failed smoke test."""
     has_formatted: bool = False

@@ -78,7 +78,10 @@ def note_preparation(command: Command, words: list[str], context: JobContext) ->
         except Unreadable:
             text = None
         name = _KAMAL_IMAGE.search(text or "")
-        record_build(context, name[1] if name is not None else "${image}", [], command.at, pushes=True)
+        tag = arguments.last("--version") or ("${{ github.sha }}" if "github.sha" in context.tag_variables else "")
+        record_build(
+            context, name[1] if name is not None else "${image}", [tag] if tag else [], command.at, pushes=True
+        )
 
 
 def find_images(command: Command, words: list[str], target: Target, context: JobContext) -> list[ImageSetting]:

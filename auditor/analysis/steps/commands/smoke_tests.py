@@ -41,6 +41,7 @@ def record_probe(command: Command, context: JobContext, tool: str, why: str = ""
         at=command.at,
     )
     context.actions.probes.append(probe)
+    context.actions.unknown_before.setdefault(command.at, {effect.at for effect in context.actions.unknown_effects})
 
 
 def is_rollback(command: Command) -> bool:
