@@ -13,6 +13,7 @@ import yaml
 
 from auditor.cli.release_guide import read_guide
 from auditor.errors import UsageError
+from auditor.evidence import placeholders
 from auditor.model import Report
 from auditor.model.report import Finding
 from tests import auditing, github_settings, real
@@ -212,3 +213,8 @@ def test_the_image_of_kamal_is_signed_before_it_is_deployed(tmp_path):
     files = with_example(files, signing.example)
     files[DEPLOY]["jobs"]["deploy"]["steps"].append({"run": deploy})
     assert statuses(audit(tmp_path, files), control) == {"pass"}
+
+
+def test_each_placeholder_of_a_fix_is_recognized():
+    code = "\n".join(auditing.library().modules.values())
+    assert set(re.findall("FILL_IN_([A-Z]+)", code)) == set(placeholders.NAMES)

@@ -58,7 +58,7 @@ _instead(touch, setting) := " Remove the option for the tag." if {
 	setting.key == ""
 } else := sprintf(" `%v` takes only a tag, so first make it take a whole reference.", [setting.key]) if {
 	setting.form == "tag"
-} else := ""
+} else := sprintf(" Use it as the value of `%v`.", [setting.key])
 
 _before(steps) := "" if steps == ""
 

@@ -149,8 +149,6 @@ test_fail_only_the_credentials_are_of_production if {
 	doc := object.union(_shared({"gates": []}), {"job": {"o/r#deploy.yml/deploy": {"touches": [touch]}}})
 	some failure in _github(doc)
 	startswith(failure.fix, "In `deploy`, replace `PROD_KUBECONFIG`")
-	some request in _github(data.lib.github_sample_test.testing(fields))
-	startswith(request.fix, "In `test`, replace `PROD_KUBECONFIG`")
 }
 
 _dispatched(cause) := data.lib.github_sample_test.started_by([data.lib.github_sample_test.dispatch(cause)])
@@ -185,9 +183,9 @@ test_fail_merge_queue if {
 	failure.message == "The merge queue starts production job `deploy`."
 }
 
-test_fail_only_the_credential_is_for_production if {
+test_fail_pull_request_with_only_the_credential_of_production if {
 	touch := data.lib.sample_test.deploy("preview", data.lib.sample_test.built)
-	fields := {"gates": [], "touches": [object.union(touch, {"credential": "PROD_KUBECONFIG"})]}
-	some failure in _github(_shared(fields))
-	startswith(failure.fix, "In `deploy`, replace `PROD_KUBECONFIG`")
+	fields := {"touches": [object.union(touch, {"credential": "PROD_KUBECONFIG"})]}
+	some request in _github(data.lib.github_sample_test.testing(fields))
+	startswith(request.fix, "In `test`, replace `PROD_KUBECONFIG`")
 }
