@@ -83,7 +83,8 @@ test_gocdnext_needs_an_output_before_an_attestation if {
 	doc := data.lib.sample_test.with_job("release/build", {"builds": [_build({"digest_output": ""})]})
 	image := {"origin": "o/r#release/build", "image": data.lib.sample_test.image}
 	startswith(data.lib.releases.attestation_fix(image, "sbom").fix, "First, add") with input as doc
-	advice := data.lib.releases.attestation_fix(image, "sbom") with input as data.lib.sample_test.sound
+	sound := data.lib.sample_test.sound
+	advice := data.lib.releases.attestation_fix(image, "sbom") with input as sound
 	advice.fix == ""
 }
 

@@ -274,7 +274,7 @@ failures contains {
 	kind := _kind(entry)
 	absent := [field | entry.fixed == true; some field in data.lib.gates.undecided(job)]
 	message := sprintf("Job `%v` %v, with %v.", [
-		data.lib.fixes.name(id), sprintf(_advice[kind].text, [trim_prefix(entry.name, _advice[kind].prefix)]),
+		data.lib.fixes.name(id), replace(_advice[kind].text, "%v", trim_prefix(entry.name, _advice[kind].prefix)),
 		_held(id, job),
 	])
 }
