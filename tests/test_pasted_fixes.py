@@ -218,3 +218,16 @@ def test_the_image_of_kamal_is_signed_before_it_is_deployed(tmp_path):
 def test_each_placeholder_of_a_fix_is_recognized():
     code = "\n".join(auditing.library().modules.values())
     assert set(re.findall("FILL_IN_([A-Z]+)", code)) == set(placeholders.NAMES)
+
+
+@pytest.mark.parametrize(
+    ("command", "options"),
+    [
+        ("docker login -u ci -p {} ghcr.io", "-u ci ghcr.io"),
+        ('curl -H "Authorization: Bearer {}" https://api.example.com', "https://api.example.com"),
+    ],
+)
+def test_a_secret_is_passed_without_an_argument(command, options, tmp_path):
+    control, files = "credentials.not_on_argv", service(steps=[{"run": command.format("${{ secrets.API_TOKEN }}")}])
+    example = finding(audit(tmp_path, files), control).example.replace("FILL_IN_OPTIONS", options)
+    assert statuses(audit(tmp_path, service(steps=[yaml.safe_load(example)])), control) == {"pass"}

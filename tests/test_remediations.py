@@ -34,7 +34,13 @@ LIBRARY = auditing.library()
 READ = "pipelines.honoured_keys"
 GITHUB = ("GitHub Actions", "GitHub Actions (CODEOWNERS)")
 """Names of the examples for workflows, which tests/test_workflow_examples.py tries. They are the last ones of a control."""
-ONLY_GITHUB = {"branches.required_checks", "pipelines.failure_notified"}
+ONLY_GITHUB = {
+    "attestations.provenance_attested",
+    "attestations.sbom_attested",
+    "branches.required_checks",
+    "credentials.not_on_argv",
+    "pipelines.failure_notified",
+}
 """Controls whose findings have text to paste only for GitHub Actions."""
 
 

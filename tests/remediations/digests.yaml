@@ -3,7 +3,7 @@ digests.build_exports_digest:
   - {paste: fix, trap: gocdnext/11-28-no-output, file: .gocdnext/release.yaml, at: [jobs]}
 digests.chart_renders_digest:
   - {paste: 1, trap: helm/H01-template-renders-the-tag, file: charts/my-app/templates/rollout.yaml, at: '^ *image: .*image.tag.*$'}
-  - {paste: fix, trap: helm/H05-sidecar, file: charts/my-app/templates/rollout.yaml, at: '^ *image: .*proxy.*$'}
+  - {paste: fix, trap: helm/H05-sidecar, file: charts/my-app/templates/rollout.yaml, at: '^ *image: .*proxy.*$', replace: {FILL_IN_DIGEST: "sha256:<64 hexadecimal digits>"}}
 digests.deploy_by_digest:
   - {paste: 1, trap: gocdnext/11-26-tag, file: .gocdnext/prod.yaml, at: [jobs]}
   - {paste: fix, trap: gocdnext/11-26-tag, file: .gocdnext/prod.yaml, at: '--set image.tag=.*'}
@@ -18,3 +18,4 @@ digests.versions_fixed:
   - {paste: 1, trap: kubernetes/fetched-base-by-branch, file: cluster/kustomization.yaml, at: '^ *- .*ref=main$', replace: {OWNER/NAME/config/default: metallb/metallb/config/native}}
 digests.workloads_by_digest:
   - {paste: 1, trap: kubernetes/digest-kustomize-tag, file: cluster/kustomization.yaml, at: [images]}
+  - {paste: fix, trap: kubernetes/digest-init, file: cluster/app.yaml, at: '^ *image: .*migrate.*$', replace: {FILL_IN_DIGEST: "sha256:<64 hexadecimal digits>"}}

@@ -22,6 +22,7 @@ duties.code_owners_cover_risk:
   - {paste: fix, trap: github/GH-BP-23-unowned, file: .github/CODEOWNERS}
 duties.code_owners_valid:
   - {paste: 1, trap: github/GH-BP-16, file: .github/CODEOWNERS}
+  - {paste: fix, trap: github/GH-BP-16, file: .github/CODEOWNERS, replace: {FILL_IN_TEAM: sre}}
 duties.deployments_approved:
   - {paste: 1, trap: github/GH-OP-01-deployment, file: auditor.yaml, replace: &deployment {"my-org/my-app#deployments/4711": "my-org/pay#deployments/803"}}
   - {paste: fix, trap: github/GH-OP-01-deployment, file: auditor.yaml}

@@ -14,6 +14,7 @@ rollouts.first_exposure:
   - {paste: 1, trap: kubernetes/R12, file: cluster/app.yaml, at: [spec]}
 rollouts.production_uses_rollouts:
   - {paste: 1, trap: kubernetes/R01, file: cluster/web-rollout.yaml, replace: {my-app: web}}
+  - {paste: fix, trap: kubernetes/R01, file: cluster/web-rollout.yaml, replace: {FILL_IN_NUMBER: "2"}}
 rollouts.smoke_and_rollback:
   - {paste: 1, trap: gocdnext/11-41-no-rollback, file: .gocdnext/prod.yaml, at: [jobs]}
   - {paste: fix, trap: gocdnext/11-41-no-test, file: .gocdnext/prod.yaml, at: [jobs]}

@@ -62,7 +62,7 @@ subjects contains id if some id, _ in _deployments
 
 failures contains {
 	"subject": id, "message": message, "at": object.at, "absent": ["rollout"],
-	"fix": _fix, "example": _rollout(replace(object.name, "release-name", "{{ .Release.Name }}")),
+	"fix": _fix, "example": _rollout(id, replace(object.name, "release-name", "{{ .Release.Name }}")),
 } if {
 	some id, object in _deployments
 	object.rolled_out == "at_once"
@@ -70,21 +70,26 @@ failures contains {
 }
 
 _fix := concat(" ", [
-	"Add this Rollout in the namespace of the Deployment. The cluster needs Argo Rollouts.",
+	"Add this Rollout beside the Deployment. The cluster needs Argo Rollouts.",
 	"The Rollout scales the Deployment to 0, so remove `replicas` there and point autoscalers to the Rollout.",
 	data.lib.fixes.guide("chart"),
 ])
 
-_rollout(name) := sprintf(
+_rollout(id, name) := sprintf(
 	`apiVersion: argoproj.io/v1alpha1
 kind: Rollout
-metadata: {name: "%v"}
+metadata: {name: "%v"%v}
 spec:
   replicas: FILL_IN_NUMBER
   workloadRef: {apiVersion: apps/v1, kind: Deployment, name: "%v", scaleDown: onsuccess}
   strategy: {canary: {steps: [{setWeight: 10}, {pause: {duration: 10m}}]}}`,
-	[name, name],
+	[name, _namespace(id), name],
 )
+
+# The objects of a chart get the namespace of the release.
+_namespace(id) := sprintf(", namespace: %v", [input.workload[id].namespace]) if {
+	input.workload[id]
+} else := ""
 
 _deployments[id] := workload if {
 	some id, workload in input.workload
