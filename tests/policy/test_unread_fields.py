@@ -24,15 +24,12 @@ OTHER = ("evidence/chunks.py", "runs/anonymize.py", "runs/store/")
 """What names fields to leave out what they say, or to keep documents in pieces."""
 FOR_READERS = {
     "what takes part in a verdict": {
-        "admission_coverage.covered_by",
-        "attestation_coverage.covered_by",
         "workload_refusal.refused_by",
         "verify_rule.overrides",
         "verify_rule.entries.skips",
         "exemption.dormant_reason",
     },
     "which part of a file or cloud a fact is about": {
-        "analysis.part",
         "job.smokes.host",
     },
     "what a policy of an organisation may ask, and none of ours does": {

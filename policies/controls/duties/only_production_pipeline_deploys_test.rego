@@ -182,3 +182,10 @@ test_fail_merge_queue if {
 	[failure] := _github(data.lib.github_sample_test.started_by([start]))
 	failure.message == "The merge queue starts production job `deploy`."
 }
+
+test_fail_pull_request_with_only_the_credential_of_production if {
+	touch := data.lib.sample_test.deploy("preview", data.lib.sample_test.built)
+	fields := {"touches": [object.union(touch, {"credential": "PROD_KUBECONFIG"})]}
+	some request in _github(data.lib.github_sample_test.testing(fields))
+	startswith(request.fix, "In `test`, replace `PROD_KUBECONFIG`")
+}
