@@ -20,12 +20,12 @@ from auditor.compare.causes.checkouts import Checkouts
 from auditor.compare.causes.context import Policies
 from auditor.compare.facts import Changes, rename_id
 from auditor.compare.fewer_people import find_fewer_people
-from auditor.compare.paths import find_service_changes
+from auditor.compare.paths import find_opened_to_outsiders, find_service_changes, without_unproven_fixes
 from auditor.compare.removed_dangers import RemovedDangers
 from auditor.compare.removed_results import ExplainSource, RemovedResults
 from auditor.compare.still_unknown import REASON, UNEVALUATED, is_unevaluated, may_have_changed
 from auditor.model.comparison import CHANGES, FAILING, REGRESSIONS, Change, Comparison, Difference, Side
-from auditor.model.control import SEVERITIES, Aspect, Key, Status, worst_status
+from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Aspect, Key, Status, worst_status
 from auditor.model.pipeline_ids import rename_in_message
 from auditor.model.record import prefixes
 from auditor.model.report import Report, Result, lacks_gate_settings, needs_unconfigured_source
@@ -92,13 +92,15 @@ def compare(sides: Sides) -> Comparison:
     differences: list[Difference] = []
     unchanged: Counter[str] = Counter()
     dropped = _dropped_controls(old, new)
+    services = find_service_changes(old, new, renamed, sides.changes)
+    exposed = find_opened_to_outsiders(services, new)
     for key in sorted(before.keys() | after.keys()):
         was, now = before.get(key), after.get(key)
         if key[:2] in dropped:
             if was is not None and sides.explain_source is not None:
                 differences += _dropped_result(key, was, sides)
             continue
-        difference = _compare_results(key, was, now, sides)
+        difference = _compare_results(key, was, now, sides, is_exposed=key[0] == PEOPLE_CONTROL and key[2] in exposed)
         if difference is not None:
             differences.append(difference)
         elif was is not None and now is not None and now.status in {"fail", "unknown", "error"}:
@@ -138,8 +140,8 @@ def compare(sides: Sides) -> Comparison:
         old=side,
         differences=dangers.mark_fixed(differences, obscured),
         causes=causes,
-        fewer_people=find_fewer_people(old, new, renamed, differences),
-        services=find_service_changes(old, new, renamed, sides.changes, obscured),
+        fewer_people=find_fewer_people(old, new, renamed, differences, exposed),
+        services=without_unproven_fixes(services, new, obscured),
         unchanged=dict(unchanged),
         added=added,
         exit_code=code,
@@ -327,14 +329,17 @@ def _is_newly_rejected(subject: str, changes: Changes | None) -> bool:
     return was is not None and now is not None and not was.refused and bool(now.refused)
 
 
-def _compare_results(key: Key, was: Result | None, now: Result | None, sides: Sides) -> Difference | None:
-    """Return the difference between two results. None if they are the same."""
+def _compare_results(key: Key, was: Result | None, now: Result | None, sides: Sides, *, is_exposed: bool) -> Difference | None:
+    """Return the difference between two results. None if they are the same. `is_exposed`: whether they count the
+    people of a service that has a new path for outsiders."""
     if was and now and was.status == now.status == "pass" and now.waiver is None:
         return None  # nearly all results
     earlier = was and _with_new_name(_with_pipeline_of(key[2], was), now, sides.renamed)
     new_findings, new_messages = changed_findings(earlier, now)
     change, reason = _classify(was, now, new_findings, new_messages, sides)
     if change == "fails otherwise" and _is_newly_rejected(key[2], sides.changes):
+        change = "worse"
+    if is_exposed and was and now and was.status == now.status == "fail":
         change = "worse"
     if change is None and may_have_changed(now, sides.new, sides.changes):
         change, reason = "newly unknown", REASON

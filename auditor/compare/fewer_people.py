@@ -15,9 +15,10 @@ from auditor.words import plural
 
 
 def find_fewer_people(
-    old: Report, new: Report, renamed: Mapping[str, str], differences: Iterable[Difference]
+    old: Report, new: Report, renamed: Mapping[str, str], differences: Iterable[Difference], exposed: Mapping[str, ProductionPath]
 ) -> list[FewerPeople]:
-    """Return the services with a lower number or another path for outsiders, the regressions first."""
+    """Return the services with a lower number or another path for outsiders, the regressions first. `exposed`: the
+    new path for outsiders of each service that has one."""
     before = {rename_id(name, renamed): service for name, service in old.services.items()}
     failing = {entry.subject for entry in differences if entry.control == PEOPLE_CONTROL and entry.change in FAILING}
     required = services.minimum(new)
@@ -26,9 +27,9 @@ def find_fewer_people(
         was = before.get(name)
         if was is None or not now.paths:
             continue
-        if len(now.open_paths) > len(was.open_paths):
+        if name in exposed or len(now.open_paths) > len(was.open_paths):
             known = {path.summary for path in was.open_paths}
-            path = min(now.open_paths, key=lambda path: path.summary in known)
+            path = exposed.get(name) or min(now.open_paths, key=lambda path: path.summary in known)
             text, at = f"open to outsiders: {path.summary.removesuffix('.')}", path.steps[0].at
         elif _is_lower(was, now, required):
             reason, at = _explain(was, now)

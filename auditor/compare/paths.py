@@ -3,7 +3,9 @@ can take, or may be able to take."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Hashable, Mapping
+from collections.abc import Callable, Hashable, Iterable, Mapping
+
+from msgspec.structs import replace
 
 from auditor.compare.facts import Changes, rename_id
 from auditor.model import pipeline_ids
@@ -18,10 +20,9 @@ _Jobs = dict[tuple[str, object], list[tuple[int, ProductionPath]]]
 
 
 def find_service_changes(
-    old: Report, new: Report, renamed: Mapping[str, str], changes: Changes | None, obscured: Container[str]
+    old: Report, new: Report, renamed: Mapping[str, str], changes: Changes | None
 ) -> list[ServiceChange]:
-    """Return the services with another number or other dangerous paths. `obscured`: the repositories of which less is
-    known than before, so that a missing path proves nothing."""
+    """Return the services with another number or other dangerous paths."""
     former = {rename_id(name, renamed): name for name in old.services}
     required = services.minimum(new)
     entries = []
@@ -36,11 +37,31 @@ def find_service_changes(
         if changes is None:
             _match_renamed(before, after)
         opened, closed = _missing(after, before, required), _missing(before, after, required, surely=True)
-        closed = [] if name in obscured else closed
-        if opened or closed or was is None or now is None or (was.least, was.most) != (now.least, now.most):
+        if opened or closed or _has_other_number(was, now):
             paths = [OpenedPath(path=number) for number in opened]
             entries.append(ServiceChange(service=name, before=was, opened=paths, closed=closed))
     return entries
+
+
+def without_unproven_fixes(entries: Iterable[ServiceChange], new: Report, obscured: set[str]) -> list[ServiceChange]:
+    """Return the services without the closed paths of the `obscured` repositories. Less is known of these than before,
+    so a missing path proves nothing."""
+    kept = (replace(entry, closed=[]) if entry.service in obscured else entry for entry in entries)
+    return [one for one in kept if one.opened or one.closed or _has_other_number(one.before, new.services.get(one.service))]
+
+
+def find_opened_to_outsiders(entries: Iterable[ServiceChange], new: Report) -> dict[str, ProductionPath]:
+    """Return the first new proven path of outsiders of each service that has one."""
+    found: dict[str, ProductionPath] = {}
+    for entry in entries:
+        for opened in entry.opened:
+            if (path := new.services[entry.service].paths[opened.path]).actor == "outsider" and path.most == 1:
+                found.setdefault(entry.service, path)
+    return found
+
+
+def _has_other_number(was: Service | None, now: Service | None) -> bool:
+    return was is None or now is None or (was.least, was.most) != (now.least, now.most)
 
 
 def _by_job(service: Service | None, name: str, current_id: Callable[[str], str]) -> _Jobs:
@@ -79,13 +100,14 @@ def _missing(jobs: _Jobs, others: _Jobs, required: int, *, surely: bool = False)
             if not any(_way(path) == _way(other) and _covers(other, path, required, surely) for other in candidates)
         ]
         # An input or an entry point that replaces another one, such as a newer version of an action, is the same path.
+        # For outsiders, another input is a new path, but the old one does not count as closed.
         own = {_way(path) for _, path in paths}
         spare = {_way(other): other for other in candidates if _way(other) not in own}
         for way, same in group_by(unmatched, lambda entry: _way(entry[1])).items():
             path = same[0][1]
-            replaced = (
-                one for one, other in spare.items() if one[0] == way[0] and _covers(other, path, required, surely)
-            )
+            size = 2 if path.actor == "outsider" and not surely else 1
+            similar = (one for one in spare if one[:size] == way[:size])
+            replaced = (one for one in similar if _covers(spare[one], path, required, surely))
             if spare.pop(next(replaced, way), None) is None:
                 numbers.append(same[0][0])
     return sorted(numbers)

@@ -5,7 +5,8 @@ import pytest
 from auditor.api.notify import wording
 from auditor.api.notify.summary import summarize
 from auditor.compare import Changes, Sides, compare
-from auditor.compare.edits import EditedFile, add_locations
+from auditor.compare.changed_lines import add_locations
+from auditor.compare.edits import EditedFile
 from auditor.model.configuration import Known
 from auditor.policy.baseline import with_baseline
 from auditor.reports import html, markdown, text

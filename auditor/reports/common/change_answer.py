@@ -44,10 +44,12 @@ def _by_danger(report: Report, comparison: Comparison) -> list[ServiceChange]:
     """Return the changed services: those with opened paths first, then those with a lower number."""
     fewer = {entry.service for entry in comparison.fewer_people}
 
-    def weigh(change: ServiceChange) -> tuple[bool, bool, bool, bool, bool]:
+    def weigh(change: ServiceChange) -> tuple[bool, ...]:
         proven = [path for path in _opened(report, change) if _is_too_short(report, path)]
         has_outsiders = any(path.actor == "outsider" for path in proven)
-        return not has_outsiders, not proven, change.service not in fewer, not change.opened, not change.closed
+        is_exposed = any(path.actor == "outsider" for path in _opened(report, change))
+        order = has_outsiders, proven, is_exposed, change.service in fewer, change.opened, change.closed
+        return tuple(not one for one in order)
 
     return sorted(comparison.services, key=weigh)
 
@@ -59,12 +61,19 @@ def headline(report: Report, comparison: Comparison) -> str:
     if change is None:
         return ""
     was, now = change.before, report.services.get(change.service)
-    if proven := [path for path in _opened(report, change) if _is_too_short(report, path)]:
+    opened = _opened(report, change)
+    possible = {path.actor for path in opened if not path.most}
+    if proven := [path for path in opened if _is_too_short(report, path)]:
         path = min(proven, key=lambda path: path.actor != "outsider")
         who = one_line(path.outsider or services.describe_who(path.most))
         could = was is not None and (bool(was.open_paths) if path.actor == "outsider" else 0 < was.most <= path.most)
-        return f"{who} can now change production" + (" on another path" if could else "")
-    if comparison.exit_code or comparison.unread:
+        outsiders = ", and outsiders may be able to" if "outsider" in possible and path.actor != "outsider" else ""
+        return f"{who} can now change production{' on another path' * could}{outsiders}"
+    if "outsider" in possible:
+        return "Outsiders may have a new path to production"
+    if "third_party" in possible and comparison.exit_code != 1:
+        return "A third party may have a new path to production"
+    if comparison.exit_code:
         return ""
     if now is not None and any(entry.service == change.service for entry in comparison.fewer_people):
         return f"A change to production now needs only {services.describe_people(now.most)}"
@@ -95,7 +104,7 @@ def describe_closed(comparison: Comparison) -> str:
 def _describe_number(service: Service) -> str:
     if service.open_paths:
         return "open to outsiders"
-    return services.describe_interval(service.least, service.most)
+    return services.describe_interval(service.least, service.most) if service.most or service.least > 1 else "unknown"
 
 
 def numbers(report: Report, comparison: Comparison) -> str:
@@ -114,8 +123,7 @@ def numbers(report: Report, comparison: Comparison) -> str:
     parts = parts or [f"unchanged in all {len(report.services):,} services"] * bool(report.services)
     if not parts:
         return ""
-    is_unproven = len(report.services) == 1 and not any(service.most for service in report.services.values())
-    text = "; ".join(parts) + (" (not proven)" if is_unproven else "")
+    text = "; ".join(parts)
     named = text.startswith("`")
     return f"{services.TITLE}{' in ' if named else ': '}{text}. You require {services.minimum(report)}."
 
@@ -145,11 +153,10 @@ def describe_people(path: ProductionPath | None) -> str:
     """Return the number of people on a path."""
     if path is None:
         return "no known path"
-    return (
-        "an outsider"
-        if path.actor == "outsider" and path.most == 1
-        else services.describe_interval(path.least, path.most)
-    )
+    if not path.most and path.least <= 1:
+        return "not proven"
+    is_open = path.actor == "outsider" and path.most == 1
+    return "an outsider" if is_open else services.describe_interval(path.least, path.most)
 
 
 def describe_fixed(report: Report, comparison: Comparison) -> str:

@@ -98,7 +98,8 @@ def _findings(
     for key, difference in differences.items():
         if difference.change in FAILING and key in results and difference.control != PEOPLE_CONTROL:
             result = changes.with_new_findings(results[key], difference)
-            yield replace(result, status="fail", enforced=result.enforced or advice)
+            findings = sorted(result.findings, key=lambda finding: not finding.risk)  # the title is the first risk
+            yield replace(result, findings=findings, status="fail", enforced=result.enforced or advice)
 
 
 def _group(
@@ -160,13 +161,10 @@ def summarize(report: Report, entry: Entry, results: Mapping[Key, Result]) -> Su
     service, opened = min(entry.paths, key=lambda one: _weigh_path(one[0].paths[one[1].path]), default=(None, None))
     path = service.paths[opened.path] if service is not None and opened is not None else None
     people = [one for one in entry.differences if one.control == PEOPLE_CONTROL and one.change in FAILING]
+    only_people = all(one.control == PEOPLE_CONTROL for one in entry.differences)
     if ranked:
         summary = _summarize_findings(report, ranked, differences[ranked[0].result.key])
-    elif (
-        service is not None
-        and opened is not None
-        and (people or not entry.differences or service.paths[opened.path].most)
-    ):
+    elif service is not None and opened is not None and (people or only_people or service.paths[opened.path].most):
         summary = _summarize_path(report, service, opened)
     elif people and people[0].key in results:
         summary = _summarize_findings(
@@ -178,6 +176,9 @@ def summarize(report: Report, entry: Entry, results: Mapping[Key, Result]) -> Su
         summary = Summary(level="warns", title="")
     if path is not None:
         summary = replace(summary, path=_describe_path(path))
+    if people and (control := report.controls[PEOPLE_CONTROL]).enforced:
+        severities = [control.severity, *(one.severity for one in ranked)]
+        summary = replace(summary, severity=max(severities, key=SEVERITIES.index))
     if any(_fails(report, difference) for difference in entry.differences):
         summary = replace(summary, level="fails")
     if entry.cause is None:
