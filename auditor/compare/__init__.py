@@ -226,7 +226,10 @@ def _match_renamed(
         return
     for key in [key for key in before if key not in after]:
         new_key = (key[0], key[1], changes.successor_id(before[key].subject))
-        if new_key in after and new_key not in before and {before[key].status, after[new_key].status} != {"fail"}:
+        if new_key not in after or new_key in before:
+            continue
+        was, now = _with_pipeline_of(new_key[2], before[key]), after[new_key]
+        if {was.status, now.status} != {"fail"} or not changed_findings(was, now)[0]:
             before[new_key] = before.pop(key)
 
 
@@ -260,7 +263,7 @@ def _find_repeated_findings(before: dict[Key, Result], after: dict[Key, Result],
 
 
 def _with_pipeline_of(subject: str, result: Result) -> Result:
-    """Return an earlier result whose messages name the pipeline of another resource."""
+    """Return an earlier result whose messages name the pipeline and job of another resource."""
     if subject == result.subject:
         return result
     findings = [
@@ -329,7 +332,9 @@ def _is_newly_rejected(subject: str, changes: Changes | None) -> bool:
     return was is not None and now is not None and not was.refused and bool(now.refused)
 
 
-def _compare_results(key: Key, was: Result | None, now: Result | None, sides: Sides, *, is_exposed: bool) -> Difference | None:
+def _compare_results(
+    key: Key, was: Result | None, now: Result | None, sides: Sides, *, is_exposed: bool
+) -> Difference | None:
     """Return the difference between two results. None if they are the same. `is_exposed`: whether they count the
     people of a service that has a new path for outsiders."""
     if was and now and was.status == now.status == "pass" and now.waiver is None:

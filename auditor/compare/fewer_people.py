@@ -15,7 +15,11 @@ from auditor.words import plural
 
 
 def find_fewer_people(
-    old: Report, new: Report, renamed: Mapping[str, str], differences: Iterable[Difference], exposed: Mapping[str, ProductionPath]
+    old: Report,
+    new: Report,
+    renamed: Mapping[str, str],
+    differences: Iterable[Difference],
+    exposed: Mapping[str, ProductionPath],
 ) -> list[FewerPeople]:
     """Return the services with a lower number or another path for outsiders, the regressions first. `exposed`: the
     new path for outsiders of each service that has one."""

@@ -47,7 +47,9 @@ def without_unproven_fixes(entries: Iterable[ServiceChange], new: Report, obscur
     """Return the services without the closed paths of the `obscured` repositories. Less is known of these than before,
     so a missing path proves nothing."""
     kept = (replace(entry, closed=[]) if entry.service in obscured else entry for entry in entries)
-    return [one for one in kept if one.opened or one.closed or _has_other_number(one.before, new.services.get(one.service))]
+    return [
+        one for one in kept if one.opened or one.closed or _has_other_number(one.before, new.services.get(one.service))
+    ]
 
 
 def find_opened_to_outsiders(entries: Iterable[ServiceChange], new: Report) -> dict[str, ProductionPath]:

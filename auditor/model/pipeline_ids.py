@@ -47,7 +47,9 @@ def is_untrusted(pipeline: Pipeline) -> bool:
 
 
 def rename_in_message(message: str, former: str, current: str) -> str:
-    """Return a message about the resource `former` with the name of the pipeline that contains `current`."""
+    """Return a message about the resource `former` with the names of the pipeline and the job of `current`."""
     if former == current or not (old := parse(former)) or not (new := parse(current)):
         return message
+    jobs = [parts.rest.partition("#")[0].rpartition("/")[2] for parts in (old, new)]
+    message = message.replace(f"`{jobs[0]}`", f"`{jobs[1]}`") if all(jobs) else message
     return message.replace(f"`{old.pipeline.partition('#')[2]}`", f"`{new.pipeline.partition('#')[2]}`")

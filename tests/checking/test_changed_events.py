@@ -64,7 +64,7 @@ def test_only_the_findings_of_the_added_event_are_new(shop, capfd):
     ]
     assert all(difference["subject"].startswith(f"{FILE} (pull_request_target)") for difference in differences)
     first_lines = "\n".join(check(capfd)[1].out.splitlines()[:20])
-    assert "Changed line: .github/workflows/deploy.yml:2" in first_lines
+    assert "┌─ .github/workflows/deploy.yml:2" in first_lines
     assert "job.pipeline changed" not in first_lines
 
 

@@ -69,8 +69,7 @@ def test_fewer_approvals_are_reported_with_their_line(pay, capfd, committed):
     code, output = check(capfd, *(["--head", "work"] if committed else []))
     assert code == 1
     assert "duties.gate_quorum   new finding" in output.out
-    assert f"{GATE}:17" in output.out
-    assert "gate.required changed from 3 to 1" in output.out
+    assert f"{GATE}:22\n    - required: 3\n    + required: 1\n" in output.out
 
 
 def test_findings_of_the_base_are_unchanged(pay, capfd):

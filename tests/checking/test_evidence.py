@@ -1,6 +1,7 @@
 """`auditor check --evidence`: evaluate a change with the evidence of an earlier audit, without access to servers."""
 
 import functools
+import re
 import shutil
 
 import msgspec
@@ -39,11 +40,11 @@ def pay(tmp_path, monkeypatch):
         "path: my-org/*}": "path: .}",
         "my-org/pay/charts": "charts",
         "[my-org/*/infra]": "[infra]",
-        "  kubernetes: {cluster: production, manifests: [prod-cluster/], context: production}\n": "",
     }.items():
         assert old in declared
         declared = declared.replace(old, new)
-    declared = declared.partition("      - path: my-org/shop")[0] + declared.partition("rendered/shop.yaml\n")[2]
+    declared = re.sub(r"  kubernetes: .*\n", "", declared)
+    declared = declared.partition("      - path: my-org/shop")[0] + declared.partition("rendered/orders.yaml\n")[2]
     (folder / "auditor.yaml").write_text(declared)
     git(folder, "init", "-q", "-b", "main")
     git(folder, "remote", "add", "origin", "https://github.com/my-org/pay.git")
@@ -115,7 +116,7 @@ def test_outdated_evidence_is_reported(pay, capfd):
     assert check(capfd, "--max-age", "30", as_of="2026-12-24T08:00:00Z")[1].count("30 days old") == 0
     edit(pay / ".gocdnext/pr.yaml", "name: pr", "name: checks")  # GitHub requires the check `pr`
     assert check(capfd)[0] == 1
-    code, output = check(capfd, as_of="2026-12-24T08:00:00Z")
+    code, output = check(capfd, "-v", as_of="2026-12-24T08:00:00Z")
     assert (code, "branches.required_checks new unknown result" in output) == (3, True)
     weaken(pay)
     assert check(capfd, as_of="2026-12-24T08:00:00Z")[0] == 1
@@ -132,7 +133,7 @@ def test_unsuitable_evidence_is_rejected(pay, capfd):
         return " ".join(capfd.readouterr().err.split())
 
     assert "a different `organization` than in auditor.yaml" in refused(sound.replace('"my-org"', '"other-org"'))
-    assert "a different `scope.production.namespaces`" in refused(sound.replace('["prod","prod-shop"]', '["prod"]'))
+    assert "a different `scope.production.namespaces`" in refused(sound.replace('"prod-shop"', '"other"'))
     newer = refused(sound.replace('"schema_version":"1"', '"schema_version":"2"'))
     assert "schema_version is 2" in newer
     assert "this version of `auditor`" in refused(sound.replace('{"admission', '{"aaa":1,"admission', 1))
@@ -188,7 +189,7 @@ def test_deleted_files_are_not_taken_from_evidence(pay):
 
 def test_changed_scope_does_not_disable_controls(pay, capfd):
     """The evidence was collected with the previous scope, so results are unknown with the new one."""
-    edit(pay / "auditor.yaml", "namespaces: [prod, prod-shop]", "namespaces: [prod, prod-shop, live]")
-    code, output = check(capfd)
+    edit(pay / "auditor.yaml", "namespaces: [prod, ", "namespaces: [live, prod, ")
+    code, output = check(capfd, "-v")
     assert (code, "auditor.yaml Changed." in output) == (0, True)
     assert "disables  " not in output

@@ -48,7 +48,7 @@ def test_earlier_evidence_provides_the_number_before_the_change(pay, capfd):  # 
     edit(pay / "auditor.yaml", "  terraform:", "  github_actions: {path: .github/workflows}\n  terraform:")
     commit(pay, "Add a workflow")
     path.write_text(WORKFLOW.replace("    environment: production\n", ""))
-    code, output = check(capfd, "--base", "HEAD")
+    code, output = check(capfd, "--base", "HEAD", "-v")
     assert code == 1
     assert "my-org/pay: from 2 people to 1: " in output
     assert "without an approval gate (.github/workflows/main.yml:9)" in output
@@ -63,7 +63,7 @@ def test_an_unknown_number_is_explained_without_field_names(tmp_path, monkeypatc
     commit(tmp_path, "begin")
     monkeypatch.chdir(tmp_path)
     path.write_text(WORKFLOW.partition("        env:")[0])
-    run(["check", "--offline", "--base", "HEAD"])
+    run(["check", "--offline", "--base", "HEAD", "-v"])
     output = capfd.readouterr().out
     assert "  my-org/app\n  The rules and permissions of my-org/app on GitHub were not read." in output
     assert "service.exact" not in output

@@ -289,7 +289,7 @@ def test_a_moved_source_is_one_entry_with_its_fix(repository, old, new, more):
     earlier = {gap.reason for gap in repository.old[1].gaps}
     assert {gap.hint for gap in repository.report.gaps if gap.reason not in earlier} == {fix}
     page = markdown.render(msgspec.structs.replace(repository.report, comparison=comparison))
-    assert len(page.splitlines()) < 12
+    assert (page.partition("<details>")[0].count(fix), len(page.splitlines()) < 22) == (1, True)
 
     repository.old = repository.audit()
     repository.edit("auditor.yaml", f"path: {old}", f"path: {new}", "Follow")
@@ -307,7 +307,7 @@ def test_audit_diff_and_check_show_a_moved_source_once(repository, tmp_path, mon
     git(repository.root, "switch", "-qc", "move")
     git(repository.root, "mv", ".gocdnext", "pipelines")
     repository.commit("Move")
-    fix = "Fix: In `auditor.yaml:12`, replace `.gocdnext` with `pipelines`."
+    fix = "In `auditor.yaml:12`, replace `.gocdnext` with `pipelines`."
     assert auditor("audit", "--offline", *store).count(fix) == 1
     page = auditor("check", "--offline", "--base", "main")
     assert (page.count(fix), len(page) < 600) == (1, True)

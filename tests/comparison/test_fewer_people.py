@@ -6,7 +6,7 @@ from auditor.api.notify import wording
 from auditor.api.notify.summary import summarize
 from auditor.compare import Changes, Sides, compare
 from auditor.compare.changed_lines import add_locations
-from auditor.compare.edits import EditedFile
+from auditor.compare.edits import find_edits
 from auditor.model.configuration import Known
 from auditor.policy.baseline import with_baseline
 from auditor.reports import html, markdown, text
@@ -78,7 +78,8 @@ def test_all_formats_use_the_same_sentence(before):
 
 def test_the_annotation_is_at_the_changed_line():
     report = compared(people.service(2, 2, **GATED), people.service(1, 1))
-    edits = {"prod": EditedFile(["key: value"] * 50, [7])}
+    lines = ["key: value"] * 50
+    edits = {"prod": find_edits("\n".join(lines), "\n".join([*lines[:6], "key: other", *lines[7:]]))}
     comparison = add_locations(report.comparison, report, edits.get)
     (annotation,) = annotations.annotate(report, comparison)
     assert annotation.line == 7

@@ -67,7 +67,7 @@ def test_markdown_has_location_cause_and_fix() -> None:
     assert "**Critical: What duties.gate\\_quorum prevents can happen** `duties.gate_quorum` (new finding)" in page
     assert "Cause: `gate.required` of `my-org/app#prod/approve` changed from `3` to `1`" in page
     assert "How to fix it: Do what duties.gate\\_quorum says." in page
-    assert "✅ Fixed: `digests.deploy_by_digest` `my-org/app#prod/c`." in page
+    assert "- Fixed finding: `digests.deploy_by_digest` `my-org/app#prod/c`" in page
 
 
 def test_text_contains_the_edited_line() -> None:
@@ -89,7 +89,7 @@ def test_unknown_results_with_the_same_reason_are_grouped() -> None:
     console = Console(file=io.StringIO(), width=100)
     text.show(report, console)
     assert ">3 new unknown results of 3 controls</a>" in html.render(report)
-    for page in (console.file.getvalue(), markdown.render(report)):
+    for page in (console.file.getvalue(), markdown.render(report).partition("<details>")[2]):
         assert "3 new unknown results of 3 controls" in page
         assert (page.count("Not YAML."), [name in page for name in controls]) == (1, [True] * 3)
     assert text.render(report).count("Not YAML.") == 3

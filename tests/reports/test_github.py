@@ -18,11 +18,12 @@ def commands(report) -> list[tuple[str, dict[str, str], str]]:
 
 
 def test_annotations_are_sorted() -> None:
-    """Findings come first, sorted by severity. Unknown results are warnings at the location of their gap. The last
-    notice contains the totals."""
+    """Findings come first, in the order of their fixes. Unknown results are warnings at the location of their gap. The
+    last notice contains the totals."""
     annotations = commands(minimal.full())
     assert [kind for kind, _, _ in annotations] == ["error", "error", "notice", "error", "warning", "warning", "notice"]
-    assert annotations[0][1] == {
+    assert annotations[0][1]["title"] == "branches.no_bypass"
+    assert annotations[1][1] == {
         "file": "cluster/kyverno policy.yaml",
         "line": "7",
         "col": "3",

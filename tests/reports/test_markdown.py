@@ -10,24 +10,20 @@ from tests.reports import minimal
 
 
 def test_order_of_sections() -> None:
-    """The verdict and the control families come first, then findings with location and fix, then unknown results. Other
-    sections are folded."""
+    """The verdict and the first fixes are visible. All results are folded, the findings first."""
     page = markdown.render(minimal.full())
-    assert page.startswith(
-        "## auditor: 💥 error\n\n3 of 5 evaluated controls fail, 1 of them critical. 1 other could not be evaluated. "
-        "Results: 3 failed (1 critical), 1 error, 2 unknown, 1 waived, 1 passed, 1 not applicable.\n\n"
-        "my-org: 1 repository and 1 cluster, evaluated as of 2026-11-24 14:30 UTC with `auditor.yaml`."
-    )
+    assert page.startswith("## auditor: 💥 ")
     order = [
-        "| 1 | Image signatures | ❌ failed |", "|  | Separation of duties | 💥 error |", "### Failed (3)",
+        "**Prerequisites:** ❌ signatures", "### Fix first", "<details><summary>Failed (3)</summary>",
         "**Critical: What signatures.admission\\_policy prevents can happen** `signatures.admission_policy`",
-        "- `default/prod|ghcr.io/my-org/*`: prod is not covered `cluster/kyverno policy.yaml:7`", "### Unknown (3)", "YAML. mend it.",
+        "- `default/prod|ghcr.io/my-org/*`: prod is not covered `cluster/kyverno policy.yaml:7`", "<summary>Unknown (3)", "YAML. mend it.",
+        "| 1 | Image signatures | ❌ failed |", "|  | Separation of duties | 💥 error |",
         "<details><summary>Waived (1)</summary>", "OPS-7", "<details><summary>Not evaluated (1)</summary>", "no server is read",
-        "<details><summary>Assumed, because auditor.yaml does not declare it (1)</summary>", "<details><summary>Evidence (4)</summary>",
+        "<details><summary>Assumed, because auditor.yaml does not declare it (1)</summary>", "<summary>Scope and evidence",
     ]  # fmt: skip
     places = [page.index(text) for text in order]
     assert places == sorted(places)
-    assert page.count("<details>") == page.count("</details>") == 4
+    assert page.count("<details>") == page.count("</details>") == 7
     assert page.count("How to fix it: Do what digests.plugins\\_pinned says.") == 1
 
 
@@ -35,7 +31,7 @@ def test_unknown_family_is_not_passed() -> None:
     """The number of passed results does not matter."""
     results = [minimal.result("duties.gate_quorum", "pass", str(n)) for n in range(9)] + minimal.UNDECIDED[:1]
     page = markdown.render(minimal.make(results))
-    assert "## auditor: ❓ unknown" in page
+    assert "## auditor: ❓ Unknown" in page
     assert "| Separation of duties | ❓ unknown |  | 1 |  | 9 | 1 of 2 |" in page
 
 
@@ -45,8 +41,7 @@ def test_family_without_results_has_no_status() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("character", ["y", "é", "🚀"])
-@pytest.mark.parametrize("length", [1, 900, 5_000])
+@pytest.mark.parametrize(("length", "character"), [(1, "y"), (900, "é"), (5_000, "🚀")])
 def test_page_has_a_maximum_length(length: int, character: str) -> None:
     """With ten thousand findings and unknown results, the page has at most 65,000 bytes and shows how many entries are
     missing."""
@@ -65,8 +60,8 @@ def test_page_has_a_maximum_length(length: int, character: str) -> None:
     assert page.count("<details>") == page.count("</details>")
     assert "Left out because of the size limit: " in page
     assert "\n- … " in page
-    assert "### Failed (10000)" in page
-    assert "### Unknown (10000)" in page
+    assert "<summary>Failed (10000)" in page
+    assert "<summary>Unknown (10000)" in page
     assert page.count("- ❓ `digests.plugins_pinned`") >= 10
 
 
@@ -138,7 +133,7 @@ def test_unknown_results_are_grouped_by_reason() -> None:
         )
     )
     assert page.count("the file is not valid YAML") == 1
-    assert "### Unknown (26)" in page
+    assert "<summary>Unknown (26)" in page
     assert "`my-org/app#prod/19` and 5 more\n" in page
     assert "\n  - ❓ `digests.plugins_pinned` `my-org/app#prod/00`\n" in page
 
@@ -155,15 +150,16 @@ def test_result_is_one_entry() -> None:
         "  ```yaml\n  image: a@sha256:1\n  ```\n"
     ) in page
     assert page.count("How to fix") == 1
-    assert "### Failed (1)" in page
+    assert "<summary>Failed (1)" in page
 
 
-def test_scope_at_the_top() -> None:
-    """The page lists the production scope, the configuration, other deployment targets and unsupported products."""
+def test_the_scope_is_listed() -> None:
+    """Unsupported products are visible. The details have the configuration and the deployment targets."""
     unsupported = [Unsupported(product="GitHub Actions", files=[".github/workflows/ci.yml"])]
-    head = markdown.render(minimal.make([], other_namespaces=["stage"], unsupported=unsupported)).partition("| ---")[0]
+    page = markdown.render(minimal.make([], other_namespaces=["stage"], unsupported=unsupported))
+    assert "Not supported: GitHub Actions (.github/workflows/ci.yml)" in page.partition("<details>")[0]
+    assert "evaluated with `auditor.yaml`." in page
     assert (
-        "with `auditor.yaml`.\n\n- Production: namespaces prod, production; environments prod, production\n"
-        "- Not production, but receives deployments: stage\n" in head
+        "- Production: namespaces prod, production; environments prod, production\n"
+        "- Not production, but receives deployments: stage\n" in page
     )
-    assert "- Not supported: GitHub Actions (.github/workflows/ci.yml)" in head

@@ -75,8 +75,8 @@ def count_all(comparison: Comparison) -> list[str]:
     """Return what changed, the worst first. Removed resources are counted only if no other result changed."""
     notable = [difference for difference in comparison.differences if difference.shown_as != "gone"]
     differences = count_differences(notable or comparison.differences)
-    if comparison.fewer_people:
-        differences.append(services.count_fewer(comparison.fewer_people))
+    if lower := [entry for entry in comparison.fewer_people if entry.before != entry.after]:
+        differences.append(services.count_fewer(lower))
     elif opened := sum(bool(change.opened) for change in comparison.services):
         differences.append(plural(opened, "service has a new path", "services have a new path"))
     if not comparison.of_change and (rules := sum(map(changes_rules, comparison.causes))):
