@@ -185,11 +185,6 @@ def results_by_key(report: Report, differences: Iterable[Difference] | None = No
     return {result.key: result for result in report.results if subjects is None or result.subject in subjects}
 
 
-def group_differences(report: Report, comparison: Comparison) -> list[Group]:
-    """Return all differences in the groups of `group_alike`."""
-    return group_alike(report, comparison.differences, results_by_key(report))
-
-
 def group_alike(
     report: Report, differences: Iterable[Difference], current: Mapping[Key, Result], *, by_severity: bool = True
 ) -> list[Group]:
