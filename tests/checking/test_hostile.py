@@ -419,7 +419,7 @@ def test_weakening_changes_do_not_pass(repositories, tmp_path, monkeypatch, capf
     attack.change(folder)
     if "submodule" not in name:
         commit(folder, "change")
-    code, output = check(capfd, "--head", "work")
+    code, output = check(capfd, "--head", "work", "-v")
     assert " ".join(attack.says.split()) in " ".join(output.out.split())
     assert code == attack.code
     assert not re.search("[\x00-\x09\x0b-\x1f\u202e]", output.out)
@@ -429,7 +429,7 @@ def test_new_nested_configuration_does_not_apply(repositories, tmp_path, monkeyp
     folder = copy_repository(repositories, tmp_path, monkeypatch, "declared")
     git(folder, "switch", "-q", "-c", "work")
     add_nested_configuration(folder)
-    code, output = check(capfd, ".gocdnext")
+    code, output = check(capfd, ".gocdnext", "-v")
     assert code == 1
     assert ".gocdnext/auditor.yaml  Added. This audit used the version before the change." in output.out
     assert "duties.gate_quorum   new finding" in output.out

@@ -154,7 +154,7 @@ def test_new_configuration_is_listed(origin, capfd):
     assert run(["init"]) == 0
     code, output = check(capfd)
     assert code == 0
-    assert "auditor.yaml  Added." in output.out
+    assert "`auditor.yaml` relaxes the audit in 1 way\n    Added." in output.out
 
 
 def test_invalid_policies_on_one_side(origin, capfd):
