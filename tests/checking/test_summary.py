@@ -47,10 +47,10 @@ def test_all_formats_start_with_the_path_of_outsiders(workflows, capfd, tmp_path
     code, screen, comment, commands = check(capfd, tmp_path)
     assert code == 1
     for output in (screen, comment, commands):
-        assert re.findall(r"workflows/(\w+\.yml)(?::|,line=)(\d+)", output)[:2] == [
-            ("triage.yml", "6"),
-            ("main.yml", "6"),
-        ]
+        lines = re.findall(r"workflows/(\w+\.yml)(?::|,line=)(\d+)", output)
+        assert lines[0] == ("triage.yml", "6")
+        assert ("main.yml", "6") in lines
+        assert "job.gates" not in output
     assert "the change removes `environment: production`" in comment
     assert len(comment.splitlines()) < 40
 

@@ -7,7 +7,7 @@ from typing import Literal
 
 from msgspec.structs import replace
 
-from auditor.model.comparison import FAILING, Comparison, Difference, FewerPeople, SettingChange
+from auditor.model.comparison import FAILING, Comparison, Difference, Edit, FewerPeople, SettingChange
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import ProductionPath
 from auditor.model.place import At
@@ -174,7 +174,8 @@ def _describe(
     label = inflect(len(subjects), "Resource")
     lines = [sentences([risk]), own_message or message, f"{label}: {shorten_list(subjects, _MOST_NAMES)}"]
     lines += [f"Location: {real_location}"] if real_location else []
-    lines += [f"Cause: {changes.describe_fact(fact, ': ')}" for fact in difference.facts[:1]]
+    facts = [] if isinstance(difference.edit, Edit) else difference.facts[:1]  # the edited line is the cause
+    lines += [f"Cause: {changes.describe_fact(fact, ': ')}" for fact in facts]
     lines = [shorten(one_line(line), LONGEST) for line in lines]
     if result is not None and result.status == "fail":
         lines += _fix_lines(fixes(report, result)[0])

@@ -61,7 +61,16 @@ class Summary(Struct, frozen=True, kw_only=True):
 def find(report: Report, comparison: Comparison) -> list[Entry]:
     """Return the entries: paths of outsiders, proven paths, weaker rules, findings in the order of `rank`, and the
     rest."""
-    regressions = {one.key: one for one in comparison.differences if one.change in REGRESSIONS}
+    # Without its proven path, a number is often unknown. The summary states this with the fix.
+    improved = {one.service for one in comparison.services if one.closed and not (one.opened or comparison.exit_code)}
+    regressions = {
+        one.key: one
+        for one in comparison.differences
+        if one.change in REGRESSIONS
+        and not (
+            (one.control, one.before, one.after) == (PEOPLE_CONTROL, "fail", "unknown") and one.subject in improved
+        )
+    }
     results = changes.results_by_key(report, regressions.values())
     ranked = rank(report, _findings(report, regressions, results, advice=False))
     numbers = {result.key: (one.number, result is not one.result) for one in ranked for result in one.results}
