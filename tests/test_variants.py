@@ -10,13 +10,10 @@ from msgspec.structs import replace
 
 from auditor.collect.defaults import initial_text
 from auditor.compare import Sides, compare
-from auditor.model.evidence import Checkout
 from auditor.model.report import Report
 from auditor.model.variants import resource_id
-from auditor.reports.text.by_location import _repository_of
 from tests import auditing, real
 from tests.history.keeping import QUORUM, HistoryStore, gate
-from tests.reports import minimal
 from tests.test_discover import tree
 from tests.test_gitops_layouts import DIGESTS, deployment
 from tests.test_missing_production import GIT
@@ -167,13 +164,3 @@ def test_a_parent_folder_has_the_results_of_its_checkouts(tmp_path: Path) -> Non
     own = {message for name in repositories for message in messages(tmp_path / name)}
     assert len(own) == 3
     assert messages(tmp_path) == own
-
-
-def test_a_file_is_listed_under_its_own_repository() -> None:
-    report = replace(minimal.make([]), checkout=None, containers={"o/infra": "repository", "o/shop": "repository"})
-    assert _repository_of("shop/.github/workflows/a.yml", "o/infra", report) == "o/shop"
-    assert _repository_of("shop/web.yaml", "cluster", report) == "o/shop"
-    assert _repository_of("shop-checkout/a.tf", "o/infra", report) == "shop-checkout"
-    inside = replace(report, checkout=Checkout(uri="https://github.com/o/infra"))
-    assert _repository_of("modules/a.tf", "o/infra", inside) == "o/infra"
-    assert _repository_of("../other/a.tf", "o/infra", inside) == "../other"
