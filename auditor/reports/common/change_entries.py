@@ -61,7 +61,16 @@ class Summary(Struct, frozen=True, kw_only=True):
 def find(report: Report, comparison: Comparison) -> list[Entry]:
     """Return the entries: paths of outsiders, proven paths, weaker rules, findings in the order of `rank`, and the
     rest."""
-    regressions = {one.key: one for one in comparison.differences if one.change in REGRESSIONS}
+    # Without its proven path, a number is often unknown. The summary states this with the fix.
+    improved = {one.service for one in comparison.services if one.closed and not (one.opened or comparison.exit_code)}
+    regressions = {
+        one.key: one
+        for one in comparison.differences
+        if one.change in REGRESSIONS
+        and not (
+            (one.control, one.before, one.after) == (PEOPLE_CONTROL, "fail", "unknown") and one.subject in improved
+        )
+    }
     results = changes.results_by_key(report, regressions.values())
     ranked = rank(report, _findings(report, regressions, results, advice=False))
     numbers = {result.key: (one.number, result is not one.result) for one in ranked for result in one.results}
@@ -98,7 +107,8 @@ def _findings(
     for key, difference in differences.items():
         if difference.change in FAILING and key in results and difference.control != PEOPLE_CONTROL:
             result = changes.with_new_findings(results[key], difference)
-            yield replace(result, status="fail", enforced=result.enforced or advice)
+            findings = sorted(result.findings, key=lambda finding: not finding.risk)  # the title is the first risk
+            yield replace(result, findings=findings, status="fail", enforced=result.enforced or advice)
 
 
 def _group(
@@ -160,13 +170,10 @@ def summarize(report: Report, entry: Entry, results: Mapping[Key, Result]) -> Su
     service, opened = min(entry.paths, key=lambda one: _weigh_path(one[0].paths[one[1].path]), default=(None, None))
     path = service.paths[opened.path] if service is not None and opened is not None else None
     people = [one for one in entry.differences if one.control == PEOPLE_CONTROL and one.change in FAILING]
+    only_people = all(one.control == PEOPLE_CONTROL for one in entry.differences)
     if ranked:
         summary = _summarize_findings(report, ranked, differences[ranked[0].result.key])
-    elif (
-        service is not None
-        and opened is not None
-        and (people or not entry.differences or service.paths[opened.path].most)
-    ):
+    elif service is not None and opened is not None and (people or only_people or service.paths[opened.path].most):
         summary = _summarize_path(report, service, opened)
     elif people and people[0].key in results:
         summary = _summarize_findings(
@@ -178,6 +185,9 @@ def summarize(report: Report, entry: Entry, results: Mapping[Key, Result]) -> Su
         summary = Summary(level="warns", title="")
     if path is not None:
         summary = replace(summary, path=_describe_path(path))
+    if people and (control := report.controls[PEOPLE_CONTROL]).enforced:
+        severities = [control.severity, *(one.severity for one in ranked)]
+        summary = replace(summary, severity=max(severities, key=SEVERITIES.index))
     if any(_fails(report, difference) for difference in entry.differences):
         summary = replace(summary, level="fails")
     if entry.cause is None:
