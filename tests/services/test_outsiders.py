@@ -19,6 +19,7 @@ HEAD = CHECKOUT | {"with": {"ref": "${{ github.event.pull_request.head.sha }}"}}
 BRANCH = CHECKOUT | {"with": {"ref": "refs/pull/${{ github.event.number }}/head"}}
 BUILD = {"run": "make build"}
 TITLE = {"run": "echo '${{ github.event.issue.title }}'"}
+CHECK = {"run": "./check-permission.sh"}
 CACHE = {"uses": "actions/cache@v4", "with": {"path": "tools", "key": "tools"}}
 ARTIFACT = {"uses": "actions/download-artifact@v4", "with": {"run-id": "${{ github.event.workflow_run.id }}"}}
 AFTER_BUILD = {"workflow_run": {"workflows": ["build"], "branches": ["main"]}}
@@ -100,6 +101,7 @@ CASES = {
         0,
     ),
     "title in the deployment": (deploy(TITLE, on="issues"), {}, 1),
+    "script may check the author": (deploy(CHECK, TITLE, on={"issues": {"types": ["opened"]}}), {}, "?"),
     "issues are off": (deploy(TITLE, on="issues"), {"repository": {"has_issues": False}}, 0),
     "fork builds for the deployment": (deploy(*BUILT, on=BOTH, before=PREPARE, needs="build"), {}, 1),
     "artifact of a fork gets the token": (deploy() | other(BUILT[0], BUILD, **AFTER_FORK), {"rules": None}, 1),

@@ -117,12 +117,13 @@ class CheckedOutCode(Struct):
         item = Input(type="file", name=f"artifact {name}", origin="run", ref="*", fixed=fixed, entered=at, at=at)
         self._artifacts.append(_Code(folder, [item], is_artifact=True, audience=audience))
 
-    def note_run(self, program: str, arguments: Sequence[str], folder: str, at: At) -> None:
-        """Record which files of outsiders a command runs or receives. `program` is "" for an action."""
+    def note_run(self, program: str, arguments: Sequence[str], folder: str, at: At, *, builds: bool = True) -> None:
+        """Record which files of outsiders a command runs or receives. `program` is "" for an action. `builds`: whether
+        an unknown program runs the project in its folder."""
         if program in {"cp", "mv", "tar", "unzip"} and (self._artifacts or self.archive):
             self._move_artifacts(program, options.parse(arguments, frozenset({"-C", "-d"})), folder)
         for code in self.list_foreign():
-            runs, names = list_used_files(program, arguments, is_project=not code.is_artifact)
+            runs, names = list_used_files(program, arguments, is_project=builds and not code.is_artifact)
             uses = {(key, why or self.audience[key]) for key, why in code.audience.items() if key in self.audience}
             is_run = any(self._contains(code, self.resolve_path(folder, path)) for path in runs)
             if uses and (is_run or any(self._contains(code, self.resolve_path(folder, path)) for path in names)):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator
 
 from msgspec import Struct
@@ -34,6 +35,12 @@ _CHECKS_PERSON = compile_lazily(
 )
 _CHECKS_CODE = compile_lazily(
     r"(?i)repo\.fork|isCrossRepository|full_name\W{0,6}[!=]=|(?:pushed|committed|updated)_?(?:at|date)|committer\.date"
+)
+_HEAD = r"headRefOid|head[._-]?(?:sha|commit)|outputs\.\w*sha\b|rev-parse (?:--short )?HEAD"
+_HOLDS_HEAD = compile_lazily(rf"(?im)^\W*(?:const |let |local |export )?(\w+) ?=.*(?:{_HEAD})")
+_COMPARES = compile_lazily(
+    r"""(?i)(?:[!=]=|\[ .* =|\btest .* =|\b(?:contains|includes|startsWith|endsWith)\(|\bgrep -q\w*)"""
+    r"""(?!=| *(?:null|undefined|true|false|\d|'[^$']*'|"[^$"]*"))|\bcase .* in\b"""
 )
 _CHECKING_ACTION = compile_lazily(r"(?i)permission|member|authoriz|access|-teams?\b|command|branch-deploy")
 _CHECKING_FILE = compile_lazily(r"(?i)(?:permission|member|authoriz)[\w-]{0,40}\.(?:[cm]?js|py|sh|ts)\b")
@@ -123,6 +130,8 @@ class Guards(Struct):
                 continue
             earlier = sorted(visit.graph.preceding_jobs(node.id) & visit.doubts.keys())
             self._started[index] = visit.doubts[earlier[0]] if earlier else ""
+            if node.job.condition is not None and _compares_head(node.job.condition.text, visit):
+                self._doubt(index, node.job.condition.at.line, lookup)
             if setting is not None and names != environment_names(lookup.value_of(setting.name)):
                 visit.doubts[node.id] = f"the environment of job `{node.id}` depends on the author"
             elif _checks(" ".join(text.text for text in node.job.outputs.values()), visit):
@@ -134,6 +143,8 @@ class Guards(Struct):
         audience = {}
         for index in outer:
             inner = lookup.enter(self.visits[index].graph.run)
+            if step.condition is not None and _compares_head(step.condition.text, self.visits[index]):
+                self._doubt(index, step.at.line, lookup)
             after_failure = step.condition is not None and is_possible(step.condition, inner, FAILED)
             if after_failure if index in self._failed else may_run(step, inner):
                 audience[index] = self._started[index]
@@ -146,15 +157,19 @@ class Guards(Struct):
         if _FAILS.fullmatch(script):
             self.fail(step, lookup, audience)
             return
-        text = " ".join([script, *(value.text for value in step.env.values())])
+        text = "\n".join([script, *(f"{key}={value.text}" for key, value in step.env.items())])
         has_unread_outputs = bool(step.id and _LOADS_MODULE.search(script)) and _can_decide(step, lookup)
         is_named_check = _CHECKING_ACTION.search(name.partition("@")[0]) or _CHECKING_FILE.search(script)
         for index in audience:
             visit = self.visits[index]
-            is_check = bool(step.id or _DECIDES.search(script)) and _checks(text, visit)
+            is_check = bool(step.id or _DECIDES.search(script)) and (
+                _checks(text, visit) or _compares_head(text, visit)
+            )
             if is_check or has_unread_outputs or (visit.outsider.is_actor and is_named_check):
-                self._started[index] = f"the check in line {step.at.line} is not evaluated"
-                visit.doubts[lookup.node.id] = self._started[index]
+                self._doubt(index, step.at.line, lookup)
+
+    def _doubt(self, index: int, line: int, lookup: Lookup) -> None:
+        self._started[index] = self.visits[index].doubts[lookup.node.id] = f"the check in line {line} is not evaluated"
 
     def fail(self, step: Step, lookup: Lookup, audience: Iterable[int]) -> None:
         """Record that a step fails in these visits whenever it runs."""
@@ -170,6 +185,16 @@ def _can_decide(step: Step, lookup: Lookup) -> bool:
     job = lookup.node.job
     texts = [*job.outputs.values(), *(each.condition for each in job.steps if each.condition is not None)]
     return lookup.call is not None or any(f"steps.{step.id}." in text.text for text in texts)
+
+
+def _compares_head(text: str, visit: Visit) -> bool:
+    """Return whether a text compares the head of a pull request with a value that the member who starts the run may
+    have named, as in the comment `/test SHA`."""
+    if visit.outsider.is_actor:
+        return False
+    head = re.compile("|".join([_HEAD, *(rf"\b{name}\b" for name in _HOLDS_HEAD.findall(text)[:20])]), re.IGNORECASE)
+    parts = re.split(r"[;\n]|&&|\|\|", text)
+    return any(head.search(part) and _COMPARES.search(part[:500]) for part in parts)
 
 
 def _checks(text: str, visit: Visit) -> bool:

@@ -27,8 +27,11 @@ from auditor.analysis.steps.traced_values import (
 from auditor.collectors.github_actions import known_actions
 from auditor.collectors.github_actions.event_origins import has_own_code, ignores_results, is_about_request
 from auditor.collectors.github_actions.expand import JobNode
+from auditor.collectors.github_actions.job_signs import available_secrets
 from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.permissions import list_token_writes
 from auditor.collectors.github_actions.script_copies import find_copies, is_json_literal
+from auditor.collectors.github_actions.secrets import AUTOMATIC
 from auditor.collectors.github_actions.value_origins import ANY_NAME, TEMPORARY, trace
 from auditor.collectors.github_actions.workflow import Script, Step
 from auditor.model.facts.inputs import Input, InputType
@@ -49,6 +52,10 @@ _EVALUATES = compile_lazily(r"(?i)\b(?:eval|exec|execSync|iex|Invoke-Expression|
 _COMMITS = compile_lazily(r"commit|create-pull-request|push-action$(?<!build-push-action)|yaml-update")
 _RUNS_NO_FILES = compile_lazily(r"checkout|setup|install|login|auth|token|credentials|slack|/yq")
 _READS_FILES = compile_lazily(r"artifact|cache|comment|label|changed-files|paths-filter|report|status|metadata|harden")
+_BUILDS = compile_lazily(
+    r"bench|build|cargo|changesets|chromatic|cypress|devcontainers|docker|goreleaser|gradle|lint|maven|nix|npm|playwright"
+    r"|pre-commit|pulumi|semantic-release|size|sonar|terraform|test|tox|yarn"
+)
 _LOADED = compile_lazily(r"""\b(?:require|import)\(\s*['"`](?:\$\{[^}]*WORKSPACE\}|\.|/workspace)/([^'"`]+)""")
 _RELEASES = compile_lazily(r"release|tag|commit|changesets|version")
 _CLEANS_OUTPUTS = ("actions/", "aws-actions/", "azure/", "docker/", "google-github-actions/")
@@ -172,7 +179,11 @@ class ValueInputs(Struct):
             for path in _LOADED.findall(values.get("script", EMPTY).text):
                 self.code.note_run("node", [path], ".", uses.at)
         elif not (is_passive or _READS_FILES.search(name)):
-            self.code.note_run("", words[1:], values.get("working-directory", plain(".")).text, uses.at)
+            builds = name.startswith(".") or _BUILDS.search(name) or any(map(_CODE_INPUT.fullmatch, inputs))
+            has_access = list_token_writes(lookup.node) or available_secrets(step, lookup) - {AUTOMATIC}
+            folder = values.get("working-directory", plain(".")).text
+            # Only a job with access reports an unknown result, so the actions of other jobs count as builds.
+            self.code.note_run("", words[1:], folder, uses.at, builds=bool(builds or not has_access))
         if name == "actions/github-script" and "script" in inputs:
             self._run_other_language(step, inputs["script"].text, self._start_script(lookup, uses.at), lookup)
         elif step.id and _PARSES_ISSUE.search(name):

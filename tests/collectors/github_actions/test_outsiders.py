@@ -47,11 +47,18 @@ SECRET = {"token": "${{ secrets.BOT }}"}
 OWN_RUN = "github.event.workflow_run.head_repository.fork == false"
 MODULE = script("await require('./bot.js')(core)") | {"id": "a"}
 MATCH = "const found = /bug/.test(process.env.BODY)\ncore.setOutput('found', found)\n"
+PULL = run("gh pr checkout 1 && make")
+SAME = '[[ "$PR" == "$NAMED"* ]] || exit 1'
+NAMES_HEAD = "contains(github.event.comment.body, steps.a.outputs.sha)"
 FOUND = run("echo ${{ steps.a.outputs.found }}")
 
 
 def read_body(text):
     return script(text) | {"id": "a", "env": {"BODY": "${{ github.event.issue.body }}"}}
+
+
+def after_check(check):
+    return [run(f"PR=$(gh pr view 1 --json headRefOid -q .headRefOid)\n{check}"), PULL]
 
 
 def deploy(release):
@@ -64,7 +71,14 @@ CASES = {
     "comment": ("open", "discussion_comment", "", BODY),
     "comment of a member": ("closed", "discussion_comment", MEMBERS, BODY),
     "comment on the issue of a member": ("open", COMMENT, MEMBERS.replace("comment", "issue"), BODY),
-    "member starts a pull request": ("open", COMMENT, MEMBERS, [run("gh pr checkout 1 && make")]),
+    "member starts a pull request": ("open", COMMENT, MEMBERS, [PULL]),
+    "member names the commit": ("unknown", COMMENT, MEMBERS, after_check(SAME)),
+    "commit in a test": ("unknown", COMMENT, MEMBERS, after_check('test "$NAMED" = "$PR" || exit 1')),
+    "commit in JavaScript": ("unknown", COMMENT, MEMBERS, [script("if (pr.head.sha !== sha) throw Error()"), PULL]),
+    "commit in a condition": ("unknown", COMMENT, MEMBERS, [run("exit 1", **{"if": f"${{{{ !{NAMES_HEAD} }}}}"}), PULL]),
+    "anyone names the commit": ("open", COMMENT, "", after_check(SAME)),
+    "commit only exists": ("open", COMMENT, MEMBERS, after_check('if [ "$PR" == "" ]; then exit 1; fi')),
+    "other comparison": ("open", COMMENT, MEMBERS, after_check('[ "$A" != "$B" ] || exit 1')),
     "contributors": ("open", COMMENT, "github.event.comment.author_association != 'NONE'", BODY),
     "part of a login": ("open", COMMENT, "startsWith(github.actor, 'release')", BODY),
     "whole login": ("closed", COMMENT, "github.actor == 'release'", BODY),
@@ -87,6 +101,9 @@ CASES = {
     "folder is data": ("closed", TARGET, "", [uses(OLD, ref=HEAD, path="pr"), run("diff -r docs pr/docs"), TEST]),
     "folder is an argument": ("unknown", TARGET, "", [uses(OLD, ref=HEAD, path="pr"), run("hugo -s pr")]),
     "local action": ("open", TARGET, "", [uses(OLD, ref=HEAD), uses("./.github/actions/a")]),
+    "action may only read": ("unknown", TARGET, "", [uses(OLD, ref=HEAD), uses("a/b@v1", **SECRET)]),
+    "action builds": ("open", TARGET, "", [uses(OLD, ref=HEAD), uses("cypress-io/github-action@v6", **SECRET)]),
+    "action runs a command": ("open", TARGET, "", [uses(OLD, ref=HEAD), uses("a/b@v1", command="make", **SECRET)]),
     "only labels": ("closed", TARGET, "", [uses(OLD, ref=HEAD), uses("actions/labeler@v5"), run("git diff HEAD~")]),
     "module of the fork": ("open", TARGET, "", [uses(OLD, ref=HEAD), script("require('./a.js')")]),
     "artifact is run": ("open", AFTER, "", [TEMP, run('bash "$RUNNER_TEMP/out/a.sh"')]),
@@ -166,6 +183,12 @@ def test_a_needed_job_guards(collect_jobs, guard, condition, expected):
 def test_an_artifact_of_the_same_run(collect_jobs, first, expected):
     steps = [uses("actions/download-artifact@v4", name="out"), TEST]
     assert evaluate(collect_jobs, TARGET, {"a": {"steps": first}, "work": {"needs": "a", "steps": steps}}) == expected
+
+
+def test_an_unread_action_without_access_may_write_the_artifact(collect_jobs):
+    first = {"permissions": {}, "steps": [uses(OLD, ref=HEAD), uses("a/b@v1")]}
+    second = {"needs": "a", "steps": [uses("actions/download-artifact@v4", name="out"), TEST]}
+    assert evaluate(collect_jobs, TARGET, {"a": first, "work": second}) == "open"
 
 
 def test_sarif_shows_the_steps_of_an_entry(tmp_path):

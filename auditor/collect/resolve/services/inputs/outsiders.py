@@ -43,7 +43,12 @@ def is_closed(repository: Repository, event: str) -> bool:
 def list_writers(use: Use, by_members: list[Write]) -> Iterator[Write]:
     """Yield the outsiders who can choose an input. The fix for its other writers also stops them."""
     each, job, repository = use.input, use.job, use.repository
-    if not each.outsiders or job is None or not by_members or each.origin in {"job", "cache", "runner"}:
+    if job is None or not by_members or each.origin in {"job", "cache", "runner"}:
+        return
+    gaps = () if each.outsiders else repository.audit.all_gaps("job.inputs.outsiders")
+    place = each.at.source, each.at.line
+    doubts = [gap for gap in gaps if (gap.source, gap.line) == place and gap.path.startswith(f"{job.pipeline}/")]
+    if not (each.outsiders or doubts):
         return
     if is_closed(repository, each.source) or (gates := list_gates(job, repository)) is None:
         return
@@ -66,7 +71,7 @@ def list_writers(use: Use, by_members: list[Write]) -> Iterator[Write]:
         action=action,
         is_visible=is_visible,
         gates=gates if is_visible else (),
-        unread=() if is_artifact else by_members[0].unread,
+        unread=(*(() if is_artifact else by_members[0].unread), *doubts),
     )
     if is_artifact or (each.source == "workflow_run" and not _follows_open_event(job, repository)):
         yield from by_fork(write, use.find_repository(each.repository) if is_artifact else repository)
