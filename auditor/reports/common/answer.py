@@ -89,9 +89,10 @@ def _count_people(report: Report, rows: list[services.Row]) -> Answer:
     requirement = f"You require {required}."
     if who := _outsider(first):
         same = [row for row in rows if _outsider(row) == who]
-        others = sum(0 < row.service.most < required for row in rows) - len(same)
-        more = f" {plural(others, 'other service needs', 'other services need')} too few people." if others else ""
-        detail = f"You require {services.describe_people(required)}.{more}"
+        detail = f"You require {services.describe_people(required)}."
+        if others := [row.service.most for row in rows if 0 < row.service.most < required and _outsider(row) != who]:
+            few = "One person" if max(others) == 1 else services.describe_people(max(others))
+            detail = f"{few} can do so in {plural(len(others), 'other service')}. {detail}"
         return Answer(first.result.status, f"{who} can change production{_where(same, rows)}", who, detail)
     if 0 < (most := first.service.most) < required:
         who = "One person" if most == 1 else services.describe_people(most)

@@ -144,7 +144,8 @@ class _Names:
 def _describe(report: Report, tiers: Tiers, names: _Names, group: same_fix.Group) -> Priority:
     result = group.results[0]
     control = report.controls[result.control]
-    findings = result.findings or [Finding(message="", at=At(source=""))]
+    # The title is the risk of the first message that has one, so the location and the first fix are of this message.
+    findings = sorted(result.findings, key=lambda each: not each.risk) or [Finding(message="", at=At(source=""))]
     # In reports of older versions, the text to paste is a part of the fix.
     fixes = [split_code(text) for text in dict.fromkeys(each.fix or control.remediation for each in findings)]
     texts = [next((text.removesuffix(":") for kind, text in blocks if kind == "prose"), "") for blocks in fixes]
@@ -206,6 +207,8 @@ class _Plan:
         if self._first.result.control == "branches.no_bypass" and service.paths[0].entry == "bypass":
             risk = f"{stages(service.paths[0], service)[0].title} can bypass the rules of a production branch"
             self._first.title = names.title(risk, names.within(self._first.result), own.result.container)
+        if same_fix.is_open_to_outsiders(self._first.result) and service.open_paths:
+            self._describe_outsiders(names, self._first)
         tier = own.tier
         for step in self.steps:
             is_outsider = any(_closes(fix, p) for fix in self._fixes.get(id(step), ()) for p in service.open_paths)
@@ -221,16 +224,31 @@ class _Plan:
 
     def _describe_own(self, names: _Names, fixes: list[ProvenFix]) -> None:
         """Show the path that the first fix closes, and the location of this fix."""
-        own, paths = self.own, self._service.paths
-        path = next((path for path in paths if fixes and path.most and _closes(fixes[0], path)), paths[0])
-        who = path.outsider or ("One person" if path.most == 1 else services.describe_people(path.most))
-        who = "A third party" if path.actor == "third_party" else who
-        how = "with a machine account" if path.actor == "machine" else f"through `{path.name}`"
-        own.title = one_line(f"{who} can change production {how}") + names.suffix(own.result.container)
+        own, path = self.own, self._path(self.own)
+        own.title = self._title(names, path)
         own.finding = replace(own.finding, message=path.summary)
         if fixes:
             own.fix = sentences(join_similar([one_line(fix.text) for fix in fixes]))
             own.finding = _move(own.finding, fixes[0].at)
+
+    def _describe_outsiders(self, names: _Names, entry: Priority) -> None:
+        """Show the path and the proven fixes, which name the input, instead of the messages on the same lines."""
+        if fixes := self._fixes.get(id(entry)):
+            others = [each for each in entry.result.findings if not any(each.at == fix.at for fix in fixes)]
+            texts = [*(fix.text for fix in fixes), *(each.fix for each in others if each.fix)]
+            entry.title = self._title(names, self._path(entry))
+            entry.fix = sentences(join_similar([one_line(text) for text in dict.fromkeys(texts)]))
+
+    def _path(self, entry: Priority) -> ProductionPath:
+        """Return the proven path that the first fix of an entry closes, or else the cheapest path."""
+        paths, fixes = self._service.paths, self._fixes.get(id(entry))
+        return next((path for path in paths if fixes and path.most and _closes(fixes[0], path)), paths[0])
+
+    def _title(self, names: _Names, path: ProductionPath) -> str:
+        who = path.outsider or ("One person" if path.most == 1 else services.describe_people(path.most))
+        who = "A third party" if path.actor == "third_party" else who
+        how = "with a machine account" if path.actor == "machine" else f"through `{path.name}`"
+        return one_line(f"{who} can change production {how}") + names.suffix(self.own.result.container)
 
     def nearness(self, entry: Priority) -> int:
         """Return a sort key: the fix of the path that reports show, other findings on that path, then the other fixes."""

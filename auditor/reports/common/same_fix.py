@@ -122,6 +122,8 @@ def _adds_environment(report: Report, result: Result) -> bool:
 
 def includes(report: Report, result: Result, fix: ProvenFix) -> bool:
     """Return whether the fix of a result includes a proven fix of its service."""
+    if not fix.control and is_open_to_outsiders(result):
+        return any(finding.risk and contains(finding.at, fix.at) for finding in result.findings)
     if fix.control == "credentials.scoped" and _adds_environment(report, result):
         job = result.findings[0].at
         return contains(job, fix.at) or (job.source == fix.at.source and fix.at.pointer.startswith("/env/"))

@@ -342,13 +342,6 @@ def _other_controls(unknown: int, errors: int) -> str:
     return sentence + (f" {plural(errors, 'other')} could not be evaluated." if errors else "")
 
 
-def count_critical(report: Report) -> int:
-    """Return the number of enforced critical findings."""
-    return sum(
-        r.status == "fail" and r.enforced and report.controls[r.control].severity == "critical" for r in report.results
-    )
-
-
 def explain_exit_code(report: Report) -> str:
     """Return the meaning of the exit code, as the rest of a sentence."""
     level = f"severity {shared.name_severities(report.fail_on)}"

@@ -25,7 +25,6 @@ class Need(IntEnum):
     CAUSE = auto()
     CRITICAL = auto()
     MESSAGE = auto()
-    REASON = auto()
     NEXT_FIXES = auto()
     WHOLE_FIX = auto()
     DETAIL = auto()

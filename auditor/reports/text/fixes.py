@@ -33,15 +33,14 @@ def parts(report: Report, entries: list[Priority], width: int) -> Iterator[Part]
     if not entries:
         yield always(EMPTY)
         return
-    yield always(
-        EMPTY, Line(Text.assemble(("Fix first", "bold"), (" (`explain NUMBER` has the text to paste)", "dim")))
-    )
+    hint = " (`auditor explain NUMBER` shows the whole fix)"
+    yield always(EMPTY, Line(Text.assemble(("Fix first", "bold"), (hint, "dim")), 0, 2))
     for entry in entries[:FIRST]:
-        yield SPACE if entry.number > 1 else [(Need.EXTRA, [EMPTY])]
+        yield SPACE if entry.number > 1 else [(Need.DETAIL, [EMPTY])]
         yield from _entry_parts(report, entry, width)
     if len(entries) > FIRST:
         yield from (always(EMPTY), _others_part(report, entries, width))
-    yield [(Need.WHOLE_FIX if len(entries) > FIRST else Need.ALWAYS, [EMPTY])]
+    yield [(Need.SPACE if len(entries) > FIRST else Need.ALWAYS, [EMPTY])]
 
 
 def complete(report: Report, entries: Sequence[Priority], width: int) -> Iterator[Line]:
@@ -53,7 +52,10 @@ def complete(report: Report, entries: Sequence[Priority], width: int) -> Iterato
         yield from whole(report, entry, width)
     if others := entries[FIRST:]:
         yield from (EMPTY, Line(Text("Then", "bold")))
-        yield from (_one_line(report, entry, width, len(str(len(entries)))) for entry in others[:MOST_IN_FULL])
+        yield from (
+            _one_line(report, entry, f"{entry.number:>{len(str(len(entries)))}} ", one_line(entry.title), width)
+            for entry in others[:MOST_IN_FULL]
+        )
     if rest := others[MOST_IN_FULL:]:
         yield Line(Text(f"and {_count(rest)}. Their findings follow.", "dim"), 2, 2)
 
@@ -63,7 +65,7 @@ def whole(report: Report, entry: Priority, width: int) -> Iterator[Line]:
     yield _title(entry, one_line(entry.title))
     yield from snippet.location(report, entry.finding, width)
     yield from snippet.quote(report, entry.finding, width, _message(entry))
-    yield from _fix(entry, [entry.fix, entry.effect], width)
+    yield from _fix(entry, entry.fix, width, entry.effect)
     yield from _example(entry)
 
 
@@ -110,16 +112,14 @@ def _entry_parts(report: Report, entry: Priority, width: int) -> Iterator[Part]:
     ]
 
     fix, example = one_line(entry.fix), _example(entry)
-    instruction, *rest = _SENTENCE.split(fix)
-    more = f"More in `explain {entry.number}`." if rest else ""
-    count = len(entry.results)
-    effects = [entry.effect, f"Resolves {count:,} findings." if count > 1 else ""]
-    beginning, complete_fix = _fix(entry, [instruction], width, more), _fix(entry, [fix, *effects], width)
+    instruction, count = _SENTENCE.split(fix)[0], len(entry.results)
+    resolves = f" Resolves {count:,} findings." if count > 1 else ""
+    beginning, complete_fix = _fix(entry, instruction, width), _fix(entry, fix + resolves, width, entry.effect)
     is_short = height(beginning, width) <= 5
     versions = [
-        (Need.FIXES, _fix(entry, [f"The fix is in `explain {entry.number}`."], width)),
+        (Need.FIXES, _fix(entry, f"The fix is in `explain {entry.number}`.", width)),
         (Need.FIXES if is_short else Need.WHOLE_FIX, beginning),
-        (Need.EFFECT if is_short else Need.WHOLE_FIX, _fix(entry, [instruction, *effects], width, more)),
+        (Need.EFFECT if is_short else Need.WHOLE_FIX, _fix(entry, instruction + resolves, width, entry.effect)),
         (Need.WHOLE_FIX, complete_fix),
     ]
     if 0 < len(example) <= _SHORT_EXAMPLE and height(example, width) == len(example):
@@ -150,10 +150,11 @@ def _example(entry: Priority) -> list[Line]:
     return [unbroken(line, snippet.gutter(entry.finding) + 5, "green") for line in source.split("\n") if source]
 
 
-def _fix(entry: Priority, sentences: list[str], width: int, more: str = "") -> list[Line]:
-    """Return the sentences of a fix. The ID of the control is added if the last row has room for it."""
-    text = Text.assemble(("= ", "bold green"), one_line(" ".join(sentences)), (f" {more}".rstrip(), "dim"))
-    *rows, last = lay_out([Line(text, snippet.gutter(entry.finding) + 1, 2, keeps_code=True)], width)
+def _fix(entry: Priority, fix: str, width: int, effect: str = "") -> list[Line]:
+    """Return a fix, and its effect below it. The ID of the control is added if the last row has room for it."""
+    indent = snippet.gutter(entry.finding) + 1
+    lines = [Line(Text.assemble(("= ", "bold green"), one_line(fix)), indent, 2, keeps_code=True)]
+    *rows, last = lay_out(lines + [Line(Text(one_line(effect), "green"), indent + 2)] * bool(effect), width)
     if (space := width - last.cell_len - cell_len(control := one_line(entry.result.control))) >= 2:
         last.append(" " * space).append(control, "dim")
     return [Line(row) for row in (*rows, last)]
@@ -161,17 +162,19 @@ def _fix(entry: Priority, sentences: list[str], width: int, more: str = "") -> l
 
 def _others_part(report: Report, entries: list[Priority], width: int) -> Part:
     """Return the further entries. The critical ones get their rows first, then one entry of each other control."""
-    others, critical = entries[FIRST:], also_critical(entries)[:MOST_LISTED]
+    others, critical = entries[FIRST:], also_critical(entries)
     by_control = group_by(others, lambda entry: entry.result.control).values()
     candidates = [*critical, *(same[0] for same in by_control if same[0].severity != "critical")][:MOST_LISTED]
-    digits = len(str(max((entry.number for entry in candidates), default=0)))
-    rows = {entry.number: _one_line(report, entry, width, digits, shorten=True) for entry in candidates}
+    rows = {
+        entry.number: _one_line(report, entry, "  ", _short_title(report, entry, width - 2) or entry.title, width)
+        for entry in candidates
+    }
     part = always(Line(Text(f"Not shown: {_count(others)}.", "dim"), 0, 2))
     for count in range(1, len(candidates) + 1):
         shown, is_critical = candidates[:count], count <= len(critical)
         numbers = sorted(entry.number for entry in shown)
-        hidden = [entry for entry in others if entry.number not in numbers]
-        note = f" (not shown: {_count(hidden)})" if hidden else ""
+        total = len(critical if is_critical else others)
+        note = f" ({count} of {total:,})" if count < total else ""
         title = Line(Text.assemble(("Also critical" if is_critical else "Then", "bold"), (note, "dim")), 0, 2)
         is_next = count <= FIRST and all(entry.severity in ("critical", "high") for entry in shown)
         need = Need.CRITICAL if is_critical else Need.NEXT_FIXES if is_next else Need.OTHER_FINDINGS
@@ -187,13 +190,11 @@ def _count(entries: Sequence[Priority]) -> str:
     return plural(len(entries), "more fix", "more fixes") + (f", {critical:,} of them critical" if critical else "")
 
 
-def _one_line(report: Report, entry: Priority, width: int, digits: int, *, shorten: bool = False) -> Line:
-    """Return the number and title of an entry, with as much of its location as fits. `shorten`: use the risk of the
-    control if the title needs more than one row."""
-    room = width - digits - 1
-    title = (shorten and _short_title(report, entry, room)) or shorten_digests(one_line(entry.title))
+def _one_line(report: Report, entry: Priority, prefix: str, title: str, width: int) -> Line:
+    """Return the title of an entry after a prefix, with as much of its location as fits."""
+    room, title = width - len(prefix), shorten_digests(title)
     where = shared.location(report, entry.finding)
     is_file = entry.finding.at.line and not shared.is_live(report, entry.finding.at)
     where = first_that_fits([where, where.rpartition("/")[2] if is_file else ""], room - cell_len(title) - 2)
-    text = Text.assemble((f"{entry.number:>{digits}} ", "bold red" if entry.severity == "critical" else "bold"), title)
-    return Line(text.append(" " * (room - cell_len(title + where)) + where if where else "", "cyan"), 0, digits + 1)
+    text = Text.assemble((prefix, "bold red" if entry.severity == "critical" else "bold"), title)
+    return Line(text.append(" " * (room - cell_len(title + where)) + where if where else "", "cyan"), 0, len(prefix))

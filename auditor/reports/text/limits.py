@@ -19,7 +19,7 @@ from auditor.words import inflect, plural, shorten_list
 MOST_CAUSES = 3
 """Maximum number of causes of unknown results."""
 _NAMED_PATHS = 80
-"""Number of characters for the names of paths that were not evaluated."""
+"""Number of characters for the names of paths that were not evaluated. If a service fails, it is half of this."""
 
 _Limit = tuple[str, str]
 """A limit as a count with a noun, and with its names."""
@@ -36,7 +36,8 @@ def parts(report: Report, width: int) -> Iterator[Part]:
                 for number, (counted, named) in enumerate(limits)
             ]
             line = Line(Text.assemble((f"{label}: ", "yellow"), "; ".join(texts), "."), 2, 2, keeps_code=True)
-            need = Need.LIMITS if count == 1 and height([line], width) <= rows else Need.DETAIL
+            size = height([line], width)
+            need = Need.LIMITS if count == 1 and size <= rows else Need.DETAIL if size <= 2 else Need.EXTRA
             part.append((need if count else Need.ALWAYS, [line]))
         yield part
 
@@ -50,9 +51,10 @@ def _not_evaluated(report: Report) -> Iterator[_Limit]:
     rows = services.rows(report)
     if paths := list(dict.fromkeys(one_line(text) for row in rows for text in row.service.not_evaluated)):
         paths.sort(key=len)
-        count = max(sum(size <= _NAMED_PATHS for size in accumulate(len(path) + 2 for path in paths)), 1)
-        more = [plural(len(paths) - count, "more type of path", "more types of paths")] if paths[count:] else []
-        yield plural(len(paths), "type of path", "types of paths"), "; ".join([*paths[:count], *more])
+        room = _NAMED_PATHS // 2 if rows[0].result.status == "fail" else _NAMED_PATHS
+        count = max(sum(size <= room for size in accumulate(len(path) + 2 for path in paths)), 1)
+        more = [plural(len(paths) - count, "other possible path")] if paths[count:] else []
+        yield plural(len(paths), "possible path"), "; ".join([*paths[:count], *more])
     if names := report.other_namespaces:
         noun = inflect(len(names), "namespace")
         yield f"{len(names):,} other {noun}", f"{noun} {view.other_namespaces(report)} (not production)"
@@ -114,8 +116,6 @@ def causes(report: Report, status: str) -> Part:
         texts = [cause.reason, sentences([cause.reason, cause.hint])]
         need = Need.ANSWER if status == "error" else Need.CAUSE if len(same) > 2 else Need.DETAIL
         needs = [need, max(need, Need.WHOLE_FIX)]
-        if is_one and len(same) > 2 and cause.location and status == "unknown":
-            texts, needs = [f"see {cause.location}", *texts], [need, Need.REASON, Need.WHOLE_FIX]
         for need, text in zip(needs, texts, strict=True):
             line = Line(Text.assemble(label, text), 0, 2, keeps_code=True)
             part.append((Need.EXTRA if lines else need if len(text) <= 250 else Need.DETAIL, [*lines, line]))

@@ -26,29 +26,33 @@ _SHORT_NAME = 14
 
 def parts(report: Report, width: int) -> Iterator[Part]:
     """Yield the answer, the paths, and the deployments whose approval the files cannot prove."""
-    yield always(headline(report))
+    yield always(*headline(report, width))
     rows = services.rows(report)
     needs_settings = _needs_settings(report, rows)
     names = [""] if [row.name for row in rows] == [view.audited_name(report)] else _names(rows)
-    if rows:
-        yield [(Need.EXTRA, [EMPTY])] if needs_settings else SPACE
+    is_unproven = needs_settings and len(rows) == 1 and not rows[0].service.most
+    if rows and not (is_unproven and unverified.deployments(report)):  # the deployments show more than unknown stages
+        yield SPACE
         yield [(Need.PATHS if n > 1 else Need.ANSWER, _table(rows, names[:n], width)) for n in _counts(rows)]
     if rows and (path := services.proof(report, rows[0].result)) is not None:
         name = f"{names[0]}: " if len(rows) > 1 else ""
-        yield [(Need.DETAIL, [Line(Text(name + one_line(path.summary)), 2)])]
+        yield [(Need.EXTRA, [Line(Text(name + one_line(path.summary)), 2)])]
     if needs_settings:
-        yield [(Need.DETAIL, [EMPTY])]
+        yield SPACE
         yield _deployments(report, width)
 
 
-def headline(report: Report) -> Line:
-    """Return the answer in one sentence."""
+def headline(report: Report, width: int) -> list[Line]:
+    """Return the answer in one sentence. What follows it starts a new row, unless both fit in one."""
     found = answer(report)
     color = COLORS.get(found.status or "", "yellow")
     sentence = Text(one_line(found.headline).removesuffix(".") + ".", "bold")
     sentence.highlight_words([one_line(found.emphasis)] if found.emphasis else [], color)
     sign = SIGNS[found.status or "not_applicable"]
-    return Line(Text.assemble((f"{sign} ", f"bold {color}"), sentence, f" {one_line(found.detail)}".rstrip()), 0, 2)
+    first, detail = Text.assemble((f"{sign} ", f"bold {color}"), sentence), one_line(found.detail)
+    if detail and first.cell_len + 1 + cell_len(detail) > width:
+        return [Line(first, 0, 2), Line(Text(detail), 2)]
+    return [Line(first.append(f" {detail}".rstrip()), 0, 2)]
 
 
 def _counts(items: Sequence[object]) -> range:
@@ -62,9 +66,11 @@ def _names(rows: Sequence[services.Row]) -> list[str]:
 
 
 def _people(row: services.Row) -> str:
-    """Return the number of people for a column: `1`, `1-2` or `1+`, and `0` if no person with write access is needed."""
+    """Return the number of people for a column: `1`, `1-2` or `1+`, and `outsider` if no write access is needed."""
     least, most = row.service.least, row.service.most
-    return "0" if row.service.open_paths else str(most) if least == most else f"{least}-{most}" if most else f"{least}+"
+    if row.service.open_paths:
+        return "outsider"
+    return str(most) if least == most else f"{least}-{most}" if most else f"{least}+"
 
 
 def _table(rows: Sequence[services.Row], names: list[str], width: int) -> list[Line]:
@@ -81,19 +87,20 @@ def _table(rows: Sequence[services.Row], names: list[str], width: int) -> list[L
     ]
     sizes = [max([len(title), *(cell_len(row[n][0]) for row in cells if row)]) for n, title in enumerate(_COLUMNS)]
     name_size = max(map(cell_len, names))
-    room = width - len("  ✕   people  ") - 3 * len(" ─ ") - len(" ─▶ prod") - sum(sizes) + sizes[2]
+    people_size = max(len("people"), *(len(_people(row)) for row in shown)) + 2
+    room = width - len("  ✕   ") - people_size - 3 * len(" ─ ") - len(" ─▶ prod") - sum(sizes) + sizes[2]
     is_long = name_size + min(sizes[2], _SHORT_NAME) > room
     name_size = 0 if is_long else name_size
     sizes[2] = max(min(sizes[2], room - name_size), 5)
     titles = "   ".join(title.ljust(size) for title, size in zip(_COLUMNS, sizes, strict=True))
-    lines = [Line(Text(f"{'':{name_size + 4}}people  {titles}".rstrip(), "dim"), 2)]
+    lines = [Line(Text(f"{'':{name_size + 4}}{'people':<{people_size}}{titles}".rstrip(), "dim"), 2)]
     for row, name, labels in zip(shown, names, cells, strict=True):
         color = COLORS[row.result.status]
         text = Text.assemble((f"{SIGNS[row.result.status]} ", color), (elide(name, width - 4), "bold"))
         if is_long and name:
             lines.append(Line(text, 2))
             text = Text()
-        text.append(" " * (name_size + 4 - text.cell_len)).append(f"{_people(row):<8}", color)
+        text.append(" " * (name_size + 4 - text.cell_len)).append(_people(row).ljust(people_size), color)
         for number, ((label, style), size) in enumerate(zip(labels, sizes, strict=False)):
             short = elide(label, size)
             text.append(short, style).append(f" {'─' * (size - cell_len(short) + 1)}{'▶' * (number == 3)} ", "dim")
