@@ -67,10 +67,10 @@ def test_configuration_in_a_parent_folder(auditor, project, monkeypatch):
     """In a Git repository, auditor.yaml is searched up to the root of the repository. The report names it."""
     (project / "services/pay").mkdir(parents=True)
     monkeypatch.chdir(project / "services/pay")
-    assert "without auditor.yaml" in auditor("audit").out
+    assert "without auditor.yaml" in auditor("audit", "-v").out
     (project / ".git").mkdir()
     (project / ".git/HEAD").write_text("ref: refs/heads/main\n")
-    assert re.search(r"(?m)^.* with auditor\.yaml$", auditor("audit").out)
+    assert re.search(r"(?m)^.* with auditor\.yaml$", auditor("audit", "-v").out)
     (project / "auditor.yaml").write_text("sorces: {}\n")
     assert "../../auditor.yaml:1: unknown key `sorces`" in auditor("audit").err
 

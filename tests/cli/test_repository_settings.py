@@ -126,10 +126,10 @@ def test_environment_alone_does_not_fix_the_finding(audit, auditor, github):
     file.write_text(workflow)
     after.write_text((got := audit()).out)
     assert (status(got), got.code) == ("unknown", 0)
-    for options in ((), ("-v",)):
-        text = " ".join(auditor("report", after, *options).out.split())
-        assert "NOT VERIFIED: my-org/pay#deploy.yml/deploy may run without an approval" in text
-        assert all(part in text for part in ("only production branches", "gh secret list", COMMAND))
+    screen, text = (" ".join(auditor("report", after, *options).out.split()) for options in ((), ("-v",)))
+    assert all(part in screen for part in ("? deploy.yml/deploy", "1 job may run without an approval", COMMAND))
+    assert "NOT VERIFIED: my-org/pay#deploy.yml/deploy may run without an approval" in text
+    assert all(part in text for part in ("only production branches", "gh secret list", COMMAND))
     for name in ("text", "markdown"):
         compared = auditor("diff", before, after, "--format", name)
         assert compared.code == 0

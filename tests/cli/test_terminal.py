@@ -46,13 +46,13 @@ def on_terminal(columns, **variables):
 
 
 def test_narrow_terminal():
-    """40 columns are enough for the verdict and the table. The output has colors."""
+    """40 columns are enough for the answer and the paths. The output has colors."""
     page = on_terminal(40)
     assert COLOR.search(page)
     lines = SIGNS.sub("", page).replace("\r", "").splitlines()
-    head = lines[: next(number for number, line in enumerate(lines) if "CRITICAL" in line)]
+    head = lines[: next(number for number, line in enumerate(lines) if "Fix first" in line)]
     assert max(map(len, head)) <= 40
-    assert any(line.startswith("5  SBOM") for line in head)
+    assert all(part in " ".join(head) for part in ("can change", "prod", "SBOM"))
 
 
 def test_no_color():
@@ -72,11 +72,11 @@ def test_encoding_without_signs(variables):
     """The C locale, and encodings without our signs, get ASCII."""
     page = on_terminal(100, **variables)
     assert page.isascii()
-    assert "x failed" in SIGNS.sub("", page)
+    assert "x signatures" in SIGNS.sub("", page)
 
 
 def test_pipe():
-    """The output has 100 columns and no escape sequences."""
+    """The output has no escape sequences."""
     got = subprocess.run(REPORT, capture_output=True, env=environment(), check=True)
     assert b"\x1b" not in got.stdout
     assert got.stderr == b""

@@ -168,6 +168,13 @@ def test_the_worst_five_of_a_thousand_services_have_a_path() -> None:
     assert "Not evaluated: permissions on the CI server." in page
 
 
+def test_an_outsider_is_not_shown_as_a_number() -> None:
+    opened = people.service(1, 1, actor="outsider", outsider="Anyone on GitHub")
+    page = screen(people.report({"my-org/a": opened, "my-org/b": people.service(1, 1)}))
+    assert "in 1 of 2 services.\n  One person can do so in 1 other service. You require 2 people.\n" in page
+    assert "✕ a  outsider  anyone ─" in page
+
+
 def test_without_a_token_the_deployments_and_the_command_are_shown() -> None:
     base = people.report({"my-org/app": people.service(1, 0)})
     gap = Gap(kind="job.gates", path="my-org/app#main/deploy", reason="Not read.", hint=TOKEN, unconfigured=True)
@@ -217,7 +224,8 @@ def test_an_entry_has_risk_location_message_and_fix() -> None:
 
 def test_a_long_fix_loses_whole_sentences_and_names_the_rest() -> None:
     page = flat(screen(failing(fix="Set it. Then " + "wait " * 900 + "more.")))
-    assert "= Set it. More in `explain 1`." in page
+    assert "= Set it." in page
+    assert "`auditor explain NUMBER` shows the whole fix" in page
     assert "wait" not in page
 
 
@@ -229,8 +237,8 @@ def test_critical_entries_without_a_row_are_counted() -> None:
     ]
     page = screen(minimal.make(results, controls=controls))
     title, *rows = page.partition("Also critical")[2].partition("\n\n")[0].splitlines()
-    assert title == f" (not shown: {22 - len(rows)} more fixes, {17 - len(rows)} of them critical)"
-    assert rows[0].split()[0] == "4"
+    assert title == f" ({len(rows)} of 17)"
+    assert rows[0].endswith("prod.yaml:32")
 
 
 def test_the_most_frequent_cause_of_unknown_results_has_its_fix() -> None:

@@ -9,7 +9,7 @@ import pytest
 from rich.console import Console
 
 from auditor.model.report import Report
-from auditor.reports import html, markdown, text
+from auditor.reports import html, text
 from auditor.reports.common import first_steps
 from tests.reports import minimal
 from tests.reports.minimal import control, finding, result, source
@@ -25,7 +25,6 @@ WORKFLOW = {"deploy": source(".github/workflows/deploy.yml", collector="github_a
 FIRST = result("duties.production_gated", "fail", findings=[finding("nobody approves", "deploy")])
 SECOND = result("digests.plugins_pinned", "fail", findings=[finding("by tag", "deploy")])
 THIRD = result("rollouts.watched", "fail", findings=[finding("nothing watches", "deploy")])
-UNKNOWN = result("duties.gate_quorum", "unknown")
 
 
 def first_report(*results: Any, **fields: Any) -> Report:
@@ -41,19 +40,10 @@ def summary(report: Report) -> str:
     return out.getvalue()
 
 
-def test_summary_counts_less_urgent_controls() -> None:
-    """Only the controls of the first step are listed. The table of families is left out."""
-    page = summary(first_report(FIRST, SECOND, THIRD, UNKNOWN))
-    assert "nobody approves" in page
-    assert "LATER: 2 more controls fail (2 findings). 1 more control has an unknown result. To" in page
-    assert not [name for name in ("digests.plugins_pinned", "rollouts.watched", "Control family") if name in page]
-
-
-def test_critical_controls_of_later_steps_are_counted() -> None:
+def test_critical_controls_of_later_steps_are_shown() -> None:
     critical = result("digests.deploy_by_digest", "fail", findings=[finding("a mutable tag", "deploy")])
     page = summary(first_report(FIRST, THIRD, critical))
-    assert "a mutable tag" not in page
-    assert "LATER: 2 more controls fail (2 findings), including 1 critical control." in page
+    assert page.index("nobody approves") < page.index("a mutable tag")
 
 
 @pytest.mark.parametrize("words", [14, 40])
@@ -78,14 +68,6 @@ def test_details_contain_everything() -> None:
     """`-v` and files are not shortened."""
     report = first_report(FIRST, SECOND, THIRD)
     assert "nothing watches" in text.render(report)
-
-
-def test_markdown_folds_less_urgent_controls() -> None:
-    page = markdown.render(first_report(FIRST, SECOND, THIRD, UNKNOWN))
-    shown, _, folded = page.partition("<details><summary>Later: less urgent findings and unknown results (3)</summary>")
-    assert "nobody approves" in shown
-    assert "nothing watches" not in shown
-    assert all(name in folded for name in ("by tag", "nothing watches", "duties.gate_quorum"))
 
 
 def test_page_folds_less_urgent_controls() -> None:

@@ -125,6 +125,21 @@ def test_one_of_two_proven_fixes_does_not_resolve_it() -> None:
     assert (second.fix, second.finding.at, second.finding.excerpt) == ("Remove the key.", fixes[0].at, [])
 
 
+def test_a_path_of_outsiders_and_the_finding_on_its_line_are_one_entry() -> None:
+    """The entry shows the message about outsiders, and keeps the fixes of the other messages."""
+    role = finding("It has a role.", "prod", 6, fix="Use another role.")
+    injection = finding("It runs a comment.", "prod", 7, risk="Outsiders can use secrets", fix="Quote the text.")
+    job = minimal.changed(failure(OUTSIDERS), findings=[role, injection])
+    assert rank(report_of(job))[0].finding == injection
+    fix = ProvenFix(control="", text="Quote `body`.", least=2, most=2, at=injection.at)
+    service = minimal.changed(people.service(1, 1, actor="outsider", outsider="Anyone on GitHub"), fixes=[fix])
+    base = people.report({minimal.REPOSITORY: service})
+    controls = base.controls | report_of(job).controls
+    (entry,) = rank(minimal.changed(base, results=[*base.results, job], controls=controls))
+    assert entry.title.startswith("Anyone on GitHub can change production through")
+    assert (entry.finding, entry.fix) == (injection, "Quote `body`. Use another role.")
+
+
 def test_an_environment_resolves_what_its_entry_lists(tmp_path: Path) -> None:
     push = "{push: {branches: [main]}}"
     first = rank(audit(tmp_path / "before", push, {"web": "", "worker": ""}))[0]

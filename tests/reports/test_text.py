@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import io
 import os
-import re
 import shlex
 from pathlib import Path
 
@@ -97,7 +96,7 @@ def test_names_are_escaped() -> None:
     assert "\\x1b[31m\\u202e" in page
 
 
-def test_command_in_the_summary_is_quoted() -> None:
+def test_command_for_a_result_is_quoted() -> None:
     """It contains a control and a resource of the report, whatever characters they have."""
     report = minimal.make(
         [
@@ -109,10 +108,7 @@ def test_command_in_the_summary_is_quoted() -> None:
             )
         ]
     )
-    out = io.StringIO()
-    text.show(report, Console(file=out, width=40), explain="auditor explain --demo")
-    line = next(line for line in out.getvalue().splitlines() if "auditor explain" in line)
-    assert shlex.split(line) == [
+    assert shlex.split(command_for(report.results[0], "auditor explain --demo")) == [
         "auditor",
         "explain",
         "--demo",
@@ -191,15 +187,6 @@ def test_fixes_are_shown_with_their_findings() -> None:
     assert page.count("x" * 150) == 2
 
 
-def test_encoding_without_signs() -> None:
-    """Other characters replace them."""
-    raw = io.BytesIO()
-    out = io.TextIOWrapper(raw, encoding="ascii")
-    text.show(sample.report(), Console(file=out, width=100))
-    out.flush()
-    assert b"CRITICAL: " in raw.getvalue()
-
-
 def test_colors() -> None:
     """A terminal has colors. Files have none, and NO_COLOR disables them."""
     out = io.StringIO()
@@ -229,7 +216,7 @@ def test_unknown_results_are_sorted_by_severity() -> None:
             "digests.plugins_pinned": minimal.control("digests.plugins_pinned", "low"),
         },
     )
-    heads = [line.split()[1:3] for line in text.render(report).splitlines() if line.startswith("?")]
+    heads = [line.split()[1:3] for line in text.render(report).splitlines() if line.startswith("? ") and "." in line.split()[2]]
     assert heads == [["CRITICAL", "duties.gate_quorum"], ["LOW", "digests.plugins_pinned"]]
 
 
@@ -279,20 +266,14 @@ def test_passed_in_manifest_and_cluster() -> None:
 
 
 def test_summary_of_the_example_organization() -> None:
-    """It has at most 85 lines and 10 for the services, lists each critical and high control that fails, and ends with
-    the exit code."""
+    """It fits on one screen, with a path for each service, three fixes, the totals and the next command."""
     report = json_format.decode(DEMO.read_bytes())
-    page = shown(report, 100)
-    assert len(page.splitlines()) <= 95
-    failed = {r.control for r in report.results if r.status == "fail" and r.enforced}
-    weighty = {name for name in failed if report.controls[name].severity in ("critical", "high")}
-    assert {name for name in weighty if name not in page} == set()
-    assert page.splitlines()[-1].endswith(" Exit code 1 (--fail-on high)")
-
-
-def test_summary_of_a_large_organization() -> None:
-    """With 300 repositories in which controls fail, it has at most 85 lines, too."""
-    assert len(shown(sample.many(300), 100).splitlines()) <= 85
+    page = shown(report, 80)
+    assert len(rows := page.splitlines()) <= 45
+    assert (page.count("▶ prod"), page.count("┌─")) == (len(report.services), 3)
+    assert "Also critical" in page
+    assert rows[-2].endswith(" · exit code 1")
+    assert rows[-1].startswith("Next: auditor explain 1")
 
 
 def test_controls_and_findings_are_counted_separately() -> None:
@@ -301,83 +282,9 @@ def test_controls_and_findings_are_counted_separately() -> None:
         minimal.result("duties.gate_quorum", "fail", f"my-org/app#{job}", findings=[minimal.finding()])
         for job in ("a", "b")
     ]
-    page = shown(minimal.make(failed), 100)
+    page = text.render(minimal.make(failed))
     assert "FAILED: 1 of 5 evaluated controls fails." in page
-    assert "CRITICAL: 1 control fails (2 findings)" in page
-
-
-def test_critical_finding_has_risk_location_and_fix() -> None:
-    """The risk is that of the finding, if it has its own. The title of the control is never shown."""
-    controls = minimal.CONTROLS | {
-        "duties.gate_quorum": minimal.control("duties.gate_quorum", "critical", risk="One person can deploy")
-    }
-    finding = minimal.finding(
-        "Job `deploy` requires 1 approval, not 2.", "prod", 12, fix="Set `required: 2`. Then wait."
-    )
-    page = shown(
-        minimal.make([minimal.result("duties.gate_quorum", "fail", findings=[finding])], controls=controls), 100
-    )
-    assert re.search(r"✕ One person can deploy +duties\.gate_quorum\n", page)
-    assert "  Job `deploy` requires 1 approval, not 2.  .gocdnext/prod.yaml:12\n" in page
-    assert "  Fix: Set `required: 2`. Then wait.\n" in page
-    assert controls["duties.gate_quorum"].title not in page
-    with_risk = msgspec.structs.replace(finding, risk="Nobody approves")
-    page = shown(
-        minimal.make([minimal.result("duties.gate_quorum", "fail", findings=[with_risk])], controls=controls), 100
-    )
-    assert "✕ Nobody approves" in page
-
-
-def test_high_findings_are_listed_by_file() -> None:
-    """Settings on GitHub are listed under their repository, and objects in a cluster by their name."""
-    pods = minimal.source("kubernetes://default/api/v1/pods?limit=500", "live", collector="kubernetes")
-    rules = msgspec.structs.replace(minimal.SOURCES["rules"], page="https://github.com/my-org/app/settings/rules")
-    high = {name: minimal.control(name) for name in ("digests.a", "digests.b", "branches.c", "rollouts.d")}
-    failed = [
-        minimal.result("digests.a", "fail", findings=[minimal.finding("x", "prod", 12)]),
-        minimal.result("digests.b", "fail", findings=[minimal.finding("x", "prod", 19)]),
-        minimal.result("branches.c", "fail", findings=[minimal.finding("x", "rules", 0)]),
-        minimal.result(
-            "rollouts.d", "fail", "default/prod/Pod/a", container="default", findings=[minimal.finding("x", "pods")]
-        ),
-    ]
-    sources = minimal.SOURCES | {"pods": pods, "rules": rules}
-    critical = {"duties.z": minimal.control("duties.z", "critical")}
-    worst = minimal.result("duties.z", "fail", findings=[minimal.finding("x", "prod", 12)])
-    page = shown(minimal.make([*failed, worst], controls=high | critical, sources=sources), 100)
-    lines = page[page.index("HIGH: 4 controls") :].splitlines()
-    assert lines[1:7] == [
-        "  default:",
-        "    prod/Pod/a              rollouts.d",
-        "  my-org/app:",
-        "    .gocdnext/prod.yaml      12 digests.a                        19 digests.b",
-        "    GitHub                  branches.c",
-        "",
-    ]
-
-
-def test_high_findings_have_fixes_if_none_is_critical() -> None:
-    """Findings at a line come before those about a whole file or repository."""
-    lines = {"duties.a": 0, "duties.b": 1, "duties.c": 12, "duties.d": 19}
-    failed = [
-        minimal.result(name, "fail", f"my-org/app#{name}", findings=[minimal.finding(f"about {name}", "prod", line)])
-        for name, line in lines.items()
-    ]
-    page = shown(minimal.make(failed, controls={name: minimal.control(name) for name in lines}), 100)
-    first, _, others = page.partition("HIGH: 1 more control fails (1 finding)")
-    shown_first = [first.index(f"about {name}") for name in ("duties.c", "duties.d", "duties.b")]
-    assert "HIGH: 3 controls fail (3 findings)" in first
-    assert shown_first == sorted(shown_first)
-    assert "duties.a" in others
-
-
-def test_unknown_results_are_grouped_by_reason() -> None:
-    """The hint is shown if it is the same for all of them."""
-    unread = [
-        minimal.result("duties.gate_quorum", "unknown", f"my-org/app#{n}", reasons=[Reason(gap=0)]) for n in range(9)
-    ]
-    page = shown(minimal.make(unread), 140)
-    assert "UNKNOWN: 9 results of 1 control\n    9  duties.gate_quorum: the file is not valid YAML. mend it\n" in page
+    assert "2 findings (2 critical)" in page
 
 
 def test_unknown_results_with_the_same_cause_are_grouped() -> None:

@@ -1,6 +1,6 @@
 """The first report of a repository that contains workflows, but no `auditor.yaml`.
 
-Such a repository usually fails many controls. HTML and Markdown therefore fold the less urgent ones.
+Such a repository usually fails many controls. The HTML report therefore folds the less urgent ones.
 """
 
 from __future__ import annotations
@@ -53,17 +53,3 @@ def is_later(report: Report, control: AskedControl) -> bool:
     number of people are always shown."""
     is_essential = control.severity == "critical" or control is report.controls.get(PEOPLE_CONTROL)
     return 0 < report.shown_step < control.step and not is_essential
-
-
-def split(report: Report) -> tuple[Report, Report]:
-    """Return the report without the findings and unknown results that are less urgent, and a report with only these."""
-    later = [
-        result
-        for result in report.results
-        if result.status in ("fail", "error", "unknown") and is_later(report, report.controls[result.control])
-    ]
-    if not later:
-        return report, replace(report, results=[])
-    keys = {result.key for result in later}
-    urgent = [result for result in report.results if result.key not in keys]
-    return replace(report, results=urgent), replace(report, results=later)
