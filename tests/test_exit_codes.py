@@ -109,7 +109,7 @@ def test_a_file_that_is_not_text(auditor, here, victim, code):  # noqa: F811
 def test_code_owners_that_github_skips(auditor, here):  # noqa: F811
     """GitHub skips lines that it cannot read: what they own has no owner, which is a failure and no lost evidence: 1."""
     (here(NEAREST) / ".github/CODEOWNERS").write_bytes(b"\xff\xfe\xff not text \xc3\x28")
-    got = auditor("audit")
+    got = auditor("audit", "-v")
     assert (got.code, "duties.code_owners_valid" in got.out) == (1, True)
 
 

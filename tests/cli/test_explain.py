@@ -33,7 +33,7 @@ def test_finding_has_all_details(explain):
         "prod-cluster/signatures.yaml:9",
         "▸ 9 │",
         "Fix: Correct the existing policy, or add this one.",
-        "Evaluated: 2 resources",
+        "Evaluated: 3 resources",
         "Result ID: ",
     ):
         assert part in output
@@ -58,7 +58,7 @@ def test_part_of_a_subject_is_enough(explain, part):
     [
         ("smoke-prod", "has results for 2 resources that match `smoke-prod`"),
         ("nothing", "has no result for `nothing`"),
-        ("", "has results for 6 resources"),
+        ("", "has results for 8 resources"),
     ],
 )
 def test_ambiguous_subject_lists_commands(explain, part, message):

@@ -58,8 +58,9 @@ def test_bundle_contains_the_responses(auditor):
         "origin",
         "answers",
     ]
-    assert checks[-2]["said"].startswith("The recorded responses of 1 run match the evidence")
-    assert checks[-2]["details"] == ["run 1: a part was not compared: responses of running clusters are not compared"]
+    answers = next(check for check in checks if check["what"] == "answers")
+    assert answers["said"].startswith("The recorded responses of 1 run match the evidence")
+    assert answers["details"] == ["run 1: a part was not compared: responses of running clusters are not compared"]
 
 
 def test_verify_exit_codes(auditor, tmp_path):

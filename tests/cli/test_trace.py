@@ -37,7 +37,7 @@ def test_ambiguous_name_lists_images(auditor, document):
     """If no image matches, all images are listed."""
     got = auditor("trace", "my-org", "--evidence", document)
     assert got.code == 2
-    assert "`my-org` matches 2 images" in got.err and "  ghcr.io/my-org/shop\n" in got.err
+    assert "`my-org` matches 3 images" in got.err and "  ghcr.io/my-org/shop\n" in got.err
     assert "There is no image `nginx`" in auditor("trace", "nginx", "--evidence", document).err
     assert auditor("trace", "pay", "--evidence", document, "--demo").code == 2
 

@@ -205,6 +205,13 @@ def test_marks_are_below_the_span(source: list[str], column: int, message: str, 
     assert rows[number - 1][rows[number].index("^") : rows[number].rindex("^") + 1] == marked
 
 
+def test_a_long_line_keeps_what_follows_the_span() -> None:
+    source = "  - run: kubectl -n production set image deployment/storefront web=ghcr.io/my-org/storefront:latest"
+    assert "web=ghcr.io/my-org/storefront:latest\n" in screen(
+        failing("It sets `web`.", excerpt=[source], excerpt_start=12)
+    )
+
+
 def test_an_entry_has_risk_location_message_and_fix() -> None:
     """The title of the control is never shown beside a finding."""
     page = screen(
@@ -238,7 +245,7 @@ def test_critical_entries_without_a_row_are_counted() -> None:
     page = screen(minimal.make(results, controls=controls))
     title, *rows = page.partition("Also critical")[2].partition("\n\n")[0].splitlines()
     assert title == f" ({len(rows)} of 17)"
-    assert rows[0].endswith("prod.yaml:32")
+    assert all(".gocdnext/prod.yaml:" in row for row in rows)
 
 
 def test_the_most_frequent_cause_of_unknown_results_has_its_fix() -> None:

@@ -109,6 +109,7 @@ def test_markdown_escapes_names(name: str, compares: bool) -> None:
         "h3",
         "p",
         "ul",
+        "ol",
         "li",
         "code",
         "pre",

@@ -25,7 +25,7 @@ def test_formats_for_programs_do_not_depend_on_the_run_store(name):
 
 @pytest.mark.parametrize(
     ("form", "verdict"),
-    [(text, "FAILED: "), (markdown, "## auditor: ❌ failed"), (html, '<em class="fail">Failed</em>')],
+    [(text, "FAILED: "), (markdown, "## auditor: ❌ Failed"), (html, '<em class="fail">Failed</em>')],
 )
 def test_formats_for_people_show_the_verdict_and_the_changes(form, verdict):
     page = form.render(_beside())

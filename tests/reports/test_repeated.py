@@ -50,7 +50,8 @@ def words(page: str) -> str:
 @pytest.mark.parametrize("module", [text, markdown])
 def test_one_finding_with_count_examples_and_fix(module):
     page = words(module.render(organization([failed(name) for name in NAMES])))
-    assert (page.count("after 1 approval"), page.count("Add a gate to")) == (1, 1)
+    assert (page.count("after 1 approval"), page.count("Add a gate to")) == (2, 2)  # as a fix, and in the details
+    assert "Add a gate to app-00 (here and in 11 more places). Do the same for my-org/app-01, " in page
     assert (
         "The same finding affects 11 other resources (12 repositories in total): my-org/app-01#deploy, "
         "my-org/app-02#deploy, my-org/app-03#deploy and 8 more. To list all results, use --format csv."
@@ -121,7 +122,7 @@ def test_unknown_reasons_that_name_their_repository():
     short = "\n".join(line.plain for line in lines.lay_out(summary.lines(report, 100, "explain"), 100))
     for page in map(words, (short, text.render(report), markdown.render(report))):
         assert (page.count("was not read"), page.count("Add app-00."), page.count("Add app-01.")) == (1, 1, 0)
-        assert re.search("and [89] more", page)
+        assert re.search("and [89] more|12 unknown results have one cause", page)
 
 
 @pytest.mark.parametrize("fields", [{"status": "pass"}, {"status": "waived", "waiver": 0}, {"status": KNOWN}])
@@ -136,5 +137,6 @@ def test_a_comparison_shows_a_repeated_regression_once(module):
     old = organization([failed(name, status="pass", findings=[]) for name in NAMES])
     new = organization([failed(name) for name in NAMES])
     page = words(module.render(replace(new, comparison=compare(Sides(old, new, "old.json")))))
-    assert (page.count("after 1 approval"), page.count("Add a gate to")) == (1, 1)
+    times = 2 if module is markdown else 1  # in the summary, and in the folded details
+    assert (page.count("after 1 approval"), page.count("Add a gate to")) == (times, times)
     assert "my-org/app-01#deploy" in page

@@ -34,9 +34,7 @@ def test_hint_follows_the_reason() -> None:
     """Formats with one line for a reason contain the hint as the next sentence."""
     report = sample.report()
     unknown = next(r for r in report.results if r.control == "digests.chart_renders_digest" and r.status == "unknown")
-    assert shared.reasons(report, unknown)[0].startswith(
-        "chart of my-org/pay/charts/pay is unknown: Helm is not installed. pip install"
-    )
+    assert shared.reasons(report, unknown)[0].startswith("my-org/pay/charts/pay: Helm is not installed. pip install")
     assert shared.short_reasons(report, unknown)[0].startswith("Helm is not installed. pip install")
     bare = msgspec.structs.replace(unknown, reasons=[Reason()])
     assert shared.short_reasons(report, bare) == ["The report contains no reason."]

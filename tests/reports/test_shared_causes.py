@@ -58,7 +58,7 @@ def test_json_contains_each_result(tmp_path: Path, monkeypatch, capfd) -> None:
     run(["audit", "--offline", "-q", "--format", "json=r.json", "--format", "markdown=r.md"])
     report = msgspec.json.decode((tmp_path / "r.json").read_bytes(), type=Report)
     assert len(failed(report, "signatures.admission_policy")) == 3
-    assert (tmp_path / "r.md").read_text().count("without a valid signature") == 1
+    assert (tmp_path / "r.md").read_text().partition("<details>")[2].count("without a valid signature") == 1
 
 
 def test_a_single_code_owner(tmp_path: Path) -> None:

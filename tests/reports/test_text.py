@@ -34,6 +34,11 @@ def shown(report: object, width: int, **options: object) -> str:
     return out.getvalue()
 
 
+def details(report: Report) -> str:
+    """Return the complete report without the list of fixes at its beginning."""
+    return text.render(report).partition("\nScope: ")[2]
+
+
 def test_golden_file() -> None:
     """The sample report gives the committed text, byte for byte. AUDITOR_WRITE_GOLDEN=1 updates the file."""
     page = text.render(sample.report())
@@ -144,7 +149,7 @@ def test_no_repetition() -> None:
     results = [
         minimal.result("duties.gate_quorum", "fail", f"my-org/app#{job}", findings=[first]) for job in ("a", "b")
     ]
-    page = text.render(
+    page = details(
         minimal.make([*results, minimal.result("digests.plugins_pinned", "fail", "my-org/app#c", findings=[other])])
     )
     assert page.count("one vote") == 1
@@ -182,7 +187,7 @@ def test_fixes_are_shown_with_their_findings() -> None:
         )
         for job in ("a", "b")
     ]
-    page = text.render(minimal.make(results))
+    page = details(minimal.make(results))
     assert page.index("my-org/app#a") < page.index("Mend a:") < page.index("my-org/app#b") < page.index("Mend b:")
     assert page.count("x" * 150) == 2
 
@@ -216,7 +221,11 @@ def test_unknown_results_are_sorted_by_severity() -> None:
             "digests.plugins_pinned": minimal.control("digests.plugins_pinned", "low"),
         },
     )
-    heads = [line.split()[1:3] for line in text.render(report).splitlines() if line.startswith("? ") and "." in line.split()[2]]
+    heads = [
+        line.split()[1:3]
+        for line in text.render(report).splitlines()
+        if line.startswith("? ") and "." in line.split()[2]
+    ]
     assert heads == [["CRITICAL", "duties.gate_quorum"], ["LOW", "digests.plugins_pinned"]]
 
 
@@ -227,7 +236,7 @@ def test_message_with_several_locations() -> None:
         "fail",
         findings=[minimal.finding("one vote", "prod", 12), minimal.finding("one vote", "prod", 19)],
     )
-    page = text.render(minimal.make([result]))
+    page = details(minimal.make([result]))
     assert page.count("one vote") == 1
     assert ".gocdnext/prod.yaml:12" in page
     assert ".gocdnext/prod.yaml:19" in page
@@ -301,7 +310,7 @@ def test_unknown_results_with_the_same_cause_are_grouped() -> None:
     page = shown(minimal.make(results, gaps=gaps), 200, verbose=True)
     assert "".join(f"  {subject}\n" for subject in subjects[:3]) + "  The role is too low.\n" in page
     assert page.count("The role is too low.") == 1
-    assert f"Run 3\n  deployment.approvals of {subjects[3]} is unknown: The log has a hole." in page
+    assert f"Run 3\n  The log has a hole." in page
 
 
 def test_summary_of_a_few_controls_has_whole_messages() -> None:

@@ -22,15 +22,15 @@ def _only(*statuses: str) -> Report:
 
 
 @pytest.mark.parametrize(
-    ("statuses", "word"),
+    ("statuses", "code", "word"),
     [
-        (("fail", "pass"), "Failed"), (("error", "pass"), "Error"), (("unknown", "pass"), "Unknown"), (("waived", "pass"), "Passed"),
-        (("pass",), "Passed"), (("not_applicable",), "Not evaluated"), ((), "Not evaluated"),
+        (("fail", "pass"), 1, "Failed"), (("error", "pass"), 2, "Error"), (("unknown", "pass"), 3, "Unknown"),
+        (("waived", "pass"), 0, "Passed"), (("fail",), 0, "Passed"), (("not_applicable",), 4, "Not evaluated"),
     ],
 )  # fmt: skip
-def test_verdict(statuses: tuple[str, ...], word: str) -> None:
-    """It depends on the worst status. Without an evaluated resource, it is not `Passed`."""
-    assert view.verdict(_only(*statuses))[0] == word
+def test_verdict(statuses: tuple[str, ...], code: int, word: str) -> None:
+    """It follows from the exit code, also if findings are below `--fail-on`."""
+    assert view.verdict(minimal.changed(_only(*statuses), exit_code=code))[0] == word
 
 
 def test_verdict_counts_evaluated_controls() -> None:

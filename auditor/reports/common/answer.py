@@ -102,7 +102,8 @@ def _count_people(report: Report, rows: list[services.Row]) -> Answer:
     if least < required:
         who = "one person" if least <= 1 else services.describe_people(least)
         where = _where([row for row in rows if row.service.least == least], rows)
-        return Answer("unknown", f"It is unknown whether {who} can change production{where}", "unknown", requirement)
+        detail = f"You require {services.describe_people(required)}."
+        return Answer("unknown", f"It is unknown whether {who} can change production{where}", "unknown", detail)
     number = f"at least {services.describe_people(least)}"
     if any(r.control == PEOPLE_CONTROL and r.status in ("unknown", "error") for r in report.results):
         detail = f"{requirement} Not everything could be read, so other paths can exist."

@@ -173,9 +173,11 @@ def _with_repeats(fix: str, first: Result, repeats: list[Result]) -> str:
     place, _, detail = _Names.within(first).partition("#")
     pipeline = place[: place.rfind("/") + 1] if first.subject.startswith(f"{first.container}#") else ""
     names = []
-    for other_place, _, other_detail in (_Names.within(other).partition("#") for other in repeats):
+    for other in repeats:
+        other_place, _, other_detail = _Names.within(other).partition("#")
         parts = [other_detail] if other_detail != detail else []
         parts += [other_place.removeprefix(pipeline).partition("|")[0]] if other_place != place else []
+        parts += [one_line(other.container)] if other.container != first.container else []
         names.append(" in ".join(f"`{part}`" for part in parts if part))
     others = list(filter(None, dict.fromkeys(names)))
     if not others:

@@ -12,6 +12,7 @@ from auditor.model.facts.services import ProvenFix
 from auditor.model.place import At
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
+from auditor.reports.common.repeated import group as group_repeated
 from auditor.reports.common.repeated import setting_of, without_names
 
 GATED = "duties.production_gated"
@@ -47,14 +48,19 @@ class Group(Struct):
 def group(report: Report, results: list[Result]) -> list[Group]:
     """Return the results in groups, in their order."""
     consequences = _Consequences(report, results)
+    widespread = {id(result): id(same[0]) for same in group_repeated(report, results) if same[1:] for result in same}
     groups: list[Group] = []
     by_key: dict[Hashable, Group] = {}
     by_job: dict[str, Group] = {}
     for result in sorted(results, key=lambda result: result.control != GATED):
         same, repeated = _instructions(report, result), _pattern(result)
+        repeated = repeated and widespread.get(id(result), repeated)
         if found := _only([by_job[job] for job in consequences.causes(result)]):
             found.results.append(result)
             continue
+        jobs = consequences.jobs.get(result.subject) if result.control in _OF_PIPELINES else None
+        if jobs and not _only([by_job.get(job) for job in jobs]):  # the fix of a pipeline names only its first job
+            same = []
         if (found := _only([by_key.get(key) for key in same])) is None:
             if found := by_key.get(repeated) or by_key.get(setting_of(report, result)):
                 found.repeats.append(result)
@@ -94,7 +100,11 @@ def _pattern(result: Result) -> Hashable:
     a result needs its own entry."""
     if not result.findings or result.control == PEOPLE_CONTROL or is_open_to_outsiders(result):
         return None
-    fixes = frozenset((finding.risk, without_names(finding.fix, result.subject)) for finding in result.findings)
+    # After its first sentence, the fix for a missing approval names the other jobs that it affects.
+    texts = [
+        (each.risk, each.fix.partition(". ")[0] if result.control == GATED else each.fix) for each in result.findings
+    ]
+    fixes = frozenset((risk, without_names(text, result.subject)) for risk, text in texts)
     return result.control, result.container, fixes
 
 
@@ -144,7 +154,7 @@ class _Consequences:
         self._mixed = {r.subject: r.findings[0].fix for r in report.results if r.control == _MIXED and r.findings}
         self._in_pull_requests = {result.subject for result in report.results if result.control == UNREVIEWED_CODE}
         unsettled = (result.subject for result in report.results if result.control == GATED and result.status != "pass")
-        self._jobs = group_by(unsettled, _pipeline_of)
+        self.jobs = group_by(unsettled, _pipeline_of)
 
     def causes(self, result: Result) -> list[str]:
         """Return the jobs whose fixes together resolve a result, [] if they do not."""
@@ -158,7 +168,7 @@ class _Consequences:
             return [job.subject] if is_mixed and is_job and _adds_environment(self._report, job) else []
         if result.control not in _OF_PIPELINES:
             return []
-        names = self._jobs.get(result.subject, [])
+        names = self.jobs.get(result.subject, [])
         jobs = [self._ungated[name] for name in names if name in self._ungated]
         if len(jobs) < len(names) or not all(_adds_environment(self._report, job) for job in jobs):
             return []

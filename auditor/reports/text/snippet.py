@@ -48,7 +48,7 @@ def quote(report: Report, finding: Finding, width: int, label: str = "") -> list
     if cell_len(before + span + after) > room:
         before = before.lstrip()
     kept = max(room - cell_len(span + after) - 3, _CONTEXT)
-    if cell_len(before + span) + min(len(after), 3) > room and cell_len(before) > kept + 3:
+    if cell_len(before + span + after) > room and cell_len(before) > kept + 3:
         before = "..." + elide(before[-kept:], kept)
     shown = Text(elide(escape_line(before + span + after), room))
     offset = cell_len(before)
