@@ -13,7 +13,7 @@ from auditor.reports.common.answer import answer
 from auditor.reports.common.stages import stages
 from auditor.reports.common.words import SIGNS, one_line
 from auditor.reports.text.fitting import SPACE, Need, Part, always, height
-from auditor.reports.text.lines import COLORS, EMPTY, Line, elide
+from auditor.reports.text.lines import COLORS, Line, elide
 from auditor.words import plural
 
 MOST_ROWS = 5
