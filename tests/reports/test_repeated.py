@@ -56,7 +56,7 @@ def test_one_finding_with_count_examples_and_fix(module):
         "The same finding affects 11 other resources (12 repositories in total): my-org/app-01#deploy, "
         "my-org/app-02#deploy, my-org/app-03#deploy and 8 more. To list all results, use --format csv."
     ) in page
-    assert "12 failed" in page
+    assert "12 findings (12 critical)" in page
 
 
 def test_html_shows_each_distinct_finding_first_and_keeps_all_for_the_filters():

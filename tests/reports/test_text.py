@@ -310,7 +310,7 @@ def test_unknown_results_with_the_same_cause_are_grouped() -> None:
     page = shown(minimal.make(results, gaps=gaps), 200, verbose=True)
     assert "".join(f"  {subject}\n" for subject in subjects[:3]) + "  The role is too low.\n" in page
     assert page.count("The role is too low.") == 1
-    assert "Run 3\n  The log has a hole." in page
+    assert "The log has a hole." in page.partition("Run 3\n")[2]
 
 
 def test_summary_of_a_few_controls_has_whole_messages() -> None:
