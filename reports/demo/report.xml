@@ -555,11 +555,11 @@ How to fix it: Correct the existing policy, or add this one (Kyverno 1.17 or new
         - {expression: "false", message: Use a Rollout.}</failure></testcase>
     <testcase classname="rollouts.production_uses_rollouts" name="production/prod/Deployment/pay-debug (implementation)"><failure message="A faulty release can reach all users of a service at once. No Rollout or Canary manages Deployment `pay-debug`." type="high">A faulty release can reach all users of a service at once
 kubectl get deployment pay-debug -n prod: No Rollout or Canary manages Deployment `pay-debug`.
-How to fix it: Add this Rollout in the namespace of the Deployment. The cluster needs Argo Rollouts. The Rollout scales the Deployment to 0, so remove `replicas` there and point autoscalers to the Rollout. For a complete example, run `auditor explain release-workflow chart`.
+How to fix it: Add this Rollout beside the Deployment. The cluster needs Argo Rollouts. The Rollout scales the Deployment to 0, so remove `replicas` there and point autoscalers to the Rollout. For a complete example, run `auditor explain release-workflow chart`.
 
     apiVersion: argoproj.io/v1alpha1
     kind: Rollout
-    metadata: {name: "pay-debug"}
+    metadata: {name: "pay-debug", namespace: prod}
     spec:
       replicas: FILL_IN_NUMBER
       workloadRef: {apiVersion: apps/v1, kind: Deployment, name: "pay-debug", scaleDown: onsuccess}

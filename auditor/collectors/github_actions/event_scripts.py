@@ -130,8 +130,8 @@ class _Job(Struct):
         is_windows = any("windows" in lookup.fill(text.text).lower() for text in job.runs_on)
         if is_windows if shell is None else not shell.text.startswith(("bash", "sh")):
             return
-        folder = lookup.fill(step.folder.text) if step.folder is not None else ""
-        state = self.scripts.run_script(script, folder, lookup, self.values)
+        folder = lookup.folder_of(step)
+        state = self.scripts.run_script(script, lookup.fill(folder.text) if folder else "", lookup, self.values)
         if state is None:
             return
         is_optional = can_be_skipped(step, lookup)

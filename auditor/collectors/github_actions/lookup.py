@@ -15,7 +15,7 @@ from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.output_expressions import rewrite_outputs
 from auditor.collectors.github_actions.outsider_context import Outsider
-from auditor.collectors.github_actions.workflow import Input, Revision
+from auditor.collectors.github_actions.workflow import Input, Revision, Step
 from auditor.readers.github_expressions import (
     ANY_TEXT,
     UNKNOWN,
@@ -254,6 +254,10 @@ class Lookup(Struct, frozen=True, kw_only=True):
     def descend(self, levels: int) -> Lookup:
         """Return the contexts for an expression that is nested `levels` deeper."""
         return replace(self, level=self.level + levels)
+
+    def folder_of(self, step: Step) -> Text | None:
+        """Return the working directory of a script. The default of the job does not apply in composite actions."""
+        return step.folder or (self.node.job.folder if self.call is None else None)
 
     def fill(self, text: str) -> str:
         """Replace the expressions in a text: by their value if it is known, otherwise by an expression that has the same

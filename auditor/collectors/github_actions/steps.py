@@ -188,7 +188,7 @@ class StepReader(Struct, kw_only=True):
         if self.windows and not shell:
             shell = "pwsh"
         actions = self.context.actions
-        if (folder := step.folder or (lookup.node.job.folder if lookup.call is None else None)) is not None:
+        if (folder := lookup.folder_of(step)) is not None:
             actions.current["folder"] = lookup.fill(folder.text)
         errexit, pipefail = _SHELLS.get(shell, ("-e" in shell, "pipefail" in shell))
         is_shell = not shell or shell.split()[0] in {"bash", "sh"}

@@ -107,7 +107,7 @@ class ValueInputs(Struct):
     def run_script(self, step: Step, script: Script, lookup: Lookup, *, is_shell: bool, is_optional: bool) -> None:
         """Record the inputs of a script. `is_optional`: whether the job can continue without its success."""
         self._record("text", (text for layer in lookup.env for name, text in layer.items() if name in LOADING), lookup)
-        folder = step.folder or (lookup.node.job.folder if lookup.call is None else None)
+        folder = lookup.folder_of(step)
         reader = self._start_script(lookup, script.at)
         reader.locate, reader.is_certain = script.locate, not is_optional
         reader.folder = self.code.resolve_path(".", trace(folder, lookup).text) if folder is not None else "."

@@ -28,7 +28,9 @@ def deployments(report: Report) -> list[Result]:
 
 def next_step(report: Report) -> str:
     """Return how to read the settings on GitHub."""
-    hints = (gap.hint for gap in report.gaps if gap.unconfigured and gap.kind in ("job.gates", "service.exact"))
+    gaps = [gap for gap in report.gaps if gap.kind in ("job.gates", "service.exact")]
+    unread_rules = [gap for gap in report.gaps if gap.kind == "branch"]
+    hints = (gap.hint for gap in [gap for gap in gaps if gap.unconfigured] or unread_rules)
     if view.configuration_path(report):
         return next(filter(None, hints), "Add `github` to `sources` in auditor.yaml.")
     return next(filter(None, hints), "Run `GITHUB_TOKEN=$(gh auth token) auditor audit`.")
