@@ -39,6 +39,12 @@ def assert_fits(page: str, rows: int = 45) -> None:
     assert "…" not in page
 
 
+def marked_text(page: str) -> str:
+    rows = page.splitlines()
+    number = next(number for number, row in enumerate(rows) if "^" in row)
+    return rows[number - 1][rows[number].index("^") : rows[number].rindex("^") + 1]
+
+
 def failing(message: str = "It fails.", line: int = 12, **fields: Any) -> Report:
     finding = minimal.finding(message, "prod", line, **fields)
     return minimal.make([minimal.result("duties.gate_quorum", "fail", "my-org/app#prod/deploy", findings=[finding])])
@@ -195,14 +201,19 @@ def test_without_a_token_the_deployments_and_the_command_are_shown() -> None:
         (["  required: 1  # one"], 13, "It fails.", "1"),
         (["  required: 1"], 0, "It fails.", "required: 1"),
         (["\tenv: {A: B, KEY: x}"], 2, "Job `a` reads `KEY`.", "KEY"),
+        (["  run: fly deploy --now"], 8, "Job `deploy` has no test.", "fly deploy --now"),
+        (["  deploy:"], 3, "Job `deploy` has no approval.", "deploy"),
         (["  run: " + "x " * 90 + "--set image.tag=1"], 3, "It sets `image.tag`.", "image.tag"),
         (["  helm upgrade", "  --set image.tag=1"], 1, "It sets `image.tag`.", "image.tag"),
     ],
 )
 def test_marks_are_below_the_span(source: list[str], column: int, message: str, marked: str) -> None:
-    rows = screen(failing(message, excerpt=source, excerpt_start=12, column=column)).splitlines()
-    number = next(number for number, row in enumerate(rows) if "^" in row)
-    assert rows[number - 1][rows[number].index("^") : rows[number].rindex("^") + 1] == marked
+    assert marked_text(screen(failing(message, excerpt=source, excerpt_start=12, column=column))) == marked
+
+
+def test_an_assignment_is_marked_before_other_uses_of_the_name() -> None:
+    page = screen(failing("It sets `web`.", excerpt=["set image deployment/web web=app:1"], excerpt_start=12))
+    assert "│ " + " " * len("set image deployment/web ") + "^^^ " in page
 
 
 def test_a_long_line_keeps_what_follows_the_span() -> None:
@@ -275,3 +286,70 @@ def test_a_file_begins_with_the_same_answer_and_fixes() -> None:
     for part in ("✕ One person can change production", "▶ prod", "Prerequisites", rank(report)[0].title):
         assert part in beginning
         assert part in screen(report)
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "ascii"])
+@pytest.mark.parametrize("before", ["é", "本番 👨\u200d👩\u200d👧 ❤\ufe0f", "本" * 90])
+def test_marks_do_not_depend_on_the_width_of_characters(encoding: str, before: str) -> None:
+    raw = io.BytesIO()
+    out = io.TextIOWrapper(raw, encoding=encoding)
+    report = failing("It reads `KEY`.", excerpt=[f"env: {{A: {before}, KEY: x}}"], excerpt_start=12)
+    text.show(report, Console(file=out, width=80))
+    assert marked_text(raw.getvalue().decode()) == "KEY"
+
+
+def test_the_name_of_a_workflow_is_not_marked_for_the_whole_file() -> None:
+    page = screen(failing("No job runs a linter.", 1, pointer="", excerpt=["name: CI"], excerpt_start=1))
+    assert "No job runs a linter." in page
+    assert "^" not in page
+
+
+def test_a_command_in_a_fix_stays_in_one_row() -> None:
+    command = "`heroku authorizations:create --expires-in 2592000`"
+    assert command in screen(failing(fix=f"Use a token that expires: {command}."))
+
+
+def test_causes_with_the_same_root_are_one_paragraph() -> None:
+    root = "`--offline` prevents requests to servers."
+    reasons = [f"Environment `a` was not read: {root}", root, f"Environment `b` was not read: {root}"]
+    gaps = [Gap(kind="job", path="a", reason=reason, hint="Omit it.") for reason in reasons]
+    unread = [minimal.result("duties.gate_quorum", "unknown", f"a#{n}", reasons=[Reason(gap=n % 3)]) for n in range(9)]
+    page = flat(screen(minimal.make(unread, gaps=gaps)))
+    assert f"9 unknown results have one cause: {root} Omit it." in page
+    assert page.count("Omit it.") == 1
+
+
+def test_a_finding_in_the_baseline_is_not_denied() -> None:
+    report = people.report({"my-org/shop": people.service(1, 1)})
+    known = [
+        KnownLine(control=r.control, subject=r.subject, since="2026-01-01", findings=[], state="known")
+        for r in report.results
+    ]
+    page = flat(screen(minimal.changed(report, known=known, exit_code=0)))
+    assert "You require 2. This finding is in the baseline." in page
+    assert "Exit code 0: no new finding with severity" in page
+
+
+def test_a_report_without_deployments_states_this() -> None:
+    limit = "who can change production, because no deployment was found"
+    report = people.report({"my-org/shop": people.service(1, 1)})
+    assert limit not in flat(screen(report))
+    assert limit in flat(screen(minimal.changed(report, results=[], services={})))
+
+
+@pytest.mark.parametrize("used_rows", range(0, 20, 2))
+def test_a_later_critical_entry_is_named_as_critical(used_rows: int) -> None:
+    controls = {f"duties.c{n}": minimal.control(f"duties.c{n}", "critical" if n < 4 else "high") for n in range(6)}
+    results = [
+        minimal.result(name, "fail", f"my-org/app#{n}", findings=[minimal.finding(name, "prod", 10 * n + 2)])
+        for n, name in enumerate(controls)
+    ]
+    page = screen(minimal.make(results, controls=controls), used_rows=used_rows)
+    assert "\nAlso critical\n" in page or "1 critical)\n" in page
+
+
+def test_a_narrow_terminal_names_each_stage_of_a_path() -> None:
+    out = io.StringIO()
+    text.show(people.report({"my-org/shop": people.service(1, 1)}), Console(file=out, width=40))
+    assert "✕ shop, people: 1, change: " in flat(out.getvalue())
+    assert "job: deploy, approval: " in flat(out.getvalue())

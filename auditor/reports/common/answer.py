@@ -15,6 +15,7 @@ from auditor.words import plural
 
 _STATUSES: dict[int, Status] = {0: "pass", 1: "fail", 3: "unknown"}
 """Exit code -> status."""
+_ACCEPTED: dict[str, str] = {KNOWN: "This finding is in the baseline.", "waived": "This finding is waived."}
 
 
 class Answer(Struct, frozen=True):
@@ -81,7 +82,8 @@ def answer(report: Report) -> Answer:
     if not rows:
         return _answer_without_services(report)
     found = _count_people(report, rows)
-    return replace(found, detail=sentences([found.detail, shared.explain_verdict(report)]))
+    accepted = _ACCEPTED.get(found.status or "", "")
+    return replace(found, detail=sentences([found.detail, accepted, shared.explain_verdict(report)]))
 
 
 def _count_people(report: Report, rows: list[services.Row]) -> Answer:

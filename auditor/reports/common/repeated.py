@@ -65,12 +65,26 @@ def group_by(report: Report, results: Sequence[Result], key: Callable[[Result], 
 def by_reason(report: Report, results: Sequence[Result]) -> list[tuple[Cause, list[Result]]]:
     """Return unknown results or errors by their first cause, which contains the next step. The largest group is first.
     In many repositories, the causes of a group can differ in the names of their resources."""
-    patterns = Patterns(report)
+    patterns, root_cause = Patterns(report), root_causes(report)
     groups: dict[str, tuple[Cause, list[Result]]] = {}
     for same in group_by(report, results, lambda r: patterns.of_reason(r, r.reasons[0]) if r.reasons else None):
-        cause = unknown_reasons(report, same[0])[0]
+        cause = root_cause(same[0])
         groups.setdefault(cause.reason, (cause, []))[1].extend(same)
     return sorted(groups.values(), key=lambda group: -len(group[1]))
+
+
+def root_causes(report: Report) -> Callable[[Result], Cause]:
+    """Return a function for the first cause of a result. A reason that ends with that of another gap, and has the same
+    hint, is replaced by this one."""
+    known = {(one_line(gap.reason), one_line(gap.hint)) for gap in report.gaps}
+
+    def find(result: Result) -> Cause:
+        cause = unknown_reasons(report, result)[0]
+        parts = cause.reason.split(": ")
+        endings = (": ".join(parts[start:]) for start in range(len(parts) - 1, 0, -1))
+        return next((Cause(reason=end, hint=cause.hint) for end in endings if (end, cause.hint) in known), cause)
+
+    return find
 
 
 def _group(

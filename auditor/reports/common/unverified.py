@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from auditor.model.comparison import Comparison
 from auditor.model.report import Report, Result, lacks_gate_settings
-from auditor.reports.common import view
+from auditor.reports.common import services, view
 from auditor.reports.common.shared import WHOLE_CONTROL
 from auditor.words import inflect, plural
 
@@ -24,6 +24,14 @@ def deployments(report: Report) -> list[Result]:
     """Return one result for each production job, which states whether it needs an approval."""
     results = (result for result in report.results if result.control == _CONTROL and result.status != "not_applicable")
     return list({result.subject: result for result in results if result.subject != WHOLE_CONTROL}.values())
+
+
+def needs_settings(report: Report) -> bool:
+    """Return whether a token for GitHub would show more about the deployments."""
+    collectors = {source.collector for source in report.sources.values()}
+    return bool(
+        jobs(report) or (services.rows(report) and "github_actions" in collectors and "github" not in collectors)
+    )
 
 
 def next_step(report: Report) -> str:

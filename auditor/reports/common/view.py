@@ -345,11 +345,12 @@ def _other_controls(unknown: int, errors: int) -> str:
 def explain_exit_code(report: Report) -> str:
     """Return the meaning of the exit code, as the rest of a sentence."""
     level = f"severity {shared.name_severities(report.fail_on)}"
+    finding = "new finding" if any(entry.state == "known" for entry in report.known) else "finding"
     return {
-        0: f"no finding with {level}, and {_explain_unknown(report)}",
+        0: f"no {finding} with {level}, and {_explain_unknown(report)}",
         1: f"at least one finding with {level}",
         2: "a control could not be evaluated",
-        3: f"no finding with {level}, but at least one unknown result",
+        3: f"no {finding} with {level}, but at least one unknown result",
         4: _explain_nothing(report),
     }.get(report.exit_code, "not defined")
 

@@ -174,10 +174,14 @@ def _others_part(report: Report, entries: list[Priority], width: int) -> Part:
         shown, is_critical = candidates[:count], count <= len(critical)
         numbers = sorted(entry.number for entry in shown)
         total = len(critical if is_critical else others)
-        note = f" ({count} of {total:,})" if count < total else ""
+        severe = sum(entry.severity == "critical" for entry in shown)
+        notes = [f"{count} of {total:,}"] * (count < total)
+        notes += [f"{severe} critical"] * (bool(severe) and not is_critical)
+        note = f" ({', '.join(notes)})" if notes else ""
         title = Line(Text.assemble(("Also critical" if is_critical else "Then", "bold"), (note, "dim")), 0, 2)
         is_next = count <= FIRST and all(entry.severity in ("critical", "high") for entry in shown)
         need = Need.CRITICAL if is_critical else Need.NEXT_FIXES if is_next else Need.OTHER_FINDINGS
+        need = Need.LIMITS if is_critical and count == 1 else need
         part.append((need, [title, *(rows[number] for number in numbers)]))
     return part
 
@@ -197,4 +201,5 @@ def _one_line(report: Report, entry: Priority, prefix: str, title: str, width: i
     is_file = entry.finding.at.line and not shared.is_live(report, entry.finding.at)
     where = first_that_fits([where, where.rpartition("/")[2] if is_file else ""], room - cell_len(title) - 2)
     text = Text.assemble((prefix, "bold red" if entry.severity == "critical" else "bold"), title)
-    return Line(text.append(" " * (room - cell_len(title + where)) + where if where else "", "cyan"), 0, len(prefix))
+    text.append(" " * (room - cell_len(title + where)) + where if where else "", "cyan")
+    return Line(text, 0, len(prefix) + 2 * prefix.isspace())

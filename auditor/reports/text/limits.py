@@ -8,9 +8,10 @@ from itertools import accumulate
 from rich.cells import cell_len
 from rich.text import Text
 
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.evidence import PRODUCTION_JOB
-from auditor.model.report import MissingProduction, Report, Result, needs_unconfigured_source
-from auditor.reports.common import repeated, services, shared, unverified, view
+from auditor.model.report import MissingProduction, Report, needs_unconfigured_source
+from auditor.reports.common import repeated, services, unverified, view
 from auditor.reports.common.words import one_line, sentences
 from auditor.reports.text.fitting import Need, Part, height
 from auditor.reports.text.lines import Line
@@ -49,6 +50,8 @@ def _not_evaluated(report: Report) -> Iterator[_Limit]:
         products = shorten_list([one_line(product.product) for product in report.unsupported], 3)
         yield counted, f"{products} (not supported)"
     rows = services.rows(report)
+    if not rows and _finds_no_deployment(report):
+        yield "deployments (none found)", "who can change production, because no deployment was found"
     if paths := list(dict.fromkeys(one_line(text) for row in rows for text in row.service.not_evaluated)):
         paths.sort(key=len)
         room = _NAMED_PATHS // 2 if rows[0].result.status == "fail" else _NAMED_PATHS
@@ -76,6 +79,15 @@ def _not_evaluated(report: Report) -> Iterator[_Limit]:
         yield counted, f"{counted}, because GitHub deletes older records"
 
 
+def _finds_no_deployment(report: Report) -> bool:
+    """Return whether the paths to production were searched, and no other line of the screen explains their absence."""
+    control = report.controls.get(PEOPLE_CONTROL)
+    has_result = any(r.control == PEOPLE_CONTROL and r.status != "not_applicable" for r in report.results)
+    return bool(control and control.assessed) and not (
+        has_result or report.no_production or unverified.deployments(report)
+    )
+
+
 def _assumed(report: Report) -> Iterator[_Limit]:
     """Yield the jobs that are assumed to change production, and the other assumptions."""
     assumed = [assumption for assumption in report.assumed if not assumption.older]
@@ -98,22 +110,24 @@ def _assumed(report: Report) -> Iterator[_Limit]:
 def causes(report: Report, status: str) -> Part:
     """Return the most frequent causes of the unknown results or the errors, with what to do. Results that only need the
     settings on GitHub are left out if the screen names the command that reads them."""
-    step = unverified.next_step(report)
+    step, root_cause = unverified.next_step(report), repeated.root_causes(report)
+    shown_hints = {step} if unverified.needs_settings(report) else set()
     results = [
         result
         for result in report.results
         if result.status == status
         and result.enforced
-        and not (needs_unconfigured_source(result, report.gaps) and _cause(report, result).hint == step)
+        and not (needs_unconfigured_source(result, report.gaps) and root_cause(result).hint == step)
     ]
     part: Part = []
     lines: list[Line] = []
     for cause, same in repeated.by_reason(report, results)[:MOST_CAUSES]:
         counted = plural(len(same), "unknown result" if status == "unknown" else "error")
-        is_one = all(_cause(report, result).reason == cause.reason for result in same)
+        is_one = all(root_cause(result).reason == cause.reason for result in same)
         start = counted if len(same) == 1 else f"{counted} have one cause{'' if is_one else ', for example'}"
         label = (f"{start}: ", "yellow" if status == "unknown" else "red")
-        texts = [cause.reason, sentences([cause.reason, cause.hint])]
+        texts = [cause.reason, sentences([cause.reason, "" if cause.hint in shown_hints else cause.hint])]
+        shown_hints.add(cause.hint)
         need = Need.ANSWER if status == "error" else Need.CAUSE if len(same) > 2 else Need.DETAIL
         needs = [need, max(need, Need.WHOLE_FIX)]
         for need, text in zip(needs, texts, strict=True):
@@ -121,7 +135,3 @@ def causes(report: Report, status: str) -> Part:
             part.append((Need.EXTRA if lines else need if len(text) <= 250 else Need.DETAIL, [*lines, line]))
         lines = part[-1][1]
     return part
-
-
-def _cause(report: Report, result: Result) -> shared.Cause:
-    return shared.unknown_reasons(report, result)[0]

@@ -40,7 +40,7 @@ class Line(NamedTuple):
     hang: int = 0
     """Additional indentation of continuation lines."""
     keeps_code: bool = False
-    """Whether short code in backticks stays on one row, so that people can copy it."""
+    """Whether code in backticks stays on one row, so that people can copy it."""
 
 
 EMPTY = Line(Text())
@@ -83,9 +83,10 @@ def _wrap(line: Text, width: int, hang: int) -> list[Text]:
 
 
 def _wrap_around_code(line: Text, width: int, hang: int) -> list[Text]:
-    """Return the parts of a line like `_wrap`, without a break in short code."""
+    """Return the parts of a line like `_wrap`, without a break in code that fits in a row."""
+    room = width - hang - len("().")
     joined = _CODE.sub(
-        lambda code: code[0].replace(" ", _SPACE_IN_CODE) if len(code[0]) <= width * 0.6 else code[0], line.plain
+        lambda code: code[0].replace(" ", _SPACE_IN_CODE) if len(code[0]) <= room else code[0], line.plain
     )
     parts = _wrap(Text(joined, line.style, spans=list(line.spans)), width, hang)
     for part in parts:

@@ -28,7 +28,7 @@ def parts(report: Report, width: int) -> Iterator[Part]:
     """Yield the answer, the paths, and the deployments whose approval the files cannot prove."""
     yield always(*headline(report, width))
     rows = services.rows(report)
-    needs_settings = _needs_settings(report, rows)
+    needs_settings = unverified.needs_settings(report)
     names = [""] if [row.name for row in rows] == [view.audited_name(report)] else _names(rows)
     is_unproven = needs_settings and len(rows) == 1 and not rows[0].service.most
     if rows and not (is_unproven and unverified.deployments(report)):  # the deployments show more than unknown stages
@@ -89,6 +89,8 @@ def _table(rows: Sequence[services.Row], names: list[str], width: int) -> list[L
     name_size = max(map(cell_len, names))
     people_size = max(len("people"), *(len(_people(row)) for row in shown)) + 2
     room = width - len("  ✕   ") - people_size - 3 * len(" ─ ") - len(" ─▶ prod") - sum(sizes) + sizes[2]
+    if room < 5:
+        return [*map(_narrow_row, shown, names, cells), *_other_services(rows[len(names) :])]
     is_long = name_size + min(sizes[2], _SHORT_NAME) > room
     name_size = 0 if is_long else name_size
     sizes[2] = max(min(sizes[2], room - name_size), 5)
@@ -105,20 +107,27 @@ def _table(rows: Sequence[services.Row], names: list[str], width: int) -> list[L
             short = elide(label, size)
             text.append(short, style).append(f" {'─' * (size - cell_len(short) + 1)}{'▶' * (number == 3)} ", "dim")
         lines.append(Line(text.append("prod" if labels else "no path found"), 2, 2))
-    if others := rows[len(names) :]:
-        failed = sum(row.result.status == "fail" for row in others)
-        unknown = sum(row.result.status == "unknown" for row in others)
-        counts = [f"{number:,} {word}" for number, word in ((failed, "failed"), (unknown, "unknown")) if number]
-        details = f" ({', '.join(counts)})" if counts else ""
-        lines.append(Line(Text(f"and {plural(len(others), 'more service')}{details}", "dim"), 4, 2))
-    return lines
+    return [*lines, *_other_services(rows[len(names) :])]
 
 
-def _needs_settings(report: Report, rows: Sequence[services.Row]) -> bool:
-    """Return whether a token for GitHub would show more about the deployments."""
-    is_read = any(source.collector == "github" for source in report.sources.values())
-    has_workflows = any(source.collector == "github_actions" for source in report.sources.values())
-    return bool(unverified.jobs(report) or (rows and has_workflows and not is_read))
+def _narrow_row(row: services.Row, name: str, labels: list[tuple[str, str]]) -> Line:
+    """Return a path with the title before each stage, for a terminal that is too narrow for columns."""
+    color = COLORS[row.result.status]
+    text = Text.assemble((f"{SIGNS[row.result.status]} ", color), (name and f"{elide(name, 40)}, ", "bold"))
+    text.append("people: ", "dim").append(_people(row), color)
+    for title, (label, style) in zip(_COLUMNS, labels, strict=False):
+        text.append(f", {title}: ", "dim").append(label, style)
+    return Line(text, 2, 2)
+
+
+def _other_services(others: Sequence[services.Row]) -> Iterator[Line]:
+    """Yield the number of services without a row."""
+    failed = sum(row.result.status == "fail" for row in others)
+    unknown = sum(row.result.status == "unknown" for row in others)
+    counts = [f"{number:,} {word}" for number, word in ((failed, "failed"), (unknown, "unknown")) if number]
+    details = f" ({', '.join(counts)})" if counts else ""
+    if others:
+        yield Line(Text(f"and {plural(len(others), 'more service')}{details}", "dim"), 4, 2)
 
 
 def _deployments(report: Report, width: int) -> Part:
@@ -159,7 +168,8 @@ def _deployment_rows(report: Report, jobs: Sequence[Result], triggers: dict[str,
         ", ".join(filter(None, [elide(one_line(triggers.get(job.subject, "")), 24), _approval(report, job)]))
         for job in jobs
     ]
-    size = max(min(max(map(cell_len, names)), width - 6 - max(map(cell_len, facts))), 12)
+    room = width - 6 - max(map(cell_len, facts))
+    size = min(max(map(cell_len, names)), room if room >= _SHORT_NAME else width - 4)
     for job, name, fact in zip(jobs, names, facts, strict=True):
         short = elide(name, size)
         sign = (f"{SIGNS[job.status]} ", COLORS[job.status])

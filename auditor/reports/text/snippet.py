@@ -13,7 +13,8 @@ from auditor.reports.common import shared
 from auditor.reports.common.words import escape_line
 from auditor.reports.text.lines import Line, elide
 
-_CODE = compile_lazily(r"`([^`]*)`")
+_CODE = compile_lazily(r"(\b[Jj]ob )?`([^`]*)`")
+_ASCII_END = compile_lazily(r"(?<![ -~])[ -~]*$")
 _COMMENT = compile_lazily(r"\s+#\s.*")
 _ONLY_KEY = compile_lazily(r"\s*(?:- )?[\w.-]+:\s*")
 _CONTEXT = 12
@@ -29,14 +30,16 @@ def location(report: Report, finding: Finding, width: int) -> list[Line]:
     """Return the line that names the file or the page of a finding."""
     where, size = shared.location(report, finding), gutter(finding)
     text = Text.assemble(("┌─ ", "dim"), (where, "cyan"))
-    if size + 4 + cell_len(where) > width >= cell_len(where):  # a link only works on one line
+    if size + 4 + cell_len(where) > width:  # a link only works on one line
         return [Line(Text(where, "cyan"))]
     return [Line(text, size + 1, 3)]
 
 
 def quote(report: Report, finding: Finding, width: int, label: str = "") -> list[Line]:
-    """Return the line of a finding, and the marks below it with a label. Settings on a server have no line to quote."""
-    if shared.is_live(report, finding.at) or not finding.quoted_line.strip():
+    """Return the line of a finding, and the marks below it with a label. Settings on a server and whole workflows
+    have no line to quote."""
+    is_whole_file = finding.at.line == 1 and not finding.at.pointer and finding.quoted_line.startswith("name:")
+    if shared.is_live(report, finding.at) or is_whole_file or not finding.quoted_line.strip():
         return [Line(Text(label), gutter(finding) + 1)] if label else []
     size = gutter(finding)
     room = width - size - 3
@@ -45,11 +48,13 @@ def quote(report: Report, finding: Finding, width: int, label: str = "") -> list
     before, span, after = (
         escape_line(part.expandtabs(4)) for part in (source[:start], source[start:end], source[end:])
     )
+    if not before.isascii():  # terminals differ in the width of emoji, and some print escape sequences instead
+        before = "..." + "".join(_ASCII_END.findall(before))
     if cell_len(before + span + after) > room:
         before = before.lstrip()
     kept = max(room - cell_len(span + after) - 3, _CONTEXT)
     if cell_len(before + span + after) > room and cell_len(before) > kept + 3:
-        before = "..." + elide(before[-kept:], kept)
+        before = "..." + before[-kept:]
     shown = Text(elide(escape_line(before + span + after), room))
     offset = cell_len(before)
     marks = "^" * max(min(cell_len(span), room - offset), 1)
@@ -64,15 +69,19 @@ def quote(report: Report, finding: Finding, width: int, label: str = "") -> list
 
 def _find_span(finding: Finding) -> tuple[int, int, int]:
     """Return the line, start and end of the text to mark: what the message quotes, or else the rest of the line from the
-    column of the finding. A script or a step can contain the quoted text in one of its next lines."""
+    column of the finding. A script or a step can contain the quoted text in one of its next lines. An assignment is
+    preferred, and the name of the job is marked only as a key."""
     line, number = finding.quoted_line.rstrip(), finding.at.line
     indent = len(line) - len(line.lstrip())
     start = finding.at.column - 1 if indent < finding.at.column <= len(line) else indent
-    names = sorted((name for name in _CODE.findall(finding.message) if len(name) > 1), key=len, reverse=True)
-    following = [] if _ONLY_KEY.fullmatch(line) else finding.excerpt[number - finding.excerpt_start + 1 :]
+    is_key = bool(_ONLY_KEY.fullmatch(line))
+    names = [name for is_job, name in _CODE.findall(finding.message) if len(name) > 1 and (is_key or not is_job)]
+    names.sort(key=len, reverse=True)
+    following = [] if is_key else finding.excerpt[number - finding.excerpt_start + 1 :]
     for offset, text in enumerate([line, *following]):
         for name in names:
             is_distinct = not offset or (len(text) - len(text.lstrip()) >= indent and not name.isalpha())
-            if is_distinct and (match := re.search(rf"(?<![\w.-]){re.escape(name)}(?![\w-])", text)):
+            word = rf"(?<![\w.-]){re.escape(name)}(?![\w-])"
+            if is_distinct and (match := re.search(f"{word}(?==)", text) or re.search(word, text)):
                 return number + offset, match.start(), match.end()
     return number, start, start + len(_COMMENT.sub("", line[start:]))
