@@ -221,7 +221,7 @@ def test_change_cannot_extend_the_baseline(pay, capfd, declared):
     assert run(["check", "--offline"]) == 1
     output = " ".join(capfd.readouterr().out.split())
     assert "duties.gate_quorum new finding" in output
-    assert "disables duties.gate_quorum my-org/pay#prod/deploy-prod: in the baseline" in output
+    assert "Disables: duties.gate_quorum my-org/pay#prod/deploy-prod: in the baseline" in output
 
 
 def test_new_baseline_causes_no_new_finding(pay):

@@ -50,6 +50,7 @@ from auditor.readers.text.word_lists import WordLists
 _LISTS = WordLists(__file__, "script_inputs.yaml")
 LOADING = _LISTS.words("loading")
 _DEPLOYING = _LISTS.words("deploying")
+_IDENTIFYING = _LISTS.words("identifying")
 _EDITING = _LISTS.words("editing") | FILTERS
 _EXPRESSION = compile_lazily(r"(\$\{\{ #\d+\s*\}\})")
 _FIRST_WORD = compile_lazily(r"\s*(?:\$\{\{[^{}]*\}\}|\S)*")
@@ -360,7 +361,8 @@ class ScriptInputs(Struct, kw_only=True):
         names = [
             word.text.rpartition("/")[2] for word in words[: 3 if words and words[0].text in self._functions else 1]
         ]
-        if _DEPLOYING.intersection(names) or (names == ["npx"] and _DEPLOYING.intersection(texts)):
+        is_deploying = _DEPLOYING.intersection(names) or (names == ["npx"] and _DEPLOYING.intersection(texts))
+        if is_deploying and " ".join(word.text for word in words[:3]) not in _IDENTIFYING:
             self.record((value.only("lines", "line") for value in unquoted), at, is_whole=False)
         output = self._run_command(words, stdin, at) if words else [stdin] if not assigned else []
         self._variables |= saved

@@ -4,6 +4,11 @@ deploying: [
   kamal, kubectl, kustomize, netlify, nomad, oc, podman, pulumi, rsync, sam, scp, serverless, skaffold, sls, ssh, terraform,
   terragrunt, tofu, vercel, wrangler,
 ]
+# Their commands that only print a credential or an identity. No option changes a deployment or runs code.
+identifying: [
+  aws ecr get-login-password, aws ecr-public get-login-password, aws sts get-caller-identity, az account get-access-token,
+  az account show, gcloud auth print-access-token, gcloud auth print-identity-token,
+]
 # Programs that pass their arguments to a shell, or expand them in a similar way.
 evaluating: [eval, make, su, trap, watch]
 # Program -> its options and subcommands whose value is code.

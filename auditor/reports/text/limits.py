@@ -74,9 +74,9 @@ def _not_evaluated(report: Report) -> Iterator[_Limit]:
         yield plural(len(skipped), "control"), named
     if older := sum(assumption.older for assumption in report.assumed):
         yield plural(older, "older migration"), f"{plural(older, 'migration')} from before the audit period"
-    if periods := len(view.shorter_periods(report)):
-        counted = f"a part of the audit period for {plural(periods, 'control')}"
-        yield counted, f"{counted}, because GitHub deletes older records"
+    if periods := view.shorter_periods(report):
+        counted = f"a part of the audit period for {plural(len(periods), 'control')}"
+        yield counted, f"a part of the audit period ({' '.join(periods).rstrip('.')})"
 
 
 def _finds_no_deployment(report: Report) -> bool:

@@ -38,8 +38,8 @@
 #     iso27001-2022: [A.8.9]
 #     nis2-2024-2690: [6.3.1]
 #   remediation: |
-#     Remove the setting, or replace it with one that is supported. If the file cannot be parsed, correct it
-#     at the location of the finding.
+#     Declare what the setting refers to, such as a job in `needs`, or replace it with a supported setting.
+#     If the file cannot be parsed, correct it at the location of the finding.
 #   remediation_examples:
 #     gocdnext server with another version, in auditor.yaml: |
 #       sources:
