@@ -71,6 +71,8 @@ def filled(block: str, names: dict[str, str]) -> str:
     for name, own in names.items():
         assert name in block, f"{name} is not in the block"
         block = block.replace(name, own)
+    for placeholder, own in {"REASON": "Reviewed afterwards", "REQUESTER": "ana", "APPROVER": "ben"}.items():
+        block = block.replace(f": {placeholder}\n", f": {own}\n")
     key = (auditing.FIXTURES / "base" / "kyverno" / "keys" / "cosign.pub").read_text()
     return block.replace("-----BEGIN PUBLIC KEY-----...", key.replace("\n", "\\n")).replace(
         "<64 hexadecimal digits>", "5e" * 32

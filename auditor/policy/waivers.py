@@ -22,6 +22,8 @@ Accounts = Mapping[str, Sequence[str]]
 NO_ACCOUNTS: Accounts = {}
 _PLACEHOLDERS = frozenset({"", "na", "none", "nobody", "tbd", "todo", "unknown"})
 """Placeholders for a name or reason that is still missing."""
+_EXAMPLE_VALUES = frozenset({"APPROVER", "REASON", "REQUESTER"})
+"""Placeholders in the waivers that fixes show. Only capitals count, because an account can be named `approver`."""
 
 
 def matches(waiver: WaiverSpec, subject: str, accounts: Accounts = NO_ACCOUNTS) -> bool | None:
@@ -69,7 +71,7 @@ def _letters(text: str) -> str:
 
 def is_placeholder(written: str) -> bool:
     """Return whether a reason or name is only a placeholder, such as `tbd`."""
-    return not {_letters(written), person(written)[0]}.isdisjoint(_PLACEHOLDERS)
+    return written.strip() in _EXAMPLE_VALUES or not {_letters(written), person(written)[0]}.isdisjoint(_PLACEHOLDERS)
 
 
 def state(
@@ -83,6 +85,8 @@ def state(
     evaluated."""
     requester, approver = person(waiver.requested_by), person(waiver.approved_by)
     if not waiver.expires or {_letters(waiver.reason), requester[0], approver[0]} & _PLACEHOLDERS:
+        return "incomplete"
+    if {waiver.reason.strip(), waiver.requested_by.strip(), waiver.approved_by.strip()} & _EXAMPLE_VALUES:
         return "incomplete"
     if requester[0] == approver[0] and (requester[1] == approver[1] or "" in {requester[1], approver[1]}):
         return "approved by its requester"
