@@ -139,6 +139,11 @@ def command(
 def _explain_entry(report: Report, number: int, waiver: bool) -> int:
     """Print an entry of "Fix first", or the waivers for its findings. Raises UsageError if there is no such entry."""
     entries = rank(report)
+    if not entries and report.exit_code == 4:
+        raise UsageError(
+            f"There is no fix {number}, because the audit found nothing to evaluate, or no production environment.",
+            f"Use the folder and the options of your audit. For the example, run `auditor explain --demo {number}`.",
+        )
     if not entries:
         raise UsageError(
             f"There is no fix {number}, because no new finding affects the audit.",

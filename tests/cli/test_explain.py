@@ -229,3 +229,18 @@ def test_examples_are_for_the_ci_system_of_the_folder(auditor, tmp_path, monkeyp
     fix = auditor("explain", "pipelines.pr_validates").out.partition("How to fix it")[2]
     assert shown in fix
     assert hidden not in fix
+
+
+def test_a_number_explains_its_fix(explain):
+    assert explain("2").out.startswith("2 An administrator can bypass")
+    got = explain("999")
+    assert got.code == 2
+    assert "Use a number from 1 to " in got.err
+
+
+def test_a_number_in_an_empty_folder_is_no_all_clear(auditor, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    got = auditor("explain", "1")
+    assert got.code == 2
+    assert "nothing to evaluate" in got.err
+    assert "auditor explain --demo 1" in got.err

@@ -13,6 +13,7 @@ from rich.console import Console
 
 from auditor.compare import Sides, compare
 from auditor.errors import NothingToUpload
+from auditor.model.comparison import Edit, FactChange
 from auditor.model.report import Reason
 from auditor.reports import csv, formats, github, html, junit, markdown, sarif, sarif_github, text
 from auditor.reports import json as report_json
@@ -65,9 +66,39 @@ def test_markdown_has_location_cause_and_fix() -> None:
     assert page.startswith("## auditor: ❌ 2 new findings, 1 new unknown result")
     assert "- `.gocdnext/prod.yaml:14`: one person is enough\n" in page
     assert "**Critical: What duties.gate\\_quorum prevents can happen** `duties.gate_quorum` (new finding)" in page
-    assert "Cause: `gate.required` of `my-org/app#prod/approve` changed from `3` to `1`" in page
+    assert "Cause: gate `my-org/app#prod/approve` changed (required: from `3` to `1`)" in page
     assert "How to fix it: Do what duties.gate\\_quorum says." in page
     assert "- Fixed finding: `digests.deploy_by_digest` `my-org/app#prod/c`" in page
+
+
+def _with_differences(**changes):
+    report = compared.report()
+    differences = [minimal.changed(one, **changes) for one in report.comparison.differences]
+    return minimal.changed(report, comparison=minimal.changed(report.comparison, differences=differences))
+
+
+def test_markdown_has_no_internal_names_of_evidence() -> None:
+    facts = [
+        FactChange(kind="job", id="my-org/app#prod/a", field="gates", before='["approve"]', after="[]"),
+        FactChange(kind="job", id="my-org/app#prod/a", field="approved", before="null", after="false"),
+    ]
+    lines = markdown.render(_with_differences(facts=facts)).splitlines()
+    assert [line for line in lines if "- Cause:" in line] == ["  - Cause: job `my-org/app#prod/a` changed"] * 2
+
+
+@pytest.mark.parametrize("module", [markdown, html])
+def test_the_edited_line_replaces_the_changed_evidence(module) -> None:
+    edit = Edit(start=14, added=1, removed=1, before="required: 3", after="required: 1")
+    assert "from 3 to 1" in module.render(compared.report()).replace("`", "")
+    assert "from 3 to 1" not in module.render(_with_differences(edit=edit)).replace("`", "")
+
+
+@pytest.mark.parametrize(("of_change", "code"), [(True, 3), (False, 0)])
+def test_html_shows_the_exit_code_of_the_command(of_change: bool, code: int) -> None:
+    """For a new unknown result, `auditor check` exits with 3, and `auditor diff` with 0."""
+    report = compared.report()
+    comparison = minimal.changed(report.comparison, exit_code=3, of_change=of_change)
+    assert f"<dt>Exit code</dt><dd>{code}: " in html.render(minimal.changed(report, comparison=comparison))
 
 
 def test_text_contains_the_edited_line() -> None:

@@ -84,7 +84,7 @@ def pieces(report: Report) -> Iterator[str]:
         total=totals(report),
         trends=trend_chart.trends(report),
         compared=comparison.summarize(report, report.comparison) if report.comparison is not None else None,
-        changed_outcome=changes.outcome(report.comparison) if report.comparison is not None else "",
+        changed_outcome=comparison.describe_exit_code(report.comparison) if report.comparison is not None else "",
         news=changes.since_previous_run(report),
         runs=history_chart.describe_runs(report.history) if report.history is not None else "",
         register=[months.cells(month) for month in report.history.register or []] if report.history else [],

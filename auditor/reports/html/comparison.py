@@ -6,7 +6,7 @@ from collections import Counter
 
 import msgspec
 
-from auditor.model.comparison import REGRESSIONS, Comparison, Difference
+from auditor.model.comparison import REGRESSIONS, Comparison, Difference, Edit
 from auditor.model.record import Record
 from auditor.model.report import Report, Result
 from auditor.reports.common import causes, change_answer, changes, shared, unverified
@@ -73,6 +73,13 @@ class ComparisonSummary(Record, frozen=True, kw_only=True):
     @property
     def has_regressions(self) -> bool:
         return bool(self.regressions) or any(cause.regressions for cause in self.causes)
+
+
+def describe_exit_code(comparison: Comparison) -> str:
+    """Return the exit code of the command with its meaning. Unlike `auditor check`, `auditor diff` does not exit with 3."""
+    if comparison.exit_code == 3 and not comparison.of_change:
+        return f"0: no finding is new or worse, but {changes.outcome(comparison)}"
+    return f"{comparison.exit_code}: {changes.outcome(comparison)}"
 
 
 def summarize(report: Report, comparison: Comparison) -> ComparisonSummary:
@@ -168,6 +175,7 @@ def _regression(report: Report, group: list[tuple[Difference, Result | None]]) -
         )
     elif result is not None:
         message = " ".join(shared.short_reasons(report, result))
+    facts = [] if isinstance(difference.edit, Edit) else difference.facts  # the edited line is the cause
     return Regression(
         change=changes.NAMES[difference.change],
         control=difference.control,
@@ -177,5 +185,5 @@ def _regression(report: Report, group: list[tuple[Difference, Result | None]]) -
         message=message,
         place=location,
         subjects=[(member.subject, _anchor(member) if current is not None else "") for member, current in group],
-        facts=[changes.describe_fact(fact, ": ") for fact in difference.facts],
+        facts=[changes.describe_fact(fact, ": ") for fact in facts],
     )

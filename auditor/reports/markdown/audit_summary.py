@@ -44,7 +44,7 @@ def head(report: Report) -> str:
     middle = [picture, _others(rows), _limits(report, rows), [_prerequisites(report)]]
     for detailed in range(FIRST, -1, -1):
         items = [line for entry in entries[:FIRST] for line in _item(report, entry, entry.number <= detailed)]
-        fixes = [["### Fix first", *items], _further(entries)] if entries else []
+        fixes = [["### Fix first", *items], _completing(entries), _further(entries)] if entries else []
         if len(lines := paragraphs([*opening, *middle, *fixes])) <= MOST_LINES:
             return "\n".join(lines)
     return "\n".join(paragraphs([*opening, middle[-1], *fixes]))
@@ -101,6 +101,14 @@ def _item(report: Report, entry: Priority, detailed: bool) -> list[str]:
     fix, example = fix_lines(f"{entry.fix} {entry.effect}", entry.example if detailed else "")
     lines = [f"**{prose(entry.title)}** ({entry.severity}{count})", f"{where}: {prose(entry.finding.message)}", fix]
     return list_item(entry.number, lines, example)
+
+
+def _completing(entries: list[Priority]) -> list[str]:
+    """Return the later fixes that the effects of the first ones refer to by number, on one line."""
+    planned = {entry.result.container for entry in entries[:FIRST] if entry.effect}
+    later = [entry for entry in entries[FIRST:] if entry.effect and entry.result.container in planned]
+    texts = [f"**Fix {entry.number}:** {prose(entry.title)}. {prose(entry.fix)}" for entry in later[:FIRST]]
+    return [" ".join(texts)] if texts else []
 
 
 def _further(entries: list[Priority]) -> list[str]:

@@ -7,7 +7,7 @@ from textwrap import indent
 
 from msgspec.structs import replace
 
-from auditor.model.comparison import REGRESSIONS, Comparison, Difference, FactChange, SettingChange
+from auditor.model.comparison import REGRESSIONS, Comparison, Difference, Edit, FactChange, SettingChange
 from auditor.model.control import Key
 from auditor.model.report import Report, Result
 from auditor.reports.common import causes, change_entries, changes
@@ -128,7 +128,7 @@ def _regression(report: Report, group: list[tuple[Difference, Result | None]]) -
         *_finding_lines(report, difference, result),
         *(services.steps(report, result) if result is not None else []),
         f"  - {inflect(len(group), 'Resource')}: {subjects}",
-        *(f"  - Cause: {_fact(fact)}" for fact in difference.facts),
+        *(f"  - Cause: {change}" for change in _changed_evidence(difference)),
     ]
     if result is not None and result.status == "fail":
         lines += ["\n" + indent(how_to_fix(fix), "  ") for fix in fixes(report, result)]
@@ -148,15 +148,21 @@ def _format_unknown_results(report: Report, groups: list[changes.Group]) -> str:
     return f"**{severity}: {summary}**\n\n- {location}{text(shorten(explanation, LONGEST))}\n  - Controls: {', '.join(names)}"
 
 
+def _changed_evidence(difference: Difference) -> list[str]:
+    """Return what changed in the evidence. Empty if the edited line is known, because that line is the cause."""
+    return [] if isinstance(difference.edit, Edit) else list(dict.fromkeys(map(_fact, difference.facts)))
+
+
 def _fact(fact_change: FactChange) -> str:
-    """Return `gate.required` of `my-org/shop#prod/approve` changed from `2` to `1`."""
-    name = code(shorten(fact_change.id, LONGEST))
+    """Return "gate `my-org/shop#prod/approve` changed (required: from `2` to `1`)". Lists, objects and missing values
+    are left out, because only authors of policies know their form."""
+    resource = f"{text(fact_change.kind.replace('_', ' '))} {code(shorten(fact_change.id, LONGEST))}"
     if not fact_change.field:
-        return f"{fact_change.kind} {name} was {'added' if fact_change.after else 'removed'}"
-    return (
-        f"{code(f'{fact_change.kind}.{fact_change.field}')} of {name} changed from {code(fact_change.before)} "
-        f"to {code(fact_change.after)}"
-    )
+        return f"{resource} was {'added' if fact_change.after else 'removed'}"
+    if any(value in {"", "null"} or value[0] in "[{" for value in (fact_change.before, fact_change.after)):
+        return f"{resource} changed"
+    name = text(fact_change.field.replace("_", " "))
+    return f"{resource} changed ({name}: from {code(fact_change.before)} to {code(fact_change.after)})"
 
 
 def _finding_lines(report: Report, difference: Difference, result: Result | None) -> Iterator[str]:
