@@ -1,5 +1,6 @@
 """The differences between two reports: changed results, and the facts that caused them."""
 
+from collections.abc import Callable
 from typing import Literal, get_args
 
 from msgspec import UNSET, UnsetType
@@ -51,6 +52,18 @@ class FactChange(Record, frozen=True, kw_only=True):
     """Value in the newer evidence."""
     at: At | None = None
     """Location in the newer evidence. null if the fact no longer exists."""
+
+    def describe(self, quote: Callable[[str], str]) -> str:
+        """Return "gate ID changed (required: from 2 to 1)". `quote` formats the ID and the values. Objects, long and
+        missing values are left out, because only authors of policies know their form."""
+        resource = f"{self.kind.replace('_', ' ')} {quote(self.id)}"
+        if not self.field:
+            return f"{resource} was {'added' if self.after else 'removed'}"
+        is_plain = all(
+            0 < len(value) <= 120 and value != "null" and "{" not in value for value in (self.before, self.after)
+        )
+        values = f": from {quote(self.before)} to {quote(self.after)}" if is_plain else ""
+        return f"{resource} changed ({self.field.replace('_', ' ')}{values})"
 
 
 class Edit(Record, frozen=True, kw_only=True):

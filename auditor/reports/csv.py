@@ -82,10 +82,7 @@ def _comparison_rows(report: Report, comparison: Comparison) -> Iterator[list[st
         yield [
             *cells,
             difference.change,
-            "; ".join(
-                [difference.why] * bool(difference.why)
-                + [changes.describe_fact(fact, ": ") for fact in difference.facts]
-            ),
+            "; ".join([difference.why] * bool(difference.why) + [fact.describe(one_line) for fact in difference.facts]),
         ]
     if comparison.whole:
         for result in worst_first(replace(report, results=list(current.values()))):

@@ -31,7 +31,7 @@ def test_annotation_on_the_edited_line() -> None:
     ]
     assert "::What duties.gate_quorum prevents can happen.%0Aone person is enough%0A" in lines[0]
     assert "%0AResources: my-org/app#prod/a, my-org/app#prod/b%0A" in lines[0]
-    assert "%0ACause: gate.required changed from 3 to 1: my-org/app#prod/approve%0A" in lines[0]
+    assert "%0ACause: gate my-org/app#prod/approve changed (required: from 3 to 1)%0A" in lines[0]
     assert "::New unknown result: What digests.deploy_by_digest says holds." in lines[1]
 
 
@@ -140,7 +140,7 @@ def test_csv_has_a_row_for_each_difference() -> None:
     assert {(row["subject"].partition("#")[2], row["change"]) for row in rows} == {
         ("prod/a", "newly failing"), ("prod/b", "newly failing"), ("prod/d", "newly unknown"), ("prod/c", "fixed"), ("gone", "gone"),
     }  # fmt: skip
-    assert rows[0]["why"] == "gate.required changed from 3 to 1: my-org/app#prod/approve"
+    assert rows[0]["why"] == "gate my-org/app#prod/approve changed (required: from 3 to 1)"
     assert len(list(table.DictReader(io.StringIO(csv.render(ALL))))) == len(rows) + 2
 
 
@@ -169,7 +169,9 @@ def test_code_scanning_gets_all_results() -> None:
 def test_html_shows_regressions_at_the_top_and_in_rows() -> None:
     page = html.render(compared.report())
     assert "Changes in <b><bdi>my-org</bdi></b>" in page
-    assert page.index("Cause:</span> <code>gate.required changed from 3 to 1") < page.index('<h2 class="answer"')
+    assert page.index("Cause:</span> <code>gate my-org/app#prod/approve changed (required") < page.index(
+        '<h2 class="answer"'
+    )
     assert page.count('<span class="chg bad">new</span>') == 2
 
 

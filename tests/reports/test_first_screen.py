@@ -177,7 +177,7 @@ def test_the_worst_five_of_a_thousand_services_have_a_path() -> None:
 def test_an_outsider_is_not_shown_as_a_number() -> None:
     opened = people.service(1, 1, actor="outsider", outsider="Anyone on GitHub")
     page = screen(people.report({"my-org/a": opened, "my-org/b": people.service(1, 1)}))
-    assert "in 1 of 2 services.\n  One person can do so in 1 other service. You require 2 people.\n" in page
+    assert "in 1 of 2 services.\n  One person can change 1 other service. You require 2 people.\n" in page
     assert "✕ a  outsider  anyone ─" in page
 
 

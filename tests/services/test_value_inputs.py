@@ -93,6 +93,8 @@ SCRIPTS = {
     'echo "$X" > job.sh; bash job.sh': STARTER,
     'curl -s "$X" | bash': STARTER,
     f"{HELM} $X": STARTER,
+    "aws ecr get-login-password --region $X": set(),
+    "aws ecs update-service --region $X": STARTER,
     f'{HELM} --description "$X"': set(),
     f'ARGS=(--description "$X"); {HELM} "${{ARGS[@]}}"': set(),
     'echo "A=$X" >> "$GITHUB_ENV"': STARTER,

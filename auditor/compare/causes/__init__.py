@@ -19,7 +19,7 @@ from auditor.compare.causes.waivers import waiver_changes
 from auditor.model.cause import Cause
 from auditor.model.comparison import Difference, FactChange
 from auditor.readers.text.redact import remove_secrets
-from auditor.words import plural
+from auditor.words import capitalize, plural
 
 __all__ = ["Audits", "Case", "FindPath", "find_causes"]
 
@@ -106,8 +106,4 @@ def _describe_facts(facts: list[FactChange]) -> str:
     """Return the shortest change, and the number of others. Long values are omitted."""
     fact = min(facts, key=lambda fact: len(fact.before) + len(fact.after))
     others = f", with {plural(len(facts) - 1, 'other change')}" if facts[1:] else ""
-    if not fact.field:
-        return f"`{fact.kind}` `{fact.id}` {'is new' if fact.after else 'no longer exists'}{others}"
-    is_short = max(len(fact.before), len(fact.after)) <= MAX_VALUE
-    values = f" from {fact.before} to {fact.after}" if is_short else ""
-    return f"`{fact.kind}.{fact.field}` of `{fact.id}` changed{values}{others}"
+    return capitalize(fact.describe("`{}`".format)) + others

@@ -175,7 +175,7 @@ def _describe(
     lines = [sentences([risk]), own_message or message, f"{label}: {shorten_list(subjects, _MOST_NAMES)}"]
     lines += [f"Location: {real_location}"] if real_location else []
     facts = [] if isinstance(difference.edit, Edit) else difference.facts[:1]  # the edited line is the cause
-    lines += [f"Cause: {changes.describe_fact(fact, ': ')}" for fact in facts]
+    lines += [f"Cause: {fact.describe(one_line)}" for fact in facts]
     lines = [shorten(one_line(line), LONGEST) for line in lines]
     if result is not None and result.status == "fail":
         lines += _fix_lines(fixes(report, result)[0])

@@ -94,7 +94,7 @@ def _count_people(report: Report, rows: list[services.Row]) -> Answer:
         detail = f"You require {services.describe_people(required)}."
         if others := [row.service.most for row in rows if 0 < row.service.most < required and _outsider(row) != who]:
             few = "One person" if max(others) == 1 else services.describe_people(max(others))
-            detail = f"{few} can do so in {plural(len(others), 'other service')}. {detail}"
+            detail = f"{few} can change {plural(len(others), 'other service')}. {detail}"
         return Answer(first.result.status, f"{who} can change production{_where(same, rows)}", who, detail)
     if 0 < (most := first.service.most) < required:
         who = "One person" if most == 1 else services.describe_people(most)

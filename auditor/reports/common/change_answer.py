@@ -125,7 +125,7 @@ def numbers(report: Report, comparison: Comparison) -> str:
         return ""
     text = "; ".join(parts)
     named = text.startswith("`")
-    return f"{services.TITLE}{' in ' if named else ': '}{text}. You require {services.minimum(report)}."
+    return f"{services.TITLE}{' in ' if named else ': '}{text}. You require {services.describe_people(services.minimum(report))}."
 
 
 def rows(report: Report, comparison: Comparison) -> list[Row]:

@@ -13,7 +13,6 @@ from auditor.model.comparison import (
     Change,
     Comparison,
     Difference,
-    FactChange,
     SettingChange,
 )
 from auditor.model.control import SEVERITIES, Key
@@ -167,15 +166,6 @@ def describe_setting(setting_change: SettingChange) -> str:
 def weakens(setting_change: SettingChange) -> bool:
     """Return whether the change prevents audits, or disables checks without approval of a code owner."""
     return setting_change.breaks or (bool(setting_change.switches_off) and not setting_change.owners)
-
-
-def describe_fact(fact_change: FactChange, before_name: str = "   ") -> str:
-    """Return `gate.required changed from 2 to 1   my-org/shop#prod/approve`. `before_name` is the text before the
-    ID."""
-    if not fact_change.field:
-        return f"{fact_change.kind} {one_line(fact_change.id)} was {'added' if fact_change.after else 'removed'}"
-    values = f"from {one_line(fact_change.before)} to {one_line(fact_change.after)}"
-    return f"{fact_change.kind}.{fact_change.field} changed {values}{before_name}{one_line(fact_change.id)}"
 
 
 def results_by_key(report: Report, differences: Iterable[Difference] | None = None) -> dict[Key, Result]:

@@ -10,7 +10,7 @@ from auditor.model.comparison import REGRESSIONS, Comparison, Difference, Edit
 from auditor.model.record import Record
 from auditor.model.report import Report, Result
 from auditor.reports.common import causes, change_answer, changes, shared, unverified
-from auditor.reports.common.words import sentences
+from auditor.reports.common.words import one_line, sentences
 from auditor.reports.html.pages import anchor
 from auditor.words import capitalize, plural
 
@@ -185,5 +185,5 @@ def _regression(report: Report, group: list[tuple[Difference, Result | None]]) -
         message=message,
         place=location,
         subjects=[(member.subject, _anchor(member) if current is not None else "") for member, current in group],
-        facts=[changes.describe_fact(fact, ": ") for fact in facts],
+        facts=[fact.describe(one_line) for fact in facts],
     )

@@ -7,7 +7,7 @@ from textwrap import indent
 
 from msgspec.structs import replace
 
-from auditor.model.comparison import REGRESSIONS, Comparison, Difference, Edit, FactChange, SettingChange
+from auditor.model.comparison import REGRESSIONS, Comparison, Difference, Edit, SettingChange
 from auditor.model.control import Key
 from auditor.model.report import Report, Result
 from auditor.reports.common import causes, change_entries, changes
@@ -150,19 +150,8 @@ def _format_unknown_results(report: Report, groups: list[changes.Group]) -> str:
 
 def _changed_evidence(difference: Difference) -> list[str]:
     """Return what changed in the evidence. Empty if the edited line is known, because that line is the cause."""
-    return [] if isinstance(difference.edit, Edit) else list(dict.fromkeys(map(_fact, difference.facts)))
-
-
-def _fact(fact_change: FactChange) -> str:
-    """Return "gate `my-org/shop#prod/approve` changed (required: from `2` to `1`)". Lists, objects and missing values
-    are left out, because only authors of policies know their form."""
-    resource = f"{text(fact_change.kind.replace('_', ' '))} {code(shorten(fact_change.id, LONGEST))}"
-    if not fact_change.field:
-        return f"{resource} was {'added' if fact_change.after else 'removed'}"
-    if any(value in {"", "null"} or value[0] in "[{" for value in (fact_change.before, fact_change.after)):
-        return f"{resource} changed"
-    name = text(fact_change.field.replace("_", " "))
-    return f"{resource} changed ({name}: from {code(fact_change.before)} to {code(fact_change.after)})"
+    facts = () if isinstance(difference.edit, Edit) else difference.facts
+    return list(dict.fromkeys(fact.describe(lambda value: code(shorten(value, LONGEST))) for fact in facts))
 
 
 def _finding_lines(report: Report, difference: Difference, result: Result | None) -> Iterator[str]:

@@ -215,7 +215,7 @@ def _details(
 def _facts(report: Report, difference: Difference) -> Iterator[Line]:
     """Yield the changed facts and the changed line."""
     for fact in difference.facts:
-        yield Line(Text.assemble(("Cause: ", "dim"), changes.describe_fact(fact)), 2, 2)
+        yield Line(Text.assemble(("Cause: ", "dim"), fact.describe(one_line)), 2, 2)
     if difference.at is not None:
         yield Line(Text.assemble(("Changed line: ", "dim"), shared.evidence_location(report, difference.at)), 2, 2)
 
