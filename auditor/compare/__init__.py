@@ -61,6 +61,8 @@ class Sides(Struct, frozen=True, dict=True):
     """Returns the new path of a moved file or folder. None to search for it in `root`."""
     unevaluated: Collection[int] = ()
     """Gaps of the newer report because of which a changed file could not be evaluated."""
+    edits_unsupported: bool = False
+    """Whether a file of an unsupported product changed, to which a deployment can have moved."""
 
     @cached_property
     def earlier_waivers(self) -> set[str]:
@@ -92,7 +94,9 @@ def compare(sides: Sides) -> Comparison:
     differences: list[Difference] = []
     unchanged: Counter[str] = Counter()
     dropped = _dropped_controls(old, new)
-    services = find_service_changes(old, new, renamed, sides.changes)
+    same_rules = sides.explain_source is not None
+    is_counted = same_rules or all(control != PEOPLE_CONTROL for control, _ in dropped)
+    services = find_service_changes(old, new, renamed, sides.changes) if is_counted else []
     exposed = find_opened_to_outsiders(services, new)
     for key in sorted(before.keys() | after.keys()):
         was, now = before.get(key), after.get(key)
@@ -105,7 +109,7 @@ def compare(sides: Sides) -> Comparison:
             differences.append(difference)
         elif was is not None and now is not None and now.status in {"fail", "unknown", "error"}:
             unchanged[now.status] += 1
-    dangers = RemovedDangers(old, new, before, sides.changes)
+    dangers = RemovedDangers(old, new, before, sides.changes, sides.edits_unsupported)
     differences = dangers.reclassify(differences)
     explained = {(difference.control, difference.aspect) for difference in differences}
     for (control, aspect), reason in dropped.items():
@@ -135,7 +139,7 @@ def compare(sides: Sides) -> Comparison:
     with closing(Checkouts(sides.root, old, new, current=sides.current)) as checkouts:
         audits = Audits(old, new, renamed, sides.changes, sides.policies, checkouts)
         causes, differences = find_causes(audits, cases, sides.find_path)
-    obscured = dangers.obscured(differences, causes, same_rules=sides.explain_source is not None)
+    obscured = dangers.obscured(differences, causes, same_rules=same_rules)
     return Comparison(
         old=side,
         differences=dangers.mark_fixed(differences, obscured),

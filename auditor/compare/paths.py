@@ -91,7 +91,7 @@ def _match_renamed(before: _Jobs, after: _Jobs) -> None:
 
 def _missing(jobs: _Jobs, others: _Jobs, required: int, *, surely: bool = False) -> list[int]:
     """Return the indexes of the dangerous paths for which the other side has no path that is as dangerous. With
-    `surely`, a path of the other side also counts if it only may be as dangerous."""
+    `surely`, a path of the other side also counts if it may still need too few people."""
     numbers: list[int] = []
     for key, paths in jobs.items():
         candidates = [path for _, path in others.get(key, ())]
@@ -127,8 +127,10 @@ def _way(path: ProductionPath) -> tuple[str, object, str]:
 
 def _covers(other: ProductionPath, path: ProductionPath, required: int, surely: bool) -> bool:
     """Return whether `other` is at least as dangerous as `path`."""
-    if (other.type, path.type) == ("job file", "job") and not surely:
+    if surely:
+        return other.least < required or other.least <= path.least
+    if (other.type, path.type) == ("job file", "job"):
         return False  # the path no longer needs an edit of the pipeline
-    if 0 < path.most < required:
-        return other.least <= path.most if surely else 0 < other.most <= path.most
+    if path.most == 1 or 0 < path.most < required:
+        return 0 < other.most <= path.most
     return other.least <= path.least

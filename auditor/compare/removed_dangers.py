@@ -39,6 +39,8 @@ class RemovedDangers(Struct, frozen=True, dict=True):
     """Results of the older report, by their current keys."""
     changes: Changes | None
     """Facts that changed. None if only the reports are available."""
+    edits_unsupported: bool
+    """Whether a file of an unsupported product changed."""
 
     def reclassify(self, differences: Sequence[Difference]) -> list[Difference]:
         """Return the differences, corrected in two cases. A result is not lost if the change only takes access to
@@ -89,7 +91,8 @@ class RemovedDangers(Struct, frozen=True, dict=True):
         subjects = [subject for _, _, subject in keys | (unknown - needs_server)]
         subjects += [name for name, (was, now) in self._jobs.items() if _count_unread(now) > _count_unread(was)]
         names = {container_of(subject, self.new.containers) for subject in subjects}
-        return names | {name for name in self.old.services if self._has_new_gap(name, _PIPELINES)}
+        reads_less = not same_rules and not _systems(self.old) <= _systems(self.new)
+        return names | {name for name in self.old.services if reads_less or self._has_new_gap(name, _PIPELINES)}
 
     def _is_removed_danger(self, difference: Difference) -> bool:
         population = self.old.controls[difference.control].reads.get("population", [])
@@ -175,7 +178,8 @@ class RemovedDangers(Struct, frozen=True, dict=True):
             and (gap.kind, gap.path, gap.reason) not in known
         ]
         gaps += [(name, "pipeline") for name in self._rejected.values()]
-        gaps += [("", "pipeline") for _ in set(_unsupported(self.new)) - set(_unsupported(self.old))]
+        if self.edits_unsupported or set(_unsupported(self.new)) - set(_unsupported(self.old)):
+            gaps.append(("", "pipeline"))
         kinds: dict[str, set[str]] = {}
         for path, kind in gaps:
             kinds.setdefault(container_of(path, self.new.containers), set()).add(kind)
@@ -198,6 +202,12 @@ def _access(job: Job | None) -> set[object]:
 def _count_unread(job: Job | None) -> int:
     """Return the number of changes that a job makes with commands that are not understood."""
     return sum(touch.unread is True for touch in job.touches or ()) if job is not None else 0
+
+
+def _systems(report: Report) -> set[str]:
+    """Return the clusters of a report, and the collectors that read a live system."""
+    clusters = {name for name, kind in report.containers.items() if kind == "cluster"}
+    return clusters | {source.collector for source in report.sources.values() if source.kind == "live"}
 
 
 def _unsupported(report: Report) -> Iterator[str]:

@@ -65,8 +65,11 @@ def test_a_removed_danger_is_fixed(workflows, capfd, tmp_path):
     assert comment.startswith("## auditor: ✅ Fixed: ")
 
 
-def test_a_deployment_in_an_unsupported_file_is_not_fixed(workflows, capfd, tmp_path):
+@pytest.mark.parametrize("is_new", [True, False])
+def test_a_deployment_in_an_unsupported_file_is_not_fixed(workflows, capfd, tmp_path, is_new):
     (workflows / "triage.yml").write_text(TRIAGE)
+    if not is_new:
+        (tmp_path / "app/.gitlab-ci.yml").write_text("test:\n  script: [make]\n")
     commit(workflows, "Begin")
     (workflows / "triage.yml").unlink()
     (tmp_path / "app/.gitlab-ci.yml").write_text("deploy:\n  script: [kubectl apply -f app.yaml --namespace prod]\n")

@@ -299,6 +299,8 @@ def _compare_evaluations(
         if source.kind == "file" and source.sha256
     }
     unknown = unknown_files.find(after.evidence, after.report, moves, subfolder)
+    unread = unread_changes.find(before.report, after.report, moves, subfolder, unknown.paths)
+    unsupported = {entry.product for entry in after.report.unsupported}
     comparison = compare(
         Sides(
             before.report,
@@ -309,10 +311,10 @@ def _compare_evaluations(
             explain_source=lambda source: moves.explain_dropped(source, subfolder, read_files),
             find_path=lambda path: moves.find_path(path, subfolder),
             unevaluated=unknown.unevaluated,
+            edits_unsupported=any(entry.product in unsupported for entry in unread),
         )
     )
     edits = lines.Edits(moves.files, sides.old.top, sides.new.top, sides.new.top / subfolder, after.report)
-    unread = unread_changes.find(before.report, after.report, moves, subfolder, unknown.paths)
     comparison = replace(comparison, unread=unread, of_change=True)
     return add_locations(comparison, after.report, edits.in_source, changes)
 
