@@ -99,7 +99,7 @@ build_only(id, job) := data.lib.github_actions.build_only(id, job) if {
 } else := _no_advice
 
 # An image tag with the commit.  The example is empty if the job does not use a plugin of gocdnext.
-commit_tag(id, job) := data.lib.gocdnext.commit_tag(id, job) if {
+commit_tag(id, job, _) := data.lib.gocdnext.commit_tag(id, job) if {
 	is_gocdnext(job)
 } else := ""
 
@@ -140,3 +140,25 @@ needed_name(_, _, other) := other.name if not is_github(other)
 unit(job) := "step" if is_github(job)
 
 unit(job) := "job" if not is_github(job)
+
+# Only manual starts.  For custom controls.
+manual_start(pipeline, start) := advice if {
+	is_github(pipeline)
+	advice := {"fix": "Start the workflow only manually.", "example": "on: workflow_dispatch"}
+} else := data.lib.gocdnext.manual_start(start) if {
+	is_gocdnext(pipeline)
+} else := _no_advice
+
+# A check for pull requests: `lint`, `secrets`, `vulnerabilities`, `tests` or `build`.  For custom controls.
+check_job(kind, pipeline) := data.lib.workflow_checks.workflow("", {kind}) if {
+	is_github(pipeline)
+} else := data.lib.gocdnext.check_job(kind, pipeline) if {
+	is_gocdnext(pipeline)
+} else := ""
+
+# How to sign the image of job `build`, whose output `output` is the digest.  For custom controls.
+signing_job(build, image, output) := data.lib.workflow_images.steps(build, image, "sign") if {
+	is_github(build)
+} else := data.lib.gocdnext.signing_job(build, image, output) if {
+	is_gocdnext(build)
+} else := _no_advice

@@ -115,3 +115,23 @@ test_a_ruleset_names_the_jobs_and_people_that_it_blocks if {
 	contains(advice.fix, "`release.yml/bump` must then open a pull request instead of pushing.")
 	contains(advice.fix, "people with write access, not 1.")
 }
+
+_examples(product) := [starts.example, checks, signs.example] if {
+	job := _job({"product": product, "stages": [], "builds": [_build({"pushes": true})]})
+	doc := object.union(data.lib.github_sample_test.sound, {"repository": {}})
+	starts := data.lib.ci.manual_start(job, data.lib.sample_test.start("push", []))
+	checks := data.lib.ci.check_job("secrets", job) with input as doc
+	signs := data.lib.ci.signing_job(job, data.lib.sample_test.image, "digest") with input as doc
+}
+
+test_custom_controls_get_advice_for_each_ci_system if {
+	github := _examples("GitHub Actions")
+	github[0] == "on: workflow_dispatch"
+	contains(github[1], "on: pull_request")
+	contains(github[2], "cosign sign")
+	gocdnext := _examples("gocdnext")
+	contains(gocdnext[0], "event: [manual]")
+	contains(gocdnext[1], "stage: test")
+	contains(gocdnext[2], "action: sign")
+	_examples("other") == ["", "", ""]
+}

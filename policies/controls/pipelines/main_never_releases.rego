@@ -82,7 +82,7 @@ failures contains {
 	message := sprintf("Pipeline `%v` runs on pushes and publishes `%v`.", [
 		_name(job), data.lib.releases.reference(publish),
 	])
-	example := data.lib.ci.commit_tag(id, job)
+	example := data.lib.ci.commit_tag(id, job, publish)
 	fix := _tag(id, job, publish, example)
 }
 
