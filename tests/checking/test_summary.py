@@ -63,6 +63,7 @@ def test_a_removed_danger_is_fixed(workflows, capfd, tmp_path):
     assert (code, commands) == (0, "")
     assert screen.startswith("Fixed: ")
     assert comment.startswith("## auditor: ✅ Fixed: ")
+    assert 'such as "Production can be changed without an approval"' in comment
 
 
 @pytest.mark.parametrize("is_new", [True, False])

@@ -11,7 +11,7 @@ from auditor.model.history import Past, RunTotals
 from auditor.model.report import Report
 from auditor.reports import html
 from auditor.reports.common import shared
-from auditor.reports.html import fixes, trend_chart
+from auditor.reports.html import diagram, fixes, trend_chart
 from tests import regenerate
 from tests.reports import compared, hostile, minimal, people
 from tests.reports.test_html import Reader
@@ -51,6 +51,12 @@ def test_answer_is_the_headline_and_the_title() -> None:
 def test_intervals_and_unproven_paths_differ_without_color() -> None:
     drawn = [(re.findall(r'"count"[^>]*>(.*?)<', row), "unproven" in row) for row in diagrams(with_paths())]
     assert drawn == [(["1"], False), (["1–2"], False), (["1+"], True), (["2"], False)]
+
+
+def test_a_path_passes_only_if_it_needs_enough_people() -> None:
+    numbers = [(1, 1), (1, 2), (1, 0), (2, 0)]
+    statuses = [diagram.path_status(people.path(*number), 2) for number in numbers]
+    assert statuses == ["fail", "unknown", "unknown", "pass"]
 
 
 def test_line_leads_around_missing_protections() -> None:

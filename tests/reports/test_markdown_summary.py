@@ -5,6 +5,7 @@ import re
 import pytest
 
 from auditor.compare import Sides, compare
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.evidence import Unsupported
 from auditor.reports import markdown
 from auditor.reports.markdown.diagram import diagram
@@ -36,10 +37,30 @@ def open_through(text):
     return people.service(1, 1, type="input", actor="outsider", outsider="Anyone on GitHub", input=text)
 
 
+def with_long_fixes():
+    """Return a report whose fixes fit only without some of their texts to paste."""
+    report = people.report({f"my-org/app-{number}": people.service(2, 2) for number in range(6)})
+    results = []
+    for line in range(1, 8):
+        finding = minimal.changed(minimal.finding("Too few.", "prod", line, fix="Add this."), example="key: 1\n" * 6)
+        results.append(minimal.result(f"duties.rule_{line}", "fail", findings=[finding]))
+    control = report.controls[PEOPLE_CONTROL]
+    controls = report.controls | {result.control: control for result in results}
+    return minimal.changed(report, results=[*report.results, *results], controls=controls)
+
+
+def adding_long_fixes():
+    new = with_long_fixes()
+    old = minimal.changed(new, results=[result for result in new.results if result.status == "pass"])
+    return minimal.changed(new, comparison=compare(Sides(old, new, "main")))
+
+
 @pytest.mark.parametrize(
     "report",
     [
         minimal.full,
+        with_long_fixes,
+        adding_long_fixes,
         compared.hostile,
         lambda: compared.many(60),
         lambda: people.report({f"my-org/app-{number}": people.service(1, 1) for number in range(30)}),
