@@ -83,7 +83,10 @@ def test_markdown_has_no_internal_names_of_evidence() -> None:
         FactChange(kind="job", id="my-org/app#prod/a", field="approved", before="null", after="false"),
     ]
     lines = markdown.render(_with_differences(facts=facts)).splitlines()
-    assert [line for line in lines if "- Cause:" in line] == ["  - Cause: job `my-org/app#prod/a` changed"] * 2
+    assert {line.partition("- Cause: ")[2] for line in lines if "- Cause:" in line} == {
+        'job `my-org/app#prod/a` changed (gates: from `["approve"]` to `[]`)',
+        "job `my-org/app#prod/a` changed (approved)",
+    }
 
 
 @pytest.mark.parametrize("module", [markdown, html])

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from msgspec.structs import replace
 
 from auditor.compare.causes.attribution import Attribution, Case, Explanation
-from auditor.compare.causes.context import MAX_VALUE, Audits
+from auditor.compare.causes.context import Audits
 from auditor.compare.causes.controls import parameter_changes, selection_changes
 from auditor.compare.causes.gaps import RESOLVED
 from auditor.compare.causes.moves import FindPath, MovedSources
