@@ -2,6 +2,7 @@
 
 import gzip
 import json
+import re
 import shutil
 from pathlib import Path
 
@@ -33,6 +34,15 @@ def unpack(name):
 
 def statuses(report):
     return {(result["control"], result["aspect"], result["subject"]): result["status"] for result in report["results"]}
+
+
+def test_custom_controls_can_use_every_rule_of_the_library():
+    rules = set()
+    for path in (auditing.ROOT / "policies/lib").glob("*.rego"):
+        for name, arguments in re.findall(r"(?m)^(?:default )?([a-z]\w*)(\([^)]*\))?", path.read_text("utf-8")):
+            count = re.sub(r"[\[{].*?[\]}]", "", arguments).count(",") + 1
+            rules.add(f"lib.{path.stem}.{name}" + f"/{count}" * bool(arguments))
+    assert set((STORED / LATEST / "library.txt").read_text().split()) - rules == set()
 
 
 def test_stored_evidence_gives_the_statuses_of_its_report(auditor):

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from auditor.compare.facts import Changes, rename_id
 from auditor.model import pipeline_ids
 from auditor.model.comparison import OpenedPath, ServiceChange
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import UNREAD_FILES, ProductionPath, Service
 from auditor.model.record import group_by
 from auditor.model.report import Report
@@ -23,6 +24,8 @@ def find_service_changes(
     old: Report, new: Report, renamed: Mapping[str, str], changes: Changes | None
 ) -> list[ServiceChange]:
     """Return the services with another number or other dangerous paths."""
+    if PEOPLE_CONTROL not in old.controls:  # an earlier release, which did not search for paths
+        return []
     former = {rename_id(name, renamed): name for name in old.services}
     required = services.minimum(new)
     entries = []

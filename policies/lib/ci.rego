@@ -92,7 +92,7 @@ notification(job) := data.lib.github_actions.notification(job) if {
 } else := _no_advice
 
 # An image build that does not push.
-build_only(id, job) := data.lib.github_actions.build_only(id, job) if {
+build_only(id, job) := data.lib.github_actions.skip_push(id, job) if {
 	is_github(job)
 } else := data.lib.gocdnext.build_only(id, job) if {
 	is_gocdnext(job)
@@ -142,22 +142,21 @@ unit(job) := "step" if is_github(job)
 unit(job) := "job" if not is_github(job)
 
 # Only manual starts.  For custom controls.
-manual_start(pipeline, start) := advice if {
+manual_start(pipeline, start) := data.lib.github_actions.manual_start if {
 	is_github(pipeline)
-	advice := {"fix": "Start the workflow only manually.", "example": "on: workflow_dispatch"}
 } else := data.lib.gocdnext.manual_start(start) if {
 	is_gocdnext(pipeline)
 } else := _no_advice
 
 # A check for pull requests: `lint`, `secrets`, `vulnerabilities`, `tests` or `build`.  For custom controls.
-check_job(kind, pipeline) := data.lib.workflow_checks.workflow("", {kind}) if {
+check_job(kind, pipeline) := data.lib.github_actions.check_job(kind) if {
 	is_github(pipeline)
 } else := data.lib.gocdnext.check_job(kind, pipeline) if {
 	is_gocdnext(pipeline)
 } else := ""
 
 # How to sign the image of job `build`, whose output `output` is the digest.  For custom controls.
-signing_job(build, image, output) := data.lib.workflow_images.steps(build, image, "sign") if {
+signing_job(build, image, output) := data.lib.github_actions.signing_job(build, image, output) if {
 	is_github(build)
 } else := data.lib.gocdnext.signing_job(build, image, output) if {
 	is_gocdnext(build)

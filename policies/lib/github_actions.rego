@@ -211,7 +211,7 @@ notification(job) := {
 	),
 }
 
-build_only(id, job) := {
+skip_push(id, job) := {
 	"fix": sprintf("Do not push images in job `%v` if a pull request starts it.", [data.lib.fixes.name(id)]),
 	"example": _without_push(job),
 }
@@ -251,3 +251,30 @@ run_check(waiting, main) := sprintf(
 _after_check(job) := sprintf("  %v:\n    needs: [%v]", [job_key(job.name), concat(", ", sort(needs))]) if {
 	needs := {"verify-main-green"} | {data.lib.fixes.name(id) | is_array(job.needs); some id in job.needs}
 }
+
+# The remaining rules are for custom controls.
+
+manual_start := {"fix": "Start the workflow only manually.", "example": "on: workflow_dispatch"}
+
+build_only(id) := skip_push(id, {"builds": [{"step": ""}]})
+
+commit_tag(publish) := sprintf("with:\n  tags: %v:${{ github.sha }}", [publish.image])
+
+digest_output(job) := data.lib.workflow_images.digest_output(job, {"step": ""})
+
+signing_job(build, image, _) := data.lib.workflow_images.steps(build, image, "sign")
+
+check_job(kind) := data.lib.workflow_checks.workflow("", {kind})
+
+request_workflow := check_job("tests")
+
+smoke_job(job, touch) := data.lib.workflow_rollbacks.smoke_steps(job, object.union(touch, {"tool": "helm"}))
+
+kubectl_smoke_job(job, touch) := data.lib.workflow_rollbacks.smoke_steps(
+	job,
+	object.union(touch, {"tool": "kubectl"}),
+)
+
+watch_job(job, touch, rollout) := data.lib.workflow_rollbacks.watch_step(job, touch, rollout)
+
+kubectl_watch_job(job, touch) := data.lib.workflow_rollbacks.kubectl_watch_step(job, touch)

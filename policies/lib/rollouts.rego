@@ -125,3 +125,9 @@ charts(release) := {id |
 _is_chart(id, chart) if id == chart
 
 _is_chart(id, chart) if startswith(id, concat("", [chart, " ("]))
+
+# A smoke test that asks another service than the deployed one.  For custom controls.
+asks_another(smoke) if {
+	is_string(smoke.elsewhere)
+	smoke.elsewhere != ""
+}

@@ -1,5 +1,7 @@
 package lib.workflow_fixes_test
 
+import future.keywords.not
+
 # Fixes for GitHub Actions contain the names, tools and side effects of the audited repository.
 
 _id := "o/r#deploy.yml/deploy"
@@ -58,9 +60,9 @@ test_the_digest_needs_an_output_of_the_other_job if {
 	endswith(advice.fix, "The next audit shows how to deploy this digest.")
 }
 
-_sign(build, fields) := data.lib.workflow_images.steps(
-	_job(object.union({"builds": [_build(build)]}, fields)), _build(build).image, "sign",
-)
+_sign(build, fields) := data.lib.workflow_images.steps(job, _build(build).image, "sign") if {
+	job := _job(object.union({"builds": [_build(build)]}, fields))
+}
 
 test_steps_inspect_the_tag_of_the_commit_or_a_placeholder if {
 	contains(_sign({"tags": ["latest", "${{ github.sha }}"]}, {}).example, `my-app:${{ github.sha }}"`)
@@ -134,4 +136,22 @@ test_custom_controls_get_advice_for_each_ci_system if {
 	contains(gocdnext[1], "stage: test")
 	contains(gocdnext[2], "action: sign")
 	_examples("other") == ["", "", ""]
+}
+
+test_custom_controls_get_fixes_for_workflows if {
+	job := _job({"builds": []})
+	touch := _touch({"name": "app"})
+	contains(data.lib.github_actions.build_only(_id).example, "push: ${{")
+	contains(data.lib.github_actions.commit_tag({"image": "r/app"}), "tags: r/app:${{ github.sha }}")
+	contains(data.lib.github_actions.digest_output(job).example, "digest: ${{ steps.push.outputs.digest }}")
+	contains(data.lib.github_actions.request_workflow, "check-tests:") with input as {"repository": {}}
+	contains(data.lib.github_actions.smoke_job(job, touch), "helm rollback app")
+	contains(data.lib.github_actions.kubectl_smoke_job(job, touch), "kubectl rollout undo deployment/app")
+	contains(data.lib.github_actions.watch_job(job, touch, "app"), "kubectl argo rollouts status app")
+	contains(data.lib.github_actions.kubectl_watch_job(job, touch), "kubectl rollout status deployment/app")
+}
+
+test_custom_controls_recognize_a_smoke_test_of_another_service if {
+	data.lib.rollouts.asks_another({"elsewhere": "another namespace"})
+	not data.lib.rollouts.asks_another({"elsewhere": ""})
 }

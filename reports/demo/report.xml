@@ -1272,8 +1272,8 @@ How to fix it: Set `push` of job `build` to `false`.
 my-org/shop/.gocdnext/prod.yaml:18: The file is rejected by gocdnext. Job "approve-release-manager": unknown key `exclude_pr_author` in `approval`.
 my-org/shop/.gocdnext/prod.yaml:38: The setting does not work as written. Job "preflight": `tag` never finds a run of "release", because no pushed tag starts that pipeline.
 my-org/shop/.gocdnext/prod.yaml:40: The setting does not work as written. Plugin check-pipeline-run has no input `require-digest-match`, so this key is ignored.
-How to fix it: Remove the setting, or replace it with one that is supported. If the file cannot be parsed, correct it
-at the location of the finding.
+How to fix it: Declare what the setting refers to, such as a job in `needs`, or replace it with a supported setting.
+If the file cannot be parsed, correct it at the location of the finding.
 
     sources:
       gocdnext: {path: .gocdnext, version: "0.93"}</failure></testcase>

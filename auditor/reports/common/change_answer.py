@@ -80,7 +80,8 @@ def headline(report: Report, comparison: Comparison) -> str:
     if change.opened:
         return "There may be a new path to production"
     if change.closed and was is not None and now is not None and 0 < was.most < now.least:
-        return f"Fixed: a change to production now needs at least {services.describe_people(now.least)}"
+        target = f"`{one_line(change.service)}`" if len(report.services) > 1 else "production"
+        return f"Fixed: a change to {target} now needs at least {services.describe_people(now.least)}"
     return f"Fixed: {describe_closed(comparison)}" if change.closed else ""
 
 
@@ -110,6 +111,10 @@ def _describe_number(service: Service) -> str:
 def numbers(report: Report, comparison: Comparison) -> str:
     """Return how many people a change to production needs, before and after. Empty if there are no services."""
     changed = _by_danger(report, comparison)
+    if not changed and (
+        comparison.fewer_people or any(one.control == PEOPLE_CONTROL for one in comparison.differences)
+    ):
+        return ""  # the numbers may differ, but were not compared
     parts = []
     for change in changed[:_MOST_SERVICES]:
         was, now = change.before, report.services.get(change.service)

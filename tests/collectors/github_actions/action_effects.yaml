@@ -109,6 +109,9 @@ rows:
     effects: {publishes: [{image: ghcr.io/my-org/shop, tag: v1.4.0, by: promotion}]}
   - {uses: kphrx/docker-buildx-imagetools-action@v0.1.2, with: {sources: "ghcr.io/my-org/shop:candidate", tags: *image, dry-run: true}, effects: {}}
   - {uses: pypa/gh-action-pypi-publish@release/v1, effects: {uploads: [{what: package}]}}
+  - {uses: katyo/publish-crates@v2, effects: {uploads: [{what: package}]}}
+  - {uses: rubygems/release-gem@v1, effects: {uploads: [{what: package}]}}
+  - {uses: PyO3/maturin-action@v1, with: {command: upload}, effects: {uploads: [{what: package}]}}
   - {uses: JS-DevTools/npm-publish@v4, with: {token: *secret}, effects: {uploads: [{what: package}]}}
   - {uses: JS-DevTools/npm-publish@v4, with: {token: *secret, dry-run: true}, effects: {}}
   - {uses: helm/chart-releaser-action@v1, effects: {uploads: [{what: chart}]}}  # Not recorded: a release on GitHub.
