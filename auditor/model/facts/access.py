@@ -1,0 +1,74 @@
+"""Who can change production. These facts are derived from the same permissions as the number of people."""
+
+from typing import Literal
+
+from auditor.model.place import At
+from auditor.model.record import Fact, Record
+
+Permission = Literal[
+    "write", "merge", "code owner", "bypass rules", "start", "approve", "skip a gate", "change directly", "change the rules"
+]  # fmt: skip
+AccountType = Literal["person", "machine", "app", "deploy key", "group"]
+
+
+class AccessAccount(Fact, frozen=True, kw_only=True):
+    """An account that has a permission for a service.
+
+    ID: `SYSTEM:NAME` in lower case, such as `github:ana` or `key:my-org/pay/ci`.
+    """
+
+    name: str
+    """Name of the account in its system."""
+    system: str
+    """Such as `github`, `gocdnext`, `cluster` or `key`."""
+    type: AccountType = "person"
+    """Who or what uses the account. `group`: a group whose members no source lists."""
+    number: int = 0
+    """Numeric ID on GitHub, which stays the same if the login changes. 0 if there is none, or if it was not read."""
+    holders: list[str] = []
+    """Names of the people who can use the account. Empty if no person is known to hold it."""
+    two_factor: Literal["on", "off", "unknown", ""] = ""
+    """Whether the account has a second factor on GitHub. Empty for other systems, and for machines."""
+
+
+class AccountGroup(Fact, frozen=True, kw_only=True):
+    """A distinct set of accounts. Services with the same accounts share one group.
+
+    ID: a hash of the accounts and of `incomplete`.
+    """
+
+    accounts: list[str]
+    """IDs of the accounts that are known to be members, sorted."""
+    incomplete: str = ""
+    """Reason why the group can have more members. Empty if it is complete."""
+
+
+class Grant(Record, frozen=True, kw_only=True):
+    """A permission of a group."""
+
+    permission: Permission
+    """What the members can do."""
+    group: str
+    """ID of the `account_group`."""
+    name: str
+    """Description of one member, such as "a member of `my-org/sre`"."""
+    state: Literal["granted", "possible", "invited"] = "granted"
+    """`possible`: it depends on evidence that was not read; `invited`: the invitation was not accepted yet."""
+    at: At
+    """Location of the line or setting that grants the permission."""
+
+
+class ServiceAccess(Fact, frozen=True, kw_only=True):
+    """Who can change one service.
+
+    ID: `REPOSITORY`.
+    """
+
+    grants: list[Grant] = []
+    """All permissions."""
+    alone: str = ""
+    """ID of the group of accounts that are proven to change production without another person. Empty if there is none."""
+    possibly_alone: str = ""
+    """ID of the group of further accounts that can do so if unread evidence permits it. Empty if there is none."""
+    unread: list[str] = []
+    """Lists and systems that were not read. A missing account then proves nothing."""
