@@ -41,10 +41,12 @@ applied.name: {survives: 'it names the fact or one that it belongs to, and decid
 applied.there:
   fails: [audit.cluster_matches_files]
 attestation_coverage.cluster: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
-attestation_coverage.covered_by: {survives: 'it is told beside a finding, and decides nothing'}
+attestation_coverage.covered_by:
+  fails: [attestations.provenance_attested]
 attestation_coverage.escapes:
   fails: [attestations.admission_requires]
-attestation_coverage.namespace: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
+attestation_coverage.namespace:
+  fails: [attestations.provenance_attested]
 attestation_coverage.near_misses: {survives: 'it is told beside a finding, and decides nothing'}
 attestation_coverage.pattern: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
 attestor.alternatives: {survives: 'what the collector computes from it counts, not itself'}
@@ -52,9 +54,12 @@ attestor.fingerprint:
   fails: [signatures.trust_anchor]
 attestor.form:
   fails: [signatures.trust_anchor]
-attestor.identities: {survives: 'the service has none of that kind, or it is unread there in version 0.93; traps show it'}
-attestor.ignores_certificate_transparency: {survives: 'the service has none of that kind, or it is unread there in version 0.93; traps show it'}
-attestor.ignores_transparency_log: {survives: 'the service has none of that kind, or it is unread there in version 0.93; traps show it'}
+attestor.identities:
+  fails: [signatures.trust_anchor]
+attestor.ignores_certificate_transparency:
+  fails: [signatures.trust_anchor]
+attestor.ignores_transparency_log:
+  fails: [signatures.trust_anchor]
 attestor.key_state: {survives: it counts only beside another form or field than the service has; traps show it}
 attestor.known_sample:
   fails: [signatures.trust_anchor]
@@ -326,7 +331,8 @@ required_attestation.predicate_type:
   fails: [attestations.provenance_attested]
 required_attestation.reaches_production: {survives: 'it decides who is asked: without it nobody is, with it the same'}
 required_attestation.references: {survives: 'it is told beside a finding, and decides nothing'}
-required_attestation.rule: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
+required_attestation.rule:
+  fails: [attestations.provenance_attested]
 risk_path.ownerships:
   fails: [duties.code_owners_cover_risk]
 risk_path.patterns: {survives: 'it is told beside a finding, and decides nothing'}
@@ -376,8 +382,10 @@ service.paths: {survives: 'it is told beside a finding, and decides nothing'}
 signer.fingerprint:
   fails: [signatures.trust_anchor]
 signer.identities: {survives: 'the service has none of that kind, or it is unread there in version 0.93; traps show it'}
-signer.identity: {survives: 'the service has none of that kind, or it is unread there in version 0.93; traps show it'}
-signer.issuer: {survives: 'the service has none of that kind, or it is unread there in version 0.93; traps show it'}
+signer.identity:
+  fails: [signatures.trust_anchor]
+signer.issuer:
+  fails: [signatures.trust_anchor]
 signer.name: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
 tag_bypass.actor: {survives: 'it is told beside a finding, and decides nothing'}
 tag_bypass.lets_off: {survives: 'it is told beside a finding, and decides nothing'}

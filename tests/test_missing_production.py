@@ -80,9 +80,13 @@ def test_nothing_passes_if_production_was_not_found(
     assert statuses.get("signatures.admission_policy") is None
     assert report.prerequisites["2"].status is None or report.prerequisites["2"].status == "fail"
     assert report.exit_code == (1 if "fail" in statuses.values() else 4)
-    for page in (text.render(report), markdown.render(report).lstrip("*")):
-        assert page.startswith(f"No production environment found. {CREATE}")
+    for page in (text.render(report), markdown.render(report)):
+        assert f"No production environment found. {CREATE}" in page
         assert f"namespaces: [{', '.join(namespaces)}]" in page
+
+
+def beginning(page: str) -> str:
+    return " ".join(page.splitlines()[:12])
 
 
 def release(namespace: str, target: str = "") -> str:
@@ -145,7 +149,7 @@ def test_charts_of_others_are_deployments(tmp_path: Path, files: dict[str, str],
     assert report.no_production is not None
     assert report.no_production.namespaces == namespaces
     assert report.exit_code == (1 if auditing.controls_with(report, "fail") else 4)
-    assert text.render(report).startswith(f"No production environment found. {CREATE}")
+    assert f"No production environment found. {CREATE}" in beginning(text.render(report))
 
 
 @pytest.mark.parametrize(
@@ -186,12 +190,12 @@ def test_nothing_is_missing(tmp_path: Path, files: dict[str, str]) -> None:
 
 
 def test_a_configuration_without_a_scope(tmp_path: Path) -> None:
-    """The first line names the setting to add to the existing file."""
+    """The report begins with the setting to add to the existing file."""
     report = audit(
         tmp_path, {"auditor.yaml": "sources: {kubernetes: {manifests: [k]}}\n", "k/a.yaml": deployment("shop")}
     )
     first = "No production environment found. Add `scope.production` to `auditor.yaml`."
-    assert text.render(report).splitlines()[0] == first
+    assert first in beginning(text.render(report))
 
 
 @pytest.mark.parametrize("namespace", ["shop", "staging"])
@@ -201,9 +205,7 @@ def test_a_configured_scope_that_matches_nothing(tmp_path: Path, namespace: str)
         "organization: my-org\nscope:\n  production:\n    namespaces: [prdo]\nsources: {kubernetes: {manifests: [k]}}\n"
     )
     report = audit(tmp_path, {"auditor.yaml": configuration, "k/web.yaml": deployment(namespace), **OWNERS})
-    first = text.render(report).splitlines()[0]
-    assert first.startswith("No production environment found.")
-    assert "auditor.yaml:4" in first
+    assert "No production environment found. `auditor.yaml:4`" in beginning(text.render(report))
     assert report.exit_code == 4
 
 

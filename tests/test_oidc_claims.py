@@ -89,7 +89,7 @@ def azure(subject):
         ("repo:my-org@12/pay@34:workflow:deploy", ("fail", "fail")),
         ("repo:my-org/pay:event_name:workflow_dispatch:runner_environment:self-hosted", ("fail", "fail")),
         ("repo_property_team:pay", ("fail", "fail")),
-        (MAIN, ("pass", "unknown")),  # the job has an environment, so only a template can add `ref`
+        (MAIN, ("fail", "unknown")),  # the job has an environment, so its default subject does not match
         ("repo:my-org/pay:actor:ada", ("fail", "unknown")),
         ("repo:my-org/pay:future_claim:x", ("fail", "unknown")),
         ("repo:my-org*/pay*:environment:production", ("fail", "unknown")),

@@ -29,6 +29,7 @@
 #     pipelines that push an image for a release or for production, and in GitHub Actions the jobs that do so
 #   reads: [job.pipeline, job.publishes, job.builds, job.attests]
 #   looks_up:
+#     - required_attestation.rule
 #     - required_attestation.predicate
 #     - required_attestation.predicate_type
 #     - required_attestation.references

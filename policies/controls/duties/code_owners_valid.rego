@@ -137,7 +137,7 @@ failures contains {"subject": id, "message": message, "at": error.at, "risk": _s
 
 _create := concat(" ", [
 	"Create `.github/CODEOWNERS` with a team that has write access.",
-	"It needs 2 members, because nobody can approve their own change. Without teams, list 2 people.",
+	"It needs 2 members, because no one can approve their own change. Without teams, list 2 people.",
 ])
 
 _first_line(id) := sprintf("* @%v/FILL_IN_TEAM", [split(id, "/")[0]])
