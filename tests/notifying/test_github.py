@@ -38,7 +38,7 @@ def test_changed_setting(audit, github):
     github.world.repositories["my-org/pay"].environments[0].self_review = True
     (cause,) = audit(24)
     assert (cause["effect"], cause["kind"]) == ("findings", "setting"), cause
-    assert "self_review" in cause["text"]
+    assert "self review: from `false` to `true`" in cause["text"]
 
 
 def test_direct_push(audit, github):
