@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from typing import Literal, get_args
 
-from msgspec import UNSET, UnsetType
+from msgspec import UNSET, DecodeError, UnsetType, json
 
 from auditor.model.cause import Cause
 from auditor.model.control import Aspect, Key, Status
@@ -59,11 +59,25 @@ class FactChange(Record, frozen=True, kw_only=True):
         resource = f"{self.kind.replace('_', ' ')} {quote(self.id)}"
         if not self.field:
             return f"{resource} was {'added' if self.after else 'removed'}"
-        is_plain = all(
-            0 < len(value) <= 120 and value != "null" and "{" not in value for value in (self.before, self.after)
-        )
-        values = f": from {quote(self.before)} to {quote(self.after)}" if is_plain else ""
-        return f"{resource} changed ({self.field.replace('_', ' ')}{values})"
+        field, before, after = _narrow(self.field, self.before, self.after)
+        is_plain = all(0 < len(value) <= 120 and value != "null" and "{" not in value for value in (before, after))
+        values = f": from {quote(before)} to {quote(after)}" if is_plain else ""
+        return f"{resource} changed ({field.replace('_', ' ')}{values})"
+
+
+def _narrow(field: str, before: str, after: str) -> tuple[str, str, str]:
+    """Return the key and the values of the only difference between two JSON objects, or the arguments."""
+    try:
+        old, new = json.decode(before), json.decode(after)
+    except DecodeError:  # a missing or shortened value
+        return field, before, after
+    if isinstance(old, list) and isinstance(new, list) and len(old) == len(new) == 1:
+        old, new = old[0], new[0]
+    if isinstance(old, dict) and isinstance(new, dict):
+        keys = [key for key in old | new if key != "at" and old.get(key) != new.get(key)]
+        if len(keys) == 1 and keys[0].isidentifier():
+            return _narrow(keys[0], json.encode(old.get(keys[0])).decode(), json.encode(new.get(keys[0])).decode())
+    return field, before, after
 
 
 class Edit(Record, frozen=True, kw_only=True):
