@@ -51,6 +51,10 @@ class AccessChange(Record, frozen=True, kw_only=True):
     """Time of the last run with the permission. Empty if the account still has it."""
     gone_in: int = 0
     """Number of the first run that proves the removal. 0 if there is none."""
+    type: AccountType = "person"
+    """Who or what uses the account."""
+    still_holds: list[str] = []
+    """After a removal, the IDs of the deploy keys, Apps and machine accounts that the person holds in the latest run."""
 
 
 class AccessList(Record, frozen=True, kw_only=True):

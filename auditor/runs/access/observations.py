@@ -1,0 +1,147 @@
+"""What one run proves about each permission: who has it, and who does not."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Literal, get_args
+
+from msgspec import Struct
+
+from auditor.compare.facts import rename_id
+from auditor.model.access import AccessRecord
+from auditor.model.facts.access import AccessAccount, Grant, Permission, ServiceAccess
+from auditor.model.report import Report
+
+Ability = Permission | Literal["alone"]
+ABILITIES: tuple[Ability, ...] = ("alone", *get_args(Permission))
+Identities = frozenset[str]
+"""Accounts as `SYSTEM:NUMBER`, with a serial number that stays the same if a login changes."""
+_ALL_SYSTEMS = "*"
+
+
+class Observation(Struct, frozen=True, kw_only=True):
+    """One permission for one service in one run."""
+
+    held: Identities = frozenset()
+    possible: Identities = frozenset()
+    incomplete: frozenset[str] = frozenset({_ALL_SYSTEMS})
+    """Systems in which further accounts can have the permission."""
+    unread: frozenset[str] = frozenset()
+    """`ServiceAccess.unread`."""
+    scope: object = None
+    """Everything that determines which settings were evaluated."""
+    grants: Sequence[str] = ()
+    """Names of the groups that have the permission."""
+    declared: Mapping[str, object] = {}
+    """For acting alone, the entries of `scope.people` for each account."""
+
+    def find_absent(self, accounts: Identities, seen: Observation) -> Identities:
+        """Return the accounts that are proven not to have the permission. They have it in `seen`, so this run must
+        cover at least the same lists."""
+        is_comparable = self.unread <= seen.unread and (self.scope == seen.scope or self.grants == seen.grants)
+        if not is_comparable or _ALL_SYSTEMS in self.incomplete:
+            return frozenset()
+        return frozenset(
+            account
+            for account in accounts - self.held - self.possible
+            if account.partition(":")[0] not in self.incomplete
+            and self.declared.get(account, seen.declared.get(account)) == seen.declared.get(account)
+        )
+
+
+class Observer:
+    """Reads the access of consecutive runs. Accounts keep their identity, and equal sets are the same object."""
+
+    def __init__(self, renamed: Mapping[str, str]) -> None:
+        self.accounts: dict[str, tuple[str, AccessAccount | None]] = {}
+        """Identity -> latest ID and fact."""
+        self.scope: object = None
+        """`Observation.scope` of the latest run."""
+        self._renamed = renamed
+        self._by_id: dict[str, tuple[str, int]] = {}
+        self._by_number: dict[tuple[str, bool, int], str] = {}
+        self._record = AccessRecord()
+        self._groups: dict[str, Identities] = {}
+        self._sets: dict[Identities, Identities] = {}
+        self._unions: dict[tuple[str, ...], Identities] = {}
+        self._declared: dict[str, object] = {}
+
+    def observe(self, report: Report, record: AccessRecord) -> Iterator[tuple[tuple[str, Ability], Observation]]:
+        """Yield each permission of each service."""
+        clusters = [name for name, kind in report.containers.items() if kind == "cluster"]
+        scope = (report.scope.production, sorted(clusters), report.tool.get("version"))
+        self.scope = self.scope if scope == self.scope else scope
+        names = {old: new for old, new in self._renamed.items() if new not in record.services}
+        ids = {*record.accounts, *(account for group in record.groups.values() for account in group.accounts)}
+        identities = {name: self._identify(name, record.accounts.get(name), names) for name in sorted(ids)}
+        declared: dict[str, object] = {
+            identities[name]: [sorted(report.scope.people.get(holder, ())) for holder in account.holders]
+            if account.type == "person"
+            else account.holders
+            for name, account in record.accounts.items()
+        }
+        self._declared = self._declared if declared == self._declared else declared
+        self._groups = {
+            name: frozenset(map(identities.__getitem__, own.accounts)) for name, own in record.groups.items()
+        }
+        self._record, self._sets, self._unions = record, {own: own for own in self._unions.values()}, {}
+        for name, service in record.services.items():
+            for ability in ABILITIES:
+                yield (names.get(name, name), ability), self._observe(service, ability)
+
+    def _identify(self, account_id: str, account: AccessAccount | None, renamed: Mapping[str, str]) -> str:
+        """Return the identity of an account. The numeric ID decides; without one, the name does."""
+        system, _, name = account_id.partition(":")
+        if system == "key":
+            name = rename_id(name, {old.lower(): new.lower() for old, new in renamed.items()})
+        current, number = f"{system}:{name}", account.number if account is not None else 0
+        numbered = (system, name.endswith("[bot]"), number)  # Apps and users are numbered separately
+        identity, earlier = self._by_id.get(current, ("", 0))
+        if number:
+            identity = self._by_number.get(numbered, "" if earlier else identity)
+        identity = identity or f"{system}:{len(self.accounts)}"
+        if number:
+            self._by_number[numbered] = identity
+        self._by_id[current] = (identity, number or earlier)
+        self.accounts[identity] = (account_id, account)
+        return identity
+
+    def _observe(self, service: ServiceAccess, ability: Ability) -> Observation:
+        grants = _find_grants(service, ability)
+        held = [grant.group for grant in grants if grant.state == "granted"]
+        possible = [grant.group for grant in grants if grant.state == "possible"]
+        groups = [*held, *possible]
+        if ability == "alone":
+            held, possible = ([name] if name else [] for name in (service.alone, service.possibly_alone))
+        incomplete = {system for name in (*groups, *held, *possible) for system in self._incomplete_systems(name)}
+        return Observation(
+            held=self._union(held),
+            possible=self._union(possible),
+            incomplete=frozenset(incomplete),
+            unread=frozenset(service.unread),
+            scope=self.scope,
+            grants=sorted(grant.name for grant in grants),
+            declared=self._declared if ability == "alone" else {},
+        )
+
+    def _incomplete_systems(self, name: str) -> set[str]:
+        """Return the systems in which a group can have more members."""
+        group = self._record.groups.get(name)
+        if group is not None and not group.incomplete:
+            return set()
+        return {_ALL_SYSTEMS}
+
+    def _union(self, groups: Sequence[str]) -> Identities:
+        key = tuple(sorted(set(groups)))
+        if key not in self._unions:
+            union = frozenset[str]().union(*(self._groups.get(name, ()) for name in key))
+            self._unions[key] = self._sets.setdefault(union, union)
+        return self._unions[key]
+
+
+def _find_grants(service: ServiceAccess, ability: Ability) -> list[Grant]:
+    """Return the grants that a permission depends on. An invitation is no access."""
+    grants = [grant for grant in service.grants if grant.state != "invited"]
+    if ability == "alone":
+        return [grant for grant in grants if grant.permission != "change the rules"]
+    return [grant for grant in grants if grant.permission == ability]
