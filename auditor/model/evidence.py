@@ -8,6 +8,7 @@ import msgspec
 
 from auditor.model.configuration import Known, Resolved, Scope
 from auditor.model.facts import (
+    access,
     accounts,
     attestations,
     charts,
@@ -165,6 +166,9 @@ class Facts(Record, frozen=True, kw_only=True):
     image_signature: Mapping[str, images.ImageSignature] = {}
     image_attestation: Mapping[str, images.ImageAttestation] = {}
     service: Mapping[str, services.Service] = {}
+    service_access: Mapping[str, access.ServiceAccess] = {}
+    account_group: Mapping[str, access.AccountGroup] = {}
+    access_account: Mapping[str, access.AccessAccount] = {}
     bot_updates: Mapping[str, machines.BotUpdates] = {}
     signer: Mapping[str, organization.Signer] = {}
     waiver: Mapping[str, organization.Waiver] = {}
@@ -235,7 +239,7 @@ AUDIT_KINDS = frozenset({"schedule", "waiver"})
 
 ORGANIZATION_KINDS = AUDIT_KINDS | {
     "image", "image_signature", "image_attestation", "signer", "scope", "ci_server", "server_group", "team",
-    "installed_apps",
+    "installed_apps", "account_group", "access_account",
 }  # fmt: skip
 """Fact types that belong to no repository or cluster, and settings that apply to all of them."""
 

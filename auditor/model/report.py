@@ -7,6 +7,7 @@ from typing import Any, Literal
 
 from msgspec import UNSET, UnsetType
 
+from auditor.model.access import AccessRecord
 from auditor.model.comparison import Comparison
 from auditor.model.configuration import Known, Scope, WaiverSpec
 from auditor.model.control import (
@@ -392,6 +393,8 @@ class Report(Record, frozen=True, kw_only=True):
     services: dict[str, Service] = {}
     """Repositories that change production, by their IDs, with the number of people that a change needs and all paths.
     Missing in the JSON if there are none."""
+    access: AccessRecord | None = None
+    """Who can change the services. null, and missing in the JSON, if this was not recorded."""
     waivers: list[WaiverLine] = []
     """Waivers with their effect."""
     prerequisites: dict[str, Prerequisite]

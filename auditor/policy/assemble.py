@@ -12,6 +12,7 @@ import msgspec
 from auditor import evidence as documents
 from auditor.evidence.compressed import encode
 from auditor.evidence.ledger import CONTEXT
+from auditor.model.access import AccessRecord
 from auditor.model.configuration import WaiverSpec
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, STATUSES, Aspect, Control
 from auditor.model.evidence import Evidence
@@ -51,10 +52,10 @@ from auditor.words import inflect
 
 def _in_stored_order(report: Report) -> Report:
     """Return the report with its keys in the order of the stored file, so that both render in the same way. Gaps,
-    results, services and sources are already in this order."""
+    results, services, access and sources are already in this order."""
     many = {"gaps": report.gaps, "results": report.results, "services": report.services, "sources": report.sources}
-    few = msgspec.structs.replace(report, gaps=[], results=[], services={}, sources={})
-    return msgspec.structs.replace(msgspec.json.decode(encode(few), type=Report), **many)
+    few = msgspec.structs.replace(report, gaps=[], results=[], services={}, sources={}, access=None)
+    return msgspec.structs.replace(msgspec.json.decode(encode(few), type=Report), access=report.access, **many)
 
 
 def report(
@@ -119,6 +120,7 @@ def report(
             gaps=gaps,
             results=results,
             services=services,
+            access=_access(evidence),
             waivers=[_waiver(*judged) for judged in evaluation.waivers],
             prerequisites=verdict.prerequisites(results, reported_controls, no_production),
             frameworks=frameworks.cited_frameworks(control.frameworks for control in reported_controls.values()),
@@ -131,6 +133,17 @@ def _services(evidence: Evidence, results: list[Result]) -> dict[str, Service]:
     """Return the services that were evaluated, sorted by ID."""
     names = sorted({result.subject for result in results if result.control == PEOPLE_CONTROL})
     return {name: evidence.service[name] for name in names if name in evidence.service}
+
+
+def _access(evidence: Evidence) -> AccessRecord | None:
+    """Return who can change the services. None if the evidence is from a version that did not record this."""
+    if "service_access" not in evidence.readable:
+        return None
+    return AccessRecord(
+        accounts=dict(sorted(evidence.access_account.items())),
+        groups=dict(sorted(evidence.account_group.items())),
+        services=dict(sorted(evidence.service_access.items())),
+    )
 
 
 def _with_number(result: Result, services: Mapping[str, Service]) -> Result:

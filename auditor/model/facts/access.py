@@ -8,6 +8,7 @@ from auditor.model.record import Fact, Record
 Permission = Literal[
     "write", "merge", "code owner", "bypass rules", "start", "approve", "skip a gate", "change directly", "change the rules"
 ]  # fmt: skip
+GrantState = Literal["granted", "possible", "invited"]
 AccountType = Literal["person", "machine", "app", "deploy key", "group"]
 
 
@@ -20,7 +21,7 @@ class AccessAccount(Fact, frozen=True, kw_only=True):
     name: str
     """Name of the account in its system."""
     system: str
-    """Such as `github`, `gocdnext`, `cluster` or `key`."""
+    """Such as `github`, `gocdnext`, `cluster` or `key`. `person`: a person in `scope.people` who has only shared accounts."""
     type: AccountType = "person"
     """Who or what uses the account. `group`: a group whose members no source lists."""
     number: int = 0
@@ -52,8 +53,11 @@ class Grant(Record, frozen=True, kw_only=True):
     """ID of the `account_group`."""
     name: str
     """Description of one member, such as "a member of `my-org/sre`"."""
-    state: Literal["granted", "possible", "invited"] = "granted"
+    state: GrantState = "granted"
     """`possible`: it depends on evidence that was not read; `invited`: the invitation was not accepted yet."""
+    through: str = ""
+    """ID of the machine account, App or deploy key as which the members can act, because a workflow has its key. Empty
+    if they use their own accounts."""
     at: At
     """Location of the line or setting that grants the permission."""
 
@@ -72,3 +76,6 @@ class ServiceAccess(Fact, frozen=True, kw_only=True):
     """ID of the group of further accounts that can do so if unread evidence permits it. Empty if there is none."""
     unread: list[str] = []
     """Lists and systems that were not read. A missing account then proves nothing."""
+    unread_systems: list[str] = []
+    """Systems whose accounts can be missing because of `unread`: values of `access_account.system`, or `app` for the
+    Apps on GitHub. The accounts of all other systems are complete."""

@@ -24,7 +24,9 @@ from auditor.reports.json import sharing
 suffix = ".json"
 presentation = Presentation("original", previous_run=True)
 
-OPTIONAL = frozenset({"comparison", "history", "imported", "known", "no_production", "services", "shown_step", "world"})
+OPTIONAL = frozenset(
+    {"access", "comparison", "history", "imported", "known", "no_production", "services", "shown_step", "world"}
+)
 """Fields that are left out if they are empty."""
 MAX_BYTES = 2 * 1024**3
 """Maximum size of a report that can be read. A report of 10,000 services has about 500 MB."""

@@ -9,6 +9,7 @@
 5. `inputs` adds the paths through all other inputs of these jobs and branches, such as actions and variables.
 6. `machines` adds the machine accounts that act for people, and `outsider_credentials` those that outsiders get.
 7. `paths` combines them, and `auditor/analysis/people` counts the people.
+8. `access` and `access_accounts` keep the names: who has which permission, and who can act alone.
 
 Evidence that is configured but unread becomes `unread` in the permissions. A source that is not configured becomes a
 line in `not_evaluated`, except for GitHub, because every path through Git depends on its rules.
@@ -23,14 +24,17 @@ from msgspec.structs import replace
 
 from auditor.analysis.people import controls, count_people
 from auditor.analysis.people.permissions import People, Permissions, Unread
+from auditor.collect.resolve.services.access import AccessFacts
+from auditor.collect.resolve.services.access_accounts import describe_accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.paths import PathFinder
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.collect.resolve.services.workflows import FOLDER
-from auditor.model.facts.machines import BotUpdates
+from auditor.model.facts.access import AccountGroup, ServiceAccess
 from auditor.model.facts.services import ProductionPath, ProvenFix, Service
 from auditor.model.gap import Gap
 from auditor.model.place import At
+from auditor.model.record import Fact
 from auditor.words import join_quoted
 from auditor.workers import Workers
 
@@ -45,7 +49,7 @@ _NO_PATH = doubt(
     "gate has enough approvers. Add the holders of Apps and machine accounts to `scope.people`.",
 )
 
-_Item = tuple[str, Service | BotUpdates] | Gap
+_Item = tuple[str, Fact] | Gap
 
 log = logging.getLogger("auditor")
 
@@ -70,14 +74,26 @@ def _count_services(audit: Audit, workers: Workers) -> Iterator[_Item]:
     people = finder.accounts.people()  # it is complete only after all groups were created
 
     def count(part: Sequence[ServicePaths]) -> list[_Item]:
-        return [item for paths in part for item in _count_service(audit, people, paths)]
+        access = AccessFacts(people)
+        items = [item for paths in part for item in _count_service(audit, people, paths, access)]
+        return [*items, *access.groups.items()]
 
-    yield from workers.divide(count, services, len(services))
+    groups, locations, used = set[str](), dict[str, At](), dict[str, At]()
+    for item in workers.divide(count, services, len(services)):
+        if not isinstance(item, Gap) and isinstance(fact := item[1], AccountGroup):
+            if item[0] in groups:  # another process has created it too
+                continue
+            groups.add(item[0])
+            locations.update(dict.fromkeys(set(fact.accounts).difference(locations), fact.at))
+        elif not isinstance(item, Gap) and isinstance(item[1], ServiceAccess):
+            used = {grant.through: grant.at for grant in item[1].grants if grant.through} | used
+        yield item
+    yield from describe_accounts(used | locations, finder.accounts, people)
     for gap in audit.gaps_outside_repositories("job"):
         yield from _copy_gaps((gap,), "service", gap.path)
 
 
-def _count_service(audit: Audit, people: People, paths: ServicePaths) -> Iterator[_Item]:
+def _count_service(audit: Audit, people: People, paths: ServicePaths, access: AccessFacts) -> Iterator[_Item]:
     unhosted = audit.explain_unhosted(paths.repository)
     lacks_github = any(gap.unconfigured for gap in unhosted)
     # A workflow that was not read can approve, merge or deploy bot updates.
@@ -95,6 +111,7 @@ def _count_service(audit: Audit, people: People, paths: ServicePaths) -> Iterato
         )
     try:
         count = count_people(Permissions(people=people, jobs=tuple(paths.jobs), direct=tuple(paths.direct)))
+        holders = access.describe(paths, paths.at, count.least)
     except Exception as error:  # an internal error for one service does not stop the audit
         log.debug("count the people of %s", paths.repository, exc_info=True)
         reason = f"Internal error while counting people ({type(error).__name__})."
@@ -107,6 +124,7 @@ def _count_service(audit: Audit, people: People, paths: ServicePaths) -> Iterato
     unread = unhosted if count.unread and lacks_github else count.unread
     unread = tuple(replace(gap, unconfigured=True) for gap in unread) if paths.is_optional else unread
     yield from _copy_gaps(unread, "service.exact", paths.repository, lacks_github=lacks_github)
+    yield paths.repository, holders
     yield (
         paths.repository,
         Service(

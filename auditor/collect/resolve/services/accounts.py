@@ -56,7 +56,7 @@ class Accounts:
         systems: dict[str, set[str]] = {}
         for account, people in self._holders.items():
             system, _, name = account.partition(":")
-            if system in {GITHUB, GOCDNEXT} and not self._is_machine(name):
+            if system in {GITHUB, GOCDNEXT} and not self.is_machine(name):
                 for person in people:
                     systems.setdefault(person, set()).add(system)
         only_in = {person: min(own) for person, own in systems.items() if len(own) == 1}
@@ -162,14 +162,15 @@ class Accounts:
         account = f"{system}:{name}"
         if name in self._declared:
             self._holders[account] = self._declared[name]
-        elif self._is_machine(name):
+        elif self.is_machine(name):
             self._holders[account] = frozenset()
             self._unheld.add(account)
         else:
             self._undeclared.add(account)
         return account
 
-    def _is_machine(self, name: str) -> bool:
+    def is_machine(self, name: str) -> bool:
+        """Return whether a name in lower case belongs to an App or a machine account."""
         return name.endswith(("[bot]", SERVICE_ACCOUNT)) or matches_any(self._machines, name)
 
     def _read_roles(self, repository: str) -> dict[str, Group] | None:

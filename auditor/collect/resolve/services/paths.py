@@ -24,7 +24,7 @@ from auditor.collect.resolve.services.production_jobs import SelectedJob, rate_a
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.role_access import RoleAccess
-from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.collect.resolve.services.service_paths import Holding, ServicePaths
 from auditor.collect.resolve.services.stored_secrets import add_shared_secrets
 from auditor.collect.resolve.services.triggers import ON_PUSH
 from auditor.collect.resolve.services.workflow_credentials import Credentials
@@ -92,6 +92,7 @@ class PathFinder:
             paths.not_evaluated.add(_UNHELD)
         admins = self.accounts.role(repository.branches.repository, "admin", repository.at)
         paths.administrators.insert(0, Administrators(system="GitHub", people=self.accounts.list_people(admins)))
+        paths.others.append(Holding("change the rules", admins))
         return paths
 
     def _explain_possible(self, name: str, selected: list[SelectedJob], unread: Unread) -> Unread:
@@ -119,8 +120,9 @@ class PathFinder:
             add_input_paths(paths, uses, runs, later)
         if server is None:
             return
-        people = self.accounts.list_people(server.role("admin", repository.at))
-        paths.administrators.append(Administrators(system="gocdnext", people=people))
+        admins = server.role("admin", repository.at)
+        paths.administrators.append(Administrators(system="gocdnext", people=self.accounts.list_people(admins)))
+        paths.others.append(Holding("change the rules", admins))
         if server.is_configured:
             paths.direct += server.list_direct_access()
             paths.gate_limits.update(ci_server.GATE_LIMITS if any(not gate.unread for gate in server.enforced) else ())

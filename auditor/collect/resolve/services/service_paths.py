@@ -3,13 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from msgspec import Struct
 
 from auditor.analysis.people.permissions import DirectAccess, Group, Job, Unread
+from auditor.model.facts.access import GrantState, Permission
 from auditor.model.facts.machines import BotUpdates
 from auditor.model.facts.services import Administrators
 from auditor.model.place import At
+
+
+class Holding(NamedTuple):
+    """A group with a permission. The fields are those of `Grant`."""
+
+    permission: Permission
+    group: Group
+    state: GrantState = "granted"
+    through: str = ""
+    at: At | None = None
 
 
 class ServicePaths(Struct):
@@ -26,6 +38,10 @@ class ServicePaths(Struct):
     gate_limits: set[str] = set()
     """Paths around the gates that a server keeps. They are not evaluated, and matter only if 1 person is not enough."""
     administrators: list[Administrators] = []
+    others: list[Holding] = []
+    """Permissions that the count leaves out, such as those of administrators."""
+    unread_lists: list[tuple[str, Unread]] = []
+    """Systems for which `others` can be incomplete, with the reasons."""
     unread: Unread = ()
     """Why there may be jobs that change production."""
     is_optional: bool = False

@@ -1,0 +1,150 @@
+"""Derive the facts `service_access` and `account_group`: who has which permission for a service."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator
+from functools import cache
+
+from msgspec.structs import replace
+
+from auditor.analysis.people.accounts import Actor, system_of
+from auditor.analysis.people.alone import find_alone
+from auditor.analysis.people.permissions import OUTSIDER, Account, Job, People, Permissions, Right, Unread
+from auditor.collect.resolve.services import ci_server, clusters
+from auditor.collect.resolve.services.accounts import CLUSTER, GITHUB, GOCDNEXT
+from auditor.collect.resolve.services.service_paths import Holding, ServicePaths
+from auditor.model.facts.access import AccountGroup, Grant, GrantState, Permission, ServiceAccess
+from auditor.model.facts.services import UNREAD_FILES
+from auditor.model.gap import Gap
+from auditor.model.place import At
+
+MAX_REASONS = 10
+OUTSIDERS, ANONYMOUS = "github:group:outsiders", "gocdnext:group:anonymous"
+_UNNAMED = {OUTSIDER: OUTSIDERS, f"{GOCDNEXT}:?1": ANONYMOUS}
+_UNCONFIGURED = {clusters.NOT_EVALUATED: CLUSTER, ci_server.NOT_EVALUATED: GOCDNEXT}
+_RIGHTS: dict[Right, Permission] = {"push": "write", "approve": "approve", "merge": "merge", "start": "start"}
+
+
+class AccessFacts:
+    """Creates the facts of services. `groups`: the groups that they refer to, by ID."""
+
+    def __init__(self, people: People) -> None:
+        self._people = people
+        self._unheld = frozenset(account for account, holders in people.holders.items() if not holders)
+        self._with_machines = People({**people.holders, **{name: frozenset({name}) for name in self._unheld}})
+        """Each machine account without a holder acts like a person."""
+        self.groups: dict[str, AccountGroup] = {}
+        self._ids: dict[tuple[frozenset[Account], str], str] = {}
+        self._name_alone = cache(self._list_accounts)
+
+    def describe(self, paths: ServicePaths, at: At, least: int) -> ServiceAccess:
+        """Return the permissions of a service. `least`: the number of people that a change needs."""
+        holdings = [*(each for job in paths.jobs for each in _list_holdings(job)), *_list_direct(paths), *paths.others]
+        holdings = sorted(dict.fromkeys(holdings), key=lambda holding: holding.state != "granted")
+        grants: dict[tuple[str, ...], Grant] = {}
+        for permission, group, state, through, location in holdings:
+            if group.accounts or group.unread:
+                identity = self._add_group(group.accounts, group.unread, group.at)
+                grant = Grant(
+                    permission=permission, group=identity, name=group.name, state=state,
+                    through=name_account(through), at=location or group.at,
+                )  # fmt: skip
+                grants.setdefault((permission, identity, through), grant)
+        unread = [(each.group.system, each.group.unread) for each in holdings] + paths.unread_lists
+        for job in paths.jobs:
+            unread += [(GITHUB, branch.unread) for branch in (job.source, job.definition) if branch is not None]
+            unread += [(gate.approvers.system, gate.unread) for gate in job.gates]
+            unread += [(system, job.unread) for system in (GITHUB, GOCDNEXT, CLUSTER) if job.name == UNREAD_FILES]
+        reasons = {(system, gap.reason) for system, gaps in unread for gap in gaps}
+        reasons |= {(_UNCONFIGURED[it], f"The {it} were not read.") for it in paths.not_evaluated & {*_UNCONFIGURED}}
+        known = frozenset[Account]().union(*{each.group.accounts for each in holdings if each.state != "invited"})
+        alone, possibly, doubts = self._find_alone(paths, known, least)
+        return ServiceAccess(
+            at=at,
+            grants=list(grants.values()),
+            alone=self._add_group(alone, (), at) if alone else "",
+            possibly_alone=self._add_group(possibly, doubts, at) if possibly or doubts else "",
+            unread=sorted({reason for _, reason in reasons})[:MAX_REASONS],
+            unread_systems=sorted({system for system, _ in reasons}),
+        )
+
+    def _find_alone(
+        self, paths: ServicePaths, known: frozenset[Account], least: int
+    ) -> tuple[frozenset[Account], frozenset[Account], Unread]:
+        """Return the accounts that act alone, those that possibly do, and why there may be more."""
+        proven, possible, unread = frozenset[Account](), frozenset[Account](), tuple[Gap, ...]()
+        jobs, direct = tuple(paths.jobs), tuple(paths.direct)
+        if least == 1:
+            found = find_alone(Permissions(people=self._people, jobs=jobs, direct=direct))
+            proven, possible = self._name_alone(found.proven, known), self._name_alone(found.possible, known)
+            unread = found.unread
+        if machines := known & self._unheld:
+            found = find_alone(Permissions(people=self._with_machines, jobs=jobs, direct=direct))
+            proven |= machines.intersection(actor.person for actor in found.proven)
+            possible |= machines.intersection(actor.person for actor in found.possible)
+        return proven, possible - proven, unread
+
+    def _list_accounts(self, actors: frozenset[Actor], known: frozenset[Account]) -> frozenset[Account]:
+        """Return accounts whose holders are exactly the people who act alone. The open run also tries people who have no
+        account in `known`; they are left out."""
+        holders = self._people.holders
+        people = {actor.person for actor in actors}
+        accounts = {
+            account
+            for person, account in actors
+            if account in known and person in (own := holders.get(account, {account})) and own <= people
+        }
+        rest = people - {person for account in accounts for person in holders.get(account, (account,))}
+        for account in sorted(known, key=lambda account: (len(holders.get(account, "1")), account)) if rest else ():
+            for person in rest.intersection(own := holders.get(account, {account})):
+                accounts.add(account if own <= people else person if ":" in person else f"person:{person}")
+                rest.remove(person)
+        return frozenset(accounts)
+
+    def _add_group(self, accounts: frozenset[Account], unread: Unread, at: At) -> str:
+        """Return the ID of a group."""
+        key = accounts, min((gap.reason for gap in unread), default="")
+        if key not in self._ids:
+            names = sorted(filter(None, map(name_account, accounts)))
+            identity = hashlib.sha256("\n".join([key[1], *names]).encode(errors="replace")).hexdigest()[:16]
+            self.groups.setdefault(identity, AccountGroup(at=at, accounts=names, incomplete=key[1]))
+            self._ids[key] = identity
+        return self._ids[key]
+
+
+def name_account(account: Account) -> str:
+    """Return the ID of an `access_account`. Empty for a placeholder of people whose names were not read."""
+    if ":?" not in account:
+        return account
+    return _UNNAMED.get(account) or (account.replace(":?", ":group:", 1) if system_of(account) == CLUSTER else "")
+
+
+def _list_holdings(job: Job) -> Iterator[Holding]:
+    """Yield the permissions on the paths through a job."""
+    found = [Holding("start", job.starters)] if job.starters else []
+    found += [Holding("write", job.outsiders)] if job.outsiders else []
+    for branch, owners in ((job.source, job.owners), (job.definition, job.definition_owners)):
+        if branch is not None:
+            found += [Holding("write", branch.writers), *([Holding("merge", branch.pushers)] if branch.pushers else ())]
+            found += [Holding("code owner", group) for group in owners if group and branch.code_owner_review]
+            found += [
+                Holding("bypass rules", bypass.group, "possible" if bypass.unread else "granted", at=bypass.at)
+                for bypass in branch.bypasses
+            ]
+    for gate in job.gates:
+        found += [Holding("approve", gate.approvers), *([Holding("skip a gate", gate.bypass)] if gate.bypass else ())]
+    for machine in job.machines:
+        permissions = {_RIGHTS[right] for right in machine.rights if right in _RIGHTS}
+        if not machine.rights.isdisjoint(("account", "any account")):
+            permissions.update(each.permission for each in found if machine.account in each.group.accounts)
+        state: GrantState = "possible" if machine.unread else "granted"
+        holders = replace(machine.holders, name=f"{machine.holders.name} who {machine.action}")
+        found += [Holding(each, holders, state, machine.account, machine.at) for each in sorted(permissions)]
+    return (each._replace(state="possible") if job.unread else each for each in found)
+
+
+def _list_direct(paths: ServicePaths) -> Iterator[Holding]:
+    for access in paths.direct:
+        yield Holding("change directly", access.group)
+        yield from (Holding("approve", gate.approvers) for gate in access.gates)
