@@ -15,6 +15,7 @@ import importlib
 from typing import TYPE_CHECKING
 
 __all__ = [
+    "AccessList",
     "Bundle",
     "Evidence",
     "Report",
@@ -25,13 +26,16 @@ __all__ = [
     "collect",
     "evaluate",
     "export",
+    "list_access",
     "read_evidence",
     "read_report",
     "render",
+    "render_access",
     "write_evidence",
 ]
 
 if TYPE_CHECKING:
+    from auditor.api.access import list_access, render_access
     from auditor.api.audits import audit
     from auditor.api.checks import check
     from auditor.api.collection import collect
@@ -41,8 +45,10 @@ if TYPE_CHECKING:
     from auditor.api.rendering import render
     from auditor.api.runtime import Runtime
     from auditor.model import Evidence, Report
+    from auditor.model.access import AccessList
 else:
     _MODULES = {
+        ".access": ("list_access", "render_access"),
         ".audits": ("audit",),
         ".checks": ("check",),
         ".collection": ("collect",),
@@ -52,6 +58,7 @@ else:
         ".rendering": ("render",),
         ".runtime": ("Runtime",),
         "auditor.model": ("Evidence", "Report"),
+        "auditor.model.access": ("AccessList",),
     }
 
     def __getattr__(name: str) -> object:

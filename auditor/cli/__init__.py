@@ -18,6 +18,7 @@ COMMANDS = {
     "diff": "Compare two reports.",
     "history": "Show when each control passed and failed.",
     "changes": "Write the register of changes to production.",
+    "access": "List who can change production.",
     "store": "List, verify, search and prune the runs in a run store.",
     "export": "Write an evidence bundle for an assessor.",
     "verify": "Verify an evidence bundle offline.",

@@ -17,6 +17,15 @@ class AccessRecord(Record, frozen=True, kw_only=True):
     """Permissions, by repository."""
 
 
+class SomeServices(Record, frozen=True, kw_only=True):
+    """A number of services, with the first names."""
+
+    count: int = 0
+    """Number of services."""
+    names: list[str] = []
+    """Their repositories, sorted. At most 20, unless the list is for one person."""
+
+
 class AccessEntry(Record, frozen=True, kw_only=True):
     """A person, machine account, App or deploy key that can change production."""
 
@@ -30,6 +39,63 @@ class AccessEntry(Record, frozen=True, kw_only=True):
     """For a machine account, App or deploy key, the people who can use it."""
     two_factor: Literal["on", "off", "unknown", ""] = ""
     """Whether all accounts on GitHub have a second factor. Empty if there is no such account."""
+    holds: list[str] = []
+    """For a person, the IDs of the machine accounts, Apps and deploy keys that they can use. Their permissions count."""
+    permissions: list[Permission] = []
+    """Permissions for at least one service, without possible and invited ones."""
+    alone: SomeServices = SomeServices()
+    """Services that are proven to need no other person. Not evaluated for machine accounts, Apps and deploy keys."""
+    possibly_alone: SomeServices = SomeServices()
+    """Further services that need no other person if unread evidence permits it."""
+    with_others: SomeServices = SomeServices()
+    """Further services with a permission other than `change the rules`."""
+    possible: SomeServices = SomeServices()
+    """Further services with a permission that depends on evidence that was not read."""
+    invited: SomeServices = SomeServices()
+    """Services with an invitation that was not accepted yet."""
+    changes_rules: SomeServices = SomeServices()
+    """Services with the permission `change the rules`."""
+    administers: list[str] = []
+    """Systems in which these rules are, such as `github`."""
+
+
+class ListedGrant(Record, frozen=True, kw_only=True):
+    """A permission of a group for one service, with the setting that grants it."""
+
+    service: str
+    """Repository of the service."""
+    permission: Permission
+    """What the members can do."""
+    state: Literal["granted", "possible", "invited"] = "granted"
+    """`possible`: it depends on evidence that was not read; `invited`: the invitation was not accepted yet."""
+    group: str
+    """Key in `groups`."""
+    granted_to: str
+    """Description of one member, such as "a member of `my-org/sre`"."""
+    setting: str
+    """Line, page or command that shows the setting."""
+    url: str = ""
+    """URL of the setting. Empty if there is none."""
+
+
+class ListedService(Record, frozen=True, kw_only=True):
+    """Who can change one service without another person."""
+
+    alone: str = ""
+    """Key in `groups` of the accounts that are proven to do so. Empty if there are none."""
+    possibly_alone: str = ""
+    """Key in `groups` of further accounts that can do so if unread evidence permits it. Empty if there are none."""
+    outsiders: list[str] = []
+    """People without write access who are proven to do so, such as "Anyone on GitHub". They have no entries."""
+
+
+class ListedGroup(Record, frozen=True, kw_only=True):
+    """A distinct set of accounts."""
+
+    accounts: list[str]
+    """IDs of the known members, sorted. In the list for one person, only the accounts of this person."""
+    complete: bool = True
+    """`false` if the group can have more members."""
 
 
 class AccessChange(Record, frozen=True, kw_only=True):
@@ -62,9 +128,25 @@ class AccessList(Record, frozen=True, kw_only=True):
     """Name of the organization."""
     as_of: str
     """Time of the audit (RFC 3339)."""
+    person: str = ""
+    """Person or account that the list is limited to. Empty for everyone."""
+    service: str = ""
+    """Service that the list is limited to. Empty for all services."""
     entries: list[AccessEntry] = []
     """One entry for each person, machine account, App and deploy key."""
+    services: dict[str, ListedService] = {}
+    """Services, by repository."""
+    grants: list[ListedGrant] = []
+    """Permissions, by service. Each applies to all members of its group."""
+    groups: dict[str, ListedGroup] = {}
+    """Groups, by keys such as `group 1`. The keys are valid only in this document."""
+    since: str = ""
+    """Start of the period of `changes` (RFC 3339). Empty if changes were not requested."""
     changes: list[AccessChange] = []
     """Changes in the requested period."""
     incomplete: list[str] = []
     """Reasons why the list can be incomplete."""
+    not_evaluated: list[str] = []
+    """Permissions that no configured source covers."""
+    pseudonyms: bool = False
+    """Whether the names of people are replaced."""

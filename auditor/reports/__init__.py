@@ -1,5 +1,5 @@
-"""Report formats. Each module or package except `common` is a format, with `suffix` and `render(report) -> str`.
-`sarif_github` is the format `sarif-github`."""
+"""Report formats. Each module or package except `access` and `common` is a format, with `suffix` and
+`render(report) -> str`. `sarif_github` is the format `sarif-github`."""
 
 from __future__ import annotations
 
@@ -14,7 +14,8 @@ from auditor.readers.text.decode import did_you_mean
 
 def formats() -> list[str]:
     """Return the names of all formats."""
-    return sorted(module.name.replace("_", "-") for module in pkgutil.iter_modules(__path__) if module.name != "common")
+    names = {module.name for module in pkgutil.iter_modules(__path__)} - {"access", "common"}
+    return sorted(name.replace("_", "-") for name in names)
 
 
 def load_format(name: str) -> ModuleType:

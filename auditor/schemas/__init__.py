@@ -22,6 +22,7 @@ RECORDS = {
     "report": "auditor.model.report:Report",
     "history": "auditor.model.history:History",
     "register": "auditor.model.register:Register",
+    "access": "auditor.model.access:AccessList",
     "manifest": "auditor.model.bundle:Manifest",
     "verification": "auditor.model.bundle:Verification",
     "controls": "auditor.model.listed_control:ListedControls",

@@ -1,0 +1,87 @@
+"""`auditor access`: list who can change production."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+
+import click
+
+from auditor.api.access import audit_for_access, finish_access, select_access
+from auditor.api.files import write_file
+from auditor.api.store import lookup
+from auditor.cli import common, options, output, terminal
+from auditor.errors import UsageError
+from auditor.model.access import AccessList
+from auditor.reports.access import FORMATS, render, text, wording
+from auditor.reports.text import lines
+
+
+@click.command("access")
+@click.argument("name", default="")
+@common.with_globals("config", "color", "no_progress", "offline", "replay", "record", "as_of")
+@common.option("--demo", is_flag=True, help="List the access in the example organization.")
+@common.option(
+    "--report",
+    "document",
+    metavar="FILE",
+    type=click.Path(path_type=Path),
+    help="JSON report or run to read (default: a new audit).",
+)
+@options.store
+@common.option(
+    "--format",
+    "formats",
+    multiple=True,
+    metavar="NAME[=FILE]",
+    envvar="AUDITOR_ACCESS_FORMAT",
+    help=f"Format, with an optional file; can be repeated. Formats: {', '.join(FORMATS)}.",
+)
+@common.option("--pseudonyms", is_flag=True, help="Replace the names of people.")
+def command(
+    name: str,
+    demo: bool,
+    document: Path | None,
+    store: str | None,
+    formats: tuple[str, ...],
+    pseudonyms: bool,
+) -> int:
+    """List who can change production.
+
+    The list contains each person, machine account, App and deploy key that can change a service: alone, with others,
+    or by changing the rules.
+
+    NAME is a person, an account or a service. The output then shows the setting that grants each permission.
+
+    \b
+    Exit codes:
+      0  The list is complete for the configured sources
+      2  The command could not run, or NAME is not in the list
+      3  The list can be incomplete
+    """  # noqa: D301 - click reads the backspace
+    if document is not None and demo:
+        raise UsageError("--report and --demo cannot be combined.", "Remove one of the options.")
+    targets = output.parse_targets(formats, FORMATS)
+    runtime = common.open_runtime(demo=demo)
+    report = audit_for_access(runtime) if document is None else lookup.find_report(document, store, runtime)
+    access = select_access(report, name)
+    _write(finish_access(report, access, pseudonyms=pseudonyms), targets)
+    return 3 if access.incomplete else 0
+
+
+def _write(access: AccessList, targets: Sequence[output.Target]) -> None:
+    """Render all formats, then write them."""
+    on_terminal = output.Target("text", None)
+    rendered = [(target, render(access, target.format)) for target in targets if target != on_terminal]
+    if on_terminal in targets:
+        with terminal.console() as console:
+            width = lines.width_of(console)
+            lines.show(text.lines(access, width, verbose=bool(common.setting("verbose"))), console, width)
+    for target, content in rendered:
+        if target.file is None:
+            common.print_document([content])
+        else:
+            write_file(target.file, [content])
+            common.print_note(f"Wrote {target.file}.")
+    if on_terminal not in targets:
+        common.print_note(f"{wording.headline(access)}.{' The list can be incomplete.' * bool(access.incomplete)}")
