@@ -1,0 +1,125 @@
+"""Texts of the list of who can change production. All formats share them."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from auditor.model.access import AccessChange, AccessEntry, AccessList, ListedGrant, SomeServices
+from auditor.words import and_more, join_words, plural, sentence, shorten_list
+
+TITLE = "Who can change production"
+CLOUD = "Permissions in a cloud are not evaluated."
+NO_CHANGES = "No change was seen in the stored runs."
+TYPES = {"person": "person", "machine": "machine account", "app": "App", "deploy key": "deploy key", "group": "group"}
+MACHINES = frozenset({"machine", "app", "deploy key"})
+"""Types of accounts that the count of people leaves out. Only their holders can be proven to act alone."""
+MEANINGS = {
+    "Alone": "A path to production needs no other person.",
+    "With others": "The account has a permission, but each evaluated path needs another person.",
+    "Can change the rules": "An administrator can remove the rules, and can then act alone.",
+    "Possibly": "This depends on evidence that was not read.",
+}
+SIGNS = {"gained": "+", "lost": "-", "temporary": "~", "unknown": "?"}
+CHANGES = {"gained": "gained", "lost": "lost", "temporary": "gained and lost", "unknown": "may still have"}
+_SYSTEMS = {"github": "GitHub", "key": "GitHub"}
+
+
+def headline(access: AccessList) -> str:
+    """Return "my-org: 6 people and 1 App can change 3 services, as of 2026-11-24"."""
+    counts = Counter(entry.type for entry in access.entries if status(entry) == "active")
+    who = join_words([plural(count, TYPES[kind], "people" * (kind == "person")) for kind, count in counts.items()])
+    what, date = access.service or plural(len(access.services), "service"), f"as of {access.as_of[:10]}"
+    if access.person:
+        return f"{access.organization}: access of {access.person}, {date}"
+    if not who:
+        return f"{access.organization}: no account is known to have access to {access.service or 'production'}, {date}"
+    return f"{access.organization}: {'at least ' * bool(access.incomplete)}{who} can change {what}, {date}"
+
+
+def status(entry: AccessEntry) -> str:
+    """Return `active`, or `possible` or `invited` if no permission is proven."""
+    if entry.permissions or entry.alone.count:
+        return "active"
+    return "possible" if entry.possible.count or entry.possibly_alone.count else "invited"
+
+
+def label(entry: AccessEntry) -> str:
+    """Return the name, with the type unless it is a person."""
+    return entry.name if entry.type == "person" else f"{entry.name} ({TYPES[entry.type]})"
+
+
+def name_services(services: SomeServices, *, short: bool = False) -> str:
+    """Return the names of services. `short`: return only their number if there are several."""
+    if short and services.count > 1:
+        return plural(services.count, "service")
+    return ", ".join(services.names) + and_more(services.count - len(services.names))
+
+
+def reach(entry: AccessEntry, *, short: bool = False) -> tuple[str, str, str]:
+    """Return what an entry can change alone, with others, and by changing the rules. A text can have several lines."""
+
+    def describe(*parts: tuple[str, SomeServices]) -> str:
+        return "\n".join(prefix + name_services(some, short=short) for prefix, some in parts if some.count)
+
+    systems = ", ".join(sorted({_SYSTEMS.get(system, system) for system in entry.administers}))
+    return (
+        describe(("", entry.alone), ("possibly ", entry.possibly_alone)) or "not evaluated" * (entry.type in MACHINES),
+        describe(("", entry.with_others), ("possibly ", entry.possible), ("invited to ", entry.invited)),
+        systems if short else describe((f"{systems}: ", entry.changes_rules)),
+    )
+
+
+def machine_services(entry: AccessEntry, *, short: bool = False) -> str:
+    """Return the services of a machine account, App or deploy key, without the claim that it needs other people."""
+    alone, others, _ = reach(entry, short=short)
+    parts = [f"alone: {alone}"] * bool(entry.alone.count or entry.possibly_alone.count) + [others] * bool(others)
+    return "\n".join(parts) or name_services(entry.changes_rules, short=short)
+
+
+def name_permission(grant: ListedGrant) -> str:
+    """Return the permission, with its state unless it is granted."""
+    return grant.permission + {"granted": "", "possible": " (possibly)", "invited": " (invited)"}[grant.state]
+
+
+def outsiders(access: AccessList) -> dict[str, list[str]]:
+    """Return the services that each kind of person without write access can change."""
+    found: dict[str, list[str]] = {}
+    for name, service in access.services.items():
+        for who in service.outsiders:
+            found.setdefault(who, []).append(name)
+    return found
+
+
+def describe_outsiders(access: AccessList) -> list[str]:
+    """Return a sentence for each kind of person who can change production without write access."""
+    return [f"{who} can change {shorten_list(names)} without write access." for who, names in outsiders(access).items()]
+
+
+def limits(access: AccessList) -> list[tuple[str, str]]:
+    """Return the label and the text of everything that the list lacks."""
+    return [
+        *(("Incomplete", sentence(text)) for text in access.incomplete),
+        *(("Not evaluated", sentence(text)) for text in access.not_evaluated),
+    ]
+
+
+def has_period(access: AccessList) -> bool:
+    """Return whether the list states changes, even if there are none."""
+    return bool(access.since or access.changes)
+
+
+def changes_title(access: AccessList) -> str:
+    """Return the heading of the changes."""
+    return f"Changes since {access.since[:10]}" if access.since else "Changes"
+
+
+def describe_change(change: AccessChange) -> str:
+    """Return "gained write and merge for my-org/pay: first seen 2026-09-14"."""
+    times = [
+        *[f"first seen {change.first_seen[:10]}"] * bool(change.first_seen),
+        *[f"last seen {change.last_seen[:10]}"] * bool(change.last_seen),
+        *[f"gone in run {change.gone_in}"] * bool(change.gone_in),
+        *["then no longer readable"] * (change.change == "unknown"),
+    ]
+    what = join_words([f"`{permission}`" for permission in change.permissions])
+    return f"{CHANGES[change.change]} {what} for {shorten_list(change.services, 3)}: {', '.join(times)}".rstrip(": ")
