@@ -10,6 +10,8 @@ Permission = Literal[
 ]  # fmt: skip
 GrantState = Literal["granted", "possible", "invited"]
 AccountType = Literal["person", "machine", "app", "deploy key", "group"]
+MAX_UNREAD = 10
+"""Maximum number of entries in `service_access.unread`."""
 
 
 class AccessAccount(Fact, frozen=True, kw_only=True):

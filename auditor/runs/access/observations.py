@@ -9,7 +9,7 @@ from msgspec import Struct
 
 from auditor.compare.facts import rename_id
 from auditor.model.access import AccessRecord
-from auditor.model.facts.access import AccessAccount, Grant, Permission, ServiceAccess
+from auditor.model.facts.access import MAX_UNREAD, AccessAccount, Grant, Permission, ServiceAccess
 from auditor.model.report import Report
 
 Ability = Permission | Literal["alone"]
@@ -25,9 +25,13 @@ class Observation(Struct, frozen=True, kw_only=True):
     held: Identities = frozenset()
     possible: Identities = frozenset()
     incomplete: frozenset[str] = frozenset({_ALL_SYSTEMS})
-    """Systems in which further accounts can have the permission."""
+    """Systems in which a group with this permission can have more members."""
     unread: frozenset[str] = frozenset()
-    """`ServiceAccess.unread`."""
+    """Lists of the service that were not read."""
+    unread_systems: frozenset[str] = frozenset()
+    """Systems of these lists."""
+    through: frozenset[str] = frozenset()
+    """Systems of the machine accounts, Apps and deploy keys that give the permission to other accounts."""
     scope: object = None
     """Everything that determines which settings were evaluated."""
     grants: Sequence[str] = ()
@@ -38,15 +42,26 @@ class Observation(Struct, frozen=True, kw_only=True):
     def find_absent(self, accounts: Identities, seen: Observation) -> Identities:
         """Return the accounts that are proven not to have the permission. They have it in `seen`, so this run must
         cover at least the same lists."""
-        is_comparable = self.unread <= seen.unread and (self.scope == seen.scope or self.grants == seen.grants)
-        if not is_comparable or _ALL_SYSTEMS in self.incomplete:
+        unread = self.incomplete
+        if not (self.unread <= seen.unread and self.unread_systems <= seen.unread_systems):
+            unread |= self.unread_systems
+        if unread & {_ALL_SYSTEMS, *seen.through} or (self.scope != seen.scope and self.grants != seen.grants):
             return frozenset()
         return frozenset(
             account
             for account in accounts - self.held - self.possible
-            if account.partition(":")[0] not in self.incomplete
+            if not (unread and _can_be_missing(account.partition(":")[0], unread))
             and self.declared.get(account, seen.declared.get(account)) == seen.declared.get(account)
         )
+
+
+def _can_be_missing(system: str, unread: frozenset[str]) -> bool:
+    """Apps are also in the lists of GitHub, and a person without an own account can be behind any list."""
+    return system in unread or system == "person" or (system == "app" and "github" in unread)
+
+
+def _find_system(account_id: str) -> str:
+    return "app" if account_id.endswith("[bot]") else account_id.partition(":")[0]
 
 
 class Observer:
@@ -59,12 +74,14 @@ class Observer:
         """`Observation.scope` of the latest run."""
         self._renamed = renamed
         self._by_id: dict[str, tuple[str, int]] = {}
-        self._by_number: dict[tuple[str, bool, int], str] = {}
+        self._by_number: dict[tuple[str, int], str] = {}
         self._record = AccessRecord()
         self._groups: dict[str, Identities] = {}
         self._sets: dict[Identities, Identities] = {}
         self._unions: dict[tuple[str, ...], Identities] = {}
+        self._systems: dict[str, frozenset[str]] = {}
         self._declared: dict[str, object] = {}
+        self._time = ""
 
     def observe(self, report: Report, record: AccessRecord) -> Iterator[tuple[tuple[str, Ability], Observation]]:
         """Yield each permission of each service."""
@@ -85,6 +102,7 @@ class Observer:
             name: frozenset(map(identities.__getitem__, own.accounts)) for name, own in record.groups.items()
         }
         self._record, self._sets, self._unions = record, {own: own for own in self._unions.values()}, {}
+        self._systems, self._time = {}, report.as_of
         for name, service in record.services.items():
             for ability in ABILITIES:
                 yield (names.get(name, name), ability), self._observe(service, ability)
@@ -95,11 +113,11 @@ class Observer:
         if system == "key":
             name = rename_id(name, {old.lower(): new.lower() for old, new in renamed.items()})
         current, number = f"{system}:{name}", account.number if account is not None else 0
-        numbered = (system, name.endswith("[bot]"), number)  # Apps and users are numbered separately
+        numbered = (_find_system(account_id), number)
         identity, earlier = self._by_id.get(current, ("", 0))
         if number:
             identity = self._by_number.get(numbered, "" if earlier else identity)
-        identity = identity or f"{system}:{len(self.accounts)}"
+        identity = identity or f"{numbered[0]}:{len(self.accounts)}"
         if number:
             self._by_number[numbered] = identity
         self._by_id[current] = (identity, number or earlier)
@@ -110,26 +128,34 @@ class Observer:
         grants = _find_grants(service, ability)
         held = [grant.group for grant in grants if grant.state == "granted"]
         possible = [grant.group for grant in grants if grant.state == "possible"]
-        groups = [*held, *possible]
+        groups = [self._record.groups.get(grant.group) for grant in grants]
+        unread = {*service.unread, *(group.incomplete for group in groups if group is not None and group.incomplete)}
+        if len(service.unread) >= MAX_UNREAD:
+            unread.add(f"further lists in {self._time}")
         if ability == "alone":
             held, possible = ([name] if name else [] for name in (service.alone, service.possibly_alone))
-        incomplete = {system for name in (*groups, *held, *possible) for system in self._incomplete_systems(name)}
+        systems = frozenset(service.unread_systems or [_ALL_SYSTEMS])
+        incomplete = {system for name in (*held, *possible) for system in self._incomplete_systems(name, systems)}
         return Observation(
             held=self._union(held),
             possible=self._union(possible),
-            incomplete=frozenset(incomplete),
-            unread=frozenset(service.unread),
+            incomplete=frozenset(incomplete | {_ALL_SYSTEMS} if None in groups else incomplete),
+            unread=frozenset(unread),
+            unread_systems=systems if unread or service.unread_systems else frozenset(),
+            through=frozenset(_find_system(grant.through) for grant in grants if grant.through),
             scope=self.scope,
             grants=sorted(grant.name for grant in grants),
             declared=self._declared if ability == "alone" else {},
         )
 
-    def _incomplete_systems(self, name: str) -> set[str]:
+    def _incomplete_systems(self, name: str, unread_systems: frozenset[str]) -> frozenset[str]:
         """Return the systems in which a group can have more members."""
         group = self._record.groups.get(name)
-        if group is not None and not group.incomplete:
-            return set()
-        return {_ALL_SYSTEMS}
+        if group is None:
+            return frozenset({_ALL_SYSTEMS})
+        if group.incomplete and name not in self._systems:
+            self._systems[name] = frozenset(map(_find_system, group.accounts))
+        return self._systems[name] | unread_systems if group.incomplete else frozenset()
 
     def _union(self, groups: Sequence[str]) -> Identities:
         key = tuple(sorted(set(groups)))

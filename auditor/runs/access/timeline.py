@@ -73,7 +73,7 @@ class _History(Struct):
         holders += [_Holders(accounts=gained, seen=now, is_new=True, first_seen=time)]
         holders += [_Holders(accounts=others, seen=now, first_seen=time if previous_time else "")]
         self.latest, self.holders = now, [entry for entry in holders if entry.accounts]
-        key = (now.incomplete, now.unread, now.possible)
+        key = (now.incomplete, now.unread, now.unread_systems, now.possible)
         self.earlier.pop(key, None)
         self.earlier = dict([*self.earlier.items(), (key, now)][-_MAX_EARLIER:])
 
