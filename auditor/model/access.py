@@ -3,6 +3,7 @@
 from typing import Literal
 
 from auditor.model.facts.access import AccessAccount, AccountGroup, AccountType, Permission, ServiceAccess
+from auditor.model.facts.reviews import AccessRemoval, AccessReview, Leaver
 from auditor.model.record import Record
 
 
@@ -15,6 +16,12 @@ class AccessRecord(Record, frozen=True, kw_only=True):
     """Groups of accounts, by their IDs."""
     services: dict[str, ServiceAccess] = {}
     """Permissions, by repository."""
+    reviews: dict[str, AccessReview] = {}
+    """Reviews of access, by their IDs."""
+    removals: dict[str, AccessRemoval] = {}
+    """Removals that the reviews order, by their IDs."""
+    leavers: dict[str, Leaver] = {}
+    """People who have left, by their IDs."""
 
 
 class SomeServices(Record, frozen=True, kw_only=True):

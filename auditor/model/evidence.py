@@ -22,6 +22,7 @@ from auditor.model.facts import (
     organization,
     pipelines,
     refs,
+    reviews,
     rollouts,
     services,
     settings,
@@ -170,6 +171,9 @@ class Facts(Record, frozen=True, kw_only=True):
     account_group: Mapping[str, access.AccountGroup] = {}
     access_account: Mapping[str, access.AccessAccount] = {}
     bot_updates: Mapping[str, machines.BotUpdates] = {}
+    access_review: Mapping[str, reviews.AccessReview] = {}
+    access_removal: Mapping[str, reviews.AccessRemoval] = {}
+    leaver: Mapping[str, reviews.Leaver] = {}
     signer: Mapping[str, organization.Signer] = {}
     waiver: Mapping[str, organization.Waiver] = {}
     schedule: Mapping[str, organization.Schedule] = {}
@@ -237,7 +241,7 @@ AUDIT_KINDS = frozenset({"schedule", "waiver"})
 """Fact types that describe the audit itself."""
 
 
-ORGANIZATION_KINDS = AUDIT_KINDS | {
+ORGANIZATION_KINDS = AUDIT_KINDS | reviews.REVIEW_KINDS | {
     "image", "image_signature", "image_attestation", "signer", "scope", "ci_server", "server_group", "team",
     "installed_apps", "account_group", "access_account",
 }  # fmt: skip

@@ -143,6 +143,9 @@ def _access(evidence: Evidence) -> AccessRecord | None:
         accounts=dict(sorted(evidence.access_account.items())),
         groups=dict(sorted(evidence.account_group.items())),
         services=dict(sorted(evidence.service_access.items())),
+        reviews=dict(sorted(evidence.access_review.items())),
+        removals=dict(sorted(evidence.access_removal.items())),
+        leavers=dict(sorted(evidence.leaver.items())),
     )
 
 
