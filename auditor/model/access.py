@@ -44,7 +44,7 @@ class AccessEntry(Record, frozen=True, kw_only=True):
     permissions: list[Permission] = []
     """Permissions for at least one service, without possible and invited ones."""
     alone: SomeServices = SomeServices()
-    """Services that are proven to need no other person. Not evaluated for machine accounts, Apps and deploy keys."""
+    """Services that are proven to need no other person."""
     possibly_alone: SomeServices = SomeServices()
     """Further services that need no other person if unread evidence permits it."""
     with_others: SomeServices = SomeServices()
@@ -72,6 +72,8 @@ class ListedGrant(Record, frozen=True, kw_only=True):
     """Key in `groups`."""
     granted_to: str
     """Description of one member, such as "a member of `my-org/sre`"."""
+    through: str = ""
+    """ID of the machine account, App or deploy key as which the members can act. Empty if they use their own accounts."""
     setting: str
     """Line, page or command that shows the setting."""
     url: str = ""

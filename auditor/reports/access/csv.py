@@ -28,9 +28,7 @@ def render(access: AccessList) -> bytes:
 
 
 def _rows(access: AccessList) -> Iterator[tuple[str, ...]]:
-    """Yield the outsiders, the entries, and the accounts that only the changes contain."""
-    for who, services in wording.outsiders(access).items():
-        yield who, "", "", "active", "outsider", shorten_list(services, 20), "", "", "", "", ""
+    """Yield the entries, and the accounts that only the changes contain."""
     settings, changes = Settings(access), group_by(access.changes, lambda change: change.account)
     for entry in access.entries:
         yield (

@@ -59,12 +59,16 @@ def list_access(report: Report, *, person: str = "", service: str = "") -> Acces
     grants = [grant for name in names for grant in _grants(report, name, record.services[name], groups)]
     services = {name: _service(report, name, record.services[name], groups) for name in names}
     with_grants = {grant.service for grant in grants}
+    incomplete = _count_services(_incomplete(report, record, names, service), len(names))
+    uncovered = (
+        (text, name) for name in names if name in report.services for text in report.services[name].not_evaluated
+    )
     return AccessList(
         organization=report.organization,
         as_of=report.as_of,
         person=person,
         service=service,
-        entries=sorted(entries, key=_order),
+        entries=sorted(entries, key=order),
         services={
             name: listed
             for name, listed in services.items()
@@ -72,9 +76,9 @@ def list_access(report: Report, *, person: str = "", service: str = "") -> Acces
         },
         grants=grants,
         groups=groups.listed,
-        incomplete=_count_services(_incomplete(report, record, names, service), len(names)),
+        incomplete=incomplete,
         not_evaluated=_count_services(
-            ((text, name) for name in names if name in report.services for text in report.services[name].not_evaluated),
+            (pair for pair in uncovered if f"The {pair[0]} were not read." not in record.services[pair[1]].unread),
             len(names),
         ),
     )
@@ -172,8 +176,8 @@ def _bits(mask: int) -> Iterator[int]:
         mask &= mask - 1
 
 
-def _order(entry: AccessEntry) -> tuple[int, bool, bool, str, list[str]]:
-    """Sort people first, and among them those who can act alone."""
+def order(entry: AccessEntry) -> tuple[int, bool, bool, str, list[str]]:
+    """Return the sort key of an entry: people are first, and among them those who can act alone."""
     rank = get_args(AccountType).index(entry.type)
     return rank, not entry.alone.count, not entry.possibly_alone.count, entry.name.lower(), entry.accounts
 
@@ -208,6 +212,7 @@ def _grants(report: Report, name: str, service: ServiceAccess, groups: _Groups) 
             state=grant.state,
             group=key,
             granted_to=grant.name,
+            through=grant.through,
             setting=evidence_location(report, grant.at),
             url=page_url(report, grant.at),
         )

@@ -36,7 +36,9 @@ class Members:
         if not key:
             return ""
         names = shorten_list(self.names[key], most)
-        return names if self._access.groups[key].complete else f"{names}; possibly others" if names else "not read"
+        return (
+            names if self._access.groups[key].complete else f"{names}; possibly others" if names else "members not read"
+        )
 
 
 def _order(name: str) -> tuple[str, str]:

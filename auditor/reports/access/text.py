@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from itertools import zip_longest
 
 from rich.cells import cell_len, set_cell_size
@@ -14,13 +14,14 @@ from auditor.reports.access import wording
 from auditor.reports.access.members import Members
 from auditor.reports.common.words import encode_text, one_line
 from auditor.reports.text.lines import EMPTY, Line, lay_out, unbroken
-from auditor.words import plural, shorten_list
+from auditor.words import plural
 
 WIDTH = 100
 """Columns in a file."""
 MOST = 12
 """Maximum number of services, members and limits without -v."""
 _NARROWEST_COLUMN = 4
+_TITLES = ("name", "alone", "with others", "can change\nthe rules", "two-factor")
 _STYLES = {"off": "red", "unknown": "yellow"}
 
 
@@ -35,17 +36,19 @@ def lines(access: AccessList, width: int, *, verbose: bool) -> Iterator[Line]:
     yield _line(wording.CLOUD, style="dim")
     for text in wording.describe_outsiders(access):
         yield _line(text, style="red")
-    yield from _entries(access, width)
+    yield from _table(_TITLES, [*map(_row, access.entries)], width)
     if access.person:
         yield from _person(access, len(access.services) if verbose else MOST)
     elif access.service and access.grants:
         members = Members(access)
         yield from (EMPTY, _line("Permissions", style="bold"))
-        yield from _grants(access.grants, members, max(map(len, members.names.values())) if verbose else MOST)
+        yield from _grants(
+            access.grants, lambda key: members.describe(key, len(members.names[key]) if verbose else MOST)
+        )
     if wording.has_period(access):
         yield from (EMPTY, _line(wording.changes_title(access), style="bold"))
         for change in access.changes:
-            yield _line(f"{wording.SIGNS[change.change]} {change.name} {wording.describe_change(change)}", 2)
+            yield _line(f"{wording.SIGNS[change.change]} {wording.label(change)} {wording.describe_change(change)}", 2)
         yield from [_line(wording.NO_CHANGES, 2)] * (not access.changes)
     limits = wording.limits(access)
     yield from [EMPTY] * bool(limits)
@@ -61,24 +64,9 @@ def _line(text: str, indent: int = 0, style: str = "") -> Line:
     return Line(Text(one_line(text), style), indent, hang=2)
 
 
-def _entries(access: AccessList, width: int) -> Iterator[Line]:
-    """Yield a table of people and groups, and one of the other accounts."""
-    people = [entry for entry in access.entries if entry.type not in wording.MACHINES]
-    yield from _table(
-        ("person", "alone", "with others", "can change the rules", "two-factor"),
-        [(one_line(wording.label(entry)), *wording.reach(entry, short=True), entry.two_factor) for entry in people],
-        width,
-    )
-    yield from _table(
-        ("account", "permissions", "services", "held by"),
-        [_machine(entry) for entry in access.entries if entry.type in wording.MACHINES],
-        width,
-    )
-
-
-def _machine(entry: AccessEntry) -> tuple[str, str, str, str]:
-    services, holders = wording.machine_services(entry, short=True), shorten_list(entry.holders, 3) or "unknown"
-    return one_line(wording.label(entry)), ", ".join(entry.permissions), services, one_line(holders)
+def _row(entry: AccessEntry) -> tuple[str, ...]:
+    name = "\n".join(map(one_line, [wording.label(entry), *wording.held_by(entry, 3)]))
+    return name, *wording.reach(entry, short=True), entry.two_factor
 
 
 def _table(titles: Sequence[str], rows: Sequence[Sequence[str]], width: int) -> Iterator[Line]:
@@ -109,20 +97,21 @@ def _person(access: AccessList, most: int) -> Iterator[Line]:
         yield EMPTY
         yield from [_line(f"Accounts: {', '.join(entry.accounts)}")] * bool(entry.accounts)
         yield from [_line(f"Can also use: {', '.join(entry.holds)}")] * bool(entry.holds)
+    has_several = sum(len(entry.accounts) + len(entry.holds) for entry in access.entries) > 1
     grants, services = group_by(access.grants, lambda grant: grant.service), access.services
     names = sorted(grants, key=lambda name: (not services[name].alone, not services[name].possibly_alone))
     for name in names[:most]:
         how = ": alone" if services[name].alone else ": possibly alone" if services[name].possibly_alone else ""
         yield from (EMPTY, _line(name + how, style="bold"))
-        yield from _grants(grants[name], None, 0)
+        yield from _grants(grants[name], lambda key: f"as {', '.join(access.groups[key].accounts)}" * has_several)
     if len(names) > most:
         yield from (EMPTY, _line(f"To show {plural(len(names) - most, 'more service')}, add -v."))
 
 
-def _grants(grants: Sequence[ListedGrant], members: Members | None, most: int) -> Iterator[Line]:
+def _grants(grants: Sequence[ListedGrant], describe_group: Callable[[str], str]) -> Iterator[Line]:
     """Yield each setting once, with all permissions that it grants to a group."""
     for (group, granted_to, setting), same in group_by(grants, lambda g: (g.group, g.granted_to, g.setting)).items():
         yield _line(f"{', '.join(map(wording.name_permission, same))}: {granted_to}", 2)
-        if members is not None:
-            yield _line(members.describe(group, most), 4)
+        if members := describe_group(group):
+            yield _line(members, 4)
         yield unbroken(one_line(setting), 4, "dim")

@@ -5,14 +5,12 @@ from __future__ import annotations
 from collections import Counter
 
 from auditor.model.access import AccessChange, AccessEntry, AccessList, ListedGrant, SomeServices
-from auditor.words import and_more, join_words, plural, sentence, shorten_list
+from auditor.words import and_more, join_words, plural, shorten_list
 
 TITLE = "Who can change production"
 CLOUD = "Permissions in a cloud are not evaluated."
 NO_CHANGES = "No change was seen in the stored runs."
 TYPES = {"person": "person", "machine": "machine account", "app": "App", "deploy key": "deploy key", "group": "group"}
-MACHINES = frozenset({"machine", "app", "deploy key"})
-"""Types of accounts that the count of people leaves out. Only their holders can be proven to act alone."""
 MEANINGS = {
     "Alone": "A path to production needs no other person.",
     "With others": "The account has a permission, but each evaluated path needs another person.",
@@ -43,9 +41,14 @@ def status(entry: AccessEntry) -> str:
     return "possible" if entry.possible.count or entry.possibly_alone.count else "invited"
 
 
-def label(entry: AccessEntry) -> str:
+def label(entry: AccessEntry | AccessChange) -> str:
     """Return the name, with the type unless it is a person."""
     return entry.name if entry.type == "person" else f"{entry.name} ({TYPES[entry.type]})"
+
+
+def held_by(entry: AccessEntry, most: int) -> list[str]:
+    """Return the line that names the first holders of an account. There is none if no holder is known."""
+    return [f"held by {shorten_list(entry.holders, most)}"] * bool(entry.holders)
 
 
 def name_services(services: SomeServices, *, short: bool = False) -> str:
@@ -63,17 +66,10 @@ def reach(entry: AccessEntry, *, short: bool = False) -> tuple[str, str, str]:
 
     systems = ", ".join(sorted({_SYSTEMS.get(system, system) for system in entry.administers}))
     return (
-        describe(("", entry.alone), ("possibly ", entry.possibly_alone)) or "not evaluated" * (entry.type in MACHINES),
+        describe(("", entry.alone), ("possibly ", entry.possibly_alone)),
         describe(("", entry.with_others), ("possibly ", entry.possible), ("invited to ", entry.invited)),
         systems if short else describe((f"{systems}: ", entry.changes_rules)),
     )
-
-
-def machine_services(entry: AccessEntry, *, short: bool = False) -> str:
-    """Return the services of a machine account, App or deploy key, without the claim that it needs other people."""
-    alone, others, _ = reach(entry, short=short)
-    parts = [f"alone: {alone}"] * bool(entry.alone.count or entry.possibly_alone.count) + [others] * bool(others)
-    return "\n".join(parts) or name_services(entry.changes_rules, short=short)
 
 
 def name_permission(grant: ListedGrant) -> str:
@@ -81,25 +77,20 @@ def name_permission(grant: ListedGrant) -> str:
     return grant.permission + {"granted": "", "possible": " (possibly)", "invited": " (invited)"}[grant.state]
 
 
-def outsiders(access: AccessList) -> dict[str, list[str]]:
-    """Return the services that each kind of person without write access can change."""
-    found: dict[str, list[str]] = {}
-    for name, service in access.services.items():
-        for who in service.outsiders:
-            found.setdefault(who, []).append(name)
-    return found
-
-
 def describe_outsiders(access: AccessList) -> list[str]:
     """Return a sentence for each kind of person who can change production without write access."""
-    return [f"{who} can change {shorten_list(names)} without write access." for who, names in outsiders(access).items()]
+    services: dict[str, list[str]] = {}
+    for name, service in access.services.items():
+        for who in service.outsiders:
+            services.setdefault(who, []).append(name)
+    return [f"{who} can change {shorten_list(names)} without write access." for who, names in services.items()]
 
 
 def limits(access: AccessList) -> list[tuple[str, str]]:
     """Return the label and the text of everything that the list lacks."""
     return [
-        *(("Incomplete", sentence(text)) for text in access.incomplete),
-        *(("Not evaluated", sentence(text)) for text in access.not_evaluated),
+        *(("Incomplete", f"{text}.") for text in access.incomplete),
+        *(("Not evaluated", f"{text}.") for text in access.not_evaluated),
     ]
 
 
@@ -122,4 +113,5 @@ def describe_change(change: AccessChange) -> str:
         *["then no longer readable"] * (change.change == "unknown"),
     ]
     what = join_words([f"`{permission}`" for permission in change.permissions])
-    return f"{CHANGES[change.change]} {what} for {shorten_list(change.services, 3)}: {', '.join(times)}".rstrip(": ")
+    text = f"{CHANGES[change.change]} {what} for {shorten_list(change.services, 3)}: {', '.join(times)}".rstrip(": ")
+    return f"{text}; still holds {shorten_list(change.still_holds)}" if change.still_holds else text

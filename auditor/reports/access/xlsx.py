@@ -22,7 +22,7 @@ _GRANTS = (("Service", 30), ("Permission", 22), ("Granted to", 44), ("Members", 
 _GROUPS = (("Group", 11), ("Complete", 10), ("Members", 140))
 _CHANGES = (
     ("Name", 22), ("Account", 28), ("Change", 16), ("Permissions", 30), ("Services", 44), ("First seen (UTC)", 17),
-    ("Last seen (UTC)", 17), ("Gone in run", 12),
+    ("Last seen (UTC)", 17), ("Gone in run", 12), ("Still holds", 30),
 )  # fmt: skip
 
 
@@ -96,11 +96,12 @@ def _entry(entry: AccessEntry, settings: Settings) -> Sequence[Cell]:
 
 def _change(change: AccessChange) -> Sequence[Cell]:
     return (
-        change.name,
+        wording.label(change),
         change.account,
         wording.CHANGES[change.change],
         ", ".join(change.permissions),
         shorten_list(change.services, 100),
         *(datetime.fromisoformat(time) if time else "" for time in (change.first_seen, change.last_seen)),
         change.gone_in or "",
+        "\n".join(change.still_holds),
     )
