@@ -56,6 +56,7 @@ class Alerts:
             self._first = describe_first_run(self.runs.store, configuration)
         if not self._delivery.is_wanted:
             return
+        from auditor.api.notify.access import find_access_events
         from auditor.api.notify.events import find_events, read_earlier_runs
         from auditor.api.notify.summary import AuditEvent, summarize
 
@@ -63,6 +64,7 @@ class Alerts:
         events = [AuditEvent("new store", "first run in a new run store", first.text, first.hint)] if first else []
         if saved is not None:
             events += find_events(self.runs, report, evidence, self._delivery.since(saved.number - 1))
+            events += find_access_events(self.runs, report, saved.number)
         notification = summarize(report, events, read_earlier_runs(self.runs, report))
         if notification is not None:  # if the run was not saved, the next one finds the same differences
             self._delivery.enqueue(notification, saved.number if saved is not None else None)

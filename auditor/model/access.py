@@ -150,6 +150,8 @@ class AccessList(Record, frozen=True, kw_only=True):
     """Start of the period of `changes` (RFC 3339). Empty if changes were not requested."""
     changes: list[AccessChange] = []
     """Changes in the requested period."""
+    change_limits: list[str] = []
+    """Reasons why changes can be missing, such as missing runs and lists that a run could not read."""
     incomplete: list[str] = []
     """Reasons why the list can be incomplete."""
     not_evaluated: list[str] = []

@@ -12,6 +12,7 @@ Effect = Literal[
     "run missing",
     "rules weakened",
     "fewer people",
+    "new access",
     "findings",
     "evidence lost",
     "resolved",
@@ -49,7 +50,8 @@ class CauseLine(Record, frozen=True, kw_only=True):
 
     effect: Effect
     """Most urgent effect of the cause. `run overdue`: no run was saved in time; `run missing`: runs were skipped before
-    this one; `fewer people`: a change to a service needs fewer people;
+    this one; `fewer people`: a change to a service needs fewer people; `new access`: a further account can change a
+    service alone;
     `findings`: findings are new or worse; `evidence lost`: results are unknown or no longer evaluated."""
     kind: CauseKind | None = None
     """Type of cause, as in the report. null if the line is about the audit itself, or if the cause is unknown."""

@@ -18,6 +18,7 @@ LABELS: dict[Effect, str] = {
     "run missing": "Run missing",
     "rules weakened": "Rules weakened",
     "fewer people": "Fewer people needed",
+    "new access": "New access",
     "findings": "Regression",
     "evidence lost": "Evidence lost",
     "resolved": "Resolved",

@@ -21,7 +21,7 @@ def load_history(store_option: str | None, first_day: str | None, runtime: Runti
     """Return the history of the runs, with the months of the register of changes. Raises AuditorError."""
     settings = lookup.settings(store_option, runtime)
     store, since = Store(settings.place), _parse_day(first_day, runtime)
-    until, stored, months = _requested_time(runtime), store.runs(), []
+    until, stored, months = requested_time(runtime), store.runs(), []
     if with_register and has_register(store):
         months = register.load_months(
             store, lookup.register_settings(runtime), until, since.isoformat() if since else ""
@@ -32,7 +32,7 @@ def load_history(store_option: str | None, first_day: str | None, runtime: Runti
     return msgspec.structs.replace(history, register=months) if months else history
 
 
-def _requested_time(runtime: Runtime) -> str:
+def requested_time(runtime: Runtime) -> str:
     """Return the time up to which runs are shown. For a date, this is the end of the day. If the day has not ended, it
     is the current time."""
     moment = runtime.time()
@@ -44,7 +44,7 @@ def _runs_until(runs: list[Run], runtime: Runtime) -> list[Run]:
     """Return the runs up to the requested time. Raises UsageError if there are none."""
     if not runtime.as_of:
         return runs  # also those dated in the future, because the clock may be slow
-    until = [run for run in runs if run.as_of <= _requested_time(runtime)]
+    until = [run for run in runs if run.as_of <= requested_time(runtime)]
     if runs and not until:
         raise UsageError(
             f"--as-of {runtime.as_of}: there is no run up to this time",
@@ -61,6 +61,6 @@ def _parse_day(text: str | None, runtime: Runtime) -> date | None:
         day = date.fromisoformat(text)
     except ValueError:
         raise UsageError(f"--since {text}: not a valid date", "Use the format 2026-11-24.") from None
-    if day.isoformat() > _requested_time(runtime):
+    if day.isoformat() > requested_time(runtime):
         raise UsageError(f"--since {text}: this date is in the future", "Use a date in the past.")
     return day

@@ -58,6 +58,7 @@ def replace_names(access: AccessList, report: Report) -> AccessList:
             for name, service in access.services.items()
         },
         changes=changes,
+        change_limits=[*map(text, access.change_limits)],
         incomplete=[*map(text, access.incomplete)],
         not_evaluated=[*map(text, access.not_evaluated)],
     )

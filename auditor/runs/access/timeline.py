@@ -14,8 +14,10 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.model.access import AccessChange, AccessRecord
+from auditor.model.record import group_by
 from auditor.model.report import Report
 from auditor.runs.access.observations import ABILITIES, Ability, Identities, Observation, Observer
+from auditor.words import sentence, shorten_list
 
 _UNOBSERVED = Observation()
 _MAX_EARLIER = 8
@@ -31,6 +33,7 @@ class _Holders(Struct, frozen=True, kw_only=True):
     """Latest observation in which they have it."""
     is_new: bool = False
     """Whether an earlier run proves that they did not have it."""
+    first_run: int = 0
     first_seen: str = ""
     last_seen: str = ""
     gone_in: int = 0
@@ -70,7 +73,7 @@ class _History(Struct):
         gained, others = _split(
             new, frozenset[str]().union(*(old.find_absent(new, now) for old in self.earlier.values()))
         )
-        holders += [_Holders(accounts=gained, seen=now, is_new=True, first_seen=time)]
+        holders += [_Holders(accounts=gained, seen=now, is_new=True, first_run=number, first_seen=time)]
         holders += [_Holders(accounts=others, seen=now, first_seen=time if previous_time else "")]
         self.latest, self.holders = now, [entry for entry in holders if entry.accounts]
         key = (now.incomplete, now.unread, now.unread_systems, now.possible)
@@ -93,13 +96,23 @@ class Timeline:
         self._observer = Observer(renamed or {})
         self._histories: dict[tuple[str, Ability], _History] = defaultdict(_History)
         self._time = ""
-        self._record = AccessRecord()
+        self._keys: dict[str, list[str]] = {}
+        """Person in lower case -> their deploy keys, Apps and machine accounts in the latest run."""
         self._limits: dict[str, list[tuple[int, int]]] = defaultdict(list)
         self._number = 0
 
     def add(self, number: int, report: Report) -> None:
         """Add the next run."""
-        limits = ["Access was not recorded."] if report.access is None else self._follow(number, report, report.access)
+        if report.access is None:
+            self.skip(number, "Access was not recorded.")
+        else:
+            self._add_limits(number, self._follow(number, report, report.access))
+
+    def skip(self, number: int, reason: str) -> None:
+        """Add a run that proves nothing."""
+        self._add_limits(number, [reason])
+
+    def _add_limits(self, number: int, limits: Iterable[str]) -> None:
         for limit in limits:
             spans = self._limits[limit]
             first = spans.pop()[0] if spans and spans[-1][1] == self._number else number
@@ -117,17 +130,37 @@ class Timeline:
         services = {service for service, _ in observations}
         limits = {group.incomplete for group in record.groups.values() if group.incomplete}
         limits |= {text for service in record.services.values() for text in service.unread}
-        limits |= {f"{service} was not evaluated as a service." for service in known - services}
+        limits |= {f"`{service}` was not evaluated as a service." for service in known - services}
         if self._time:
-            limits |= {f"{service} was evaluated as a service for the first time." for service in services - known}
+            limits |= {f"`{service}` was evaluated as a service for the first time." for service in services - known}
             if scope != self._observer.scope:
                 limits.add("`scope.production`, the clusters or the version of `auditor` changed.")
-        self._time, self._record = report.as_of, record
+        self._time, self._keys = report.as_of, {}
+        for account_id, account in sorted(record.accounts.items()):
+            for holder in account.holders if account.type != "person" else ():
+                self._keys.setdefault(holder.lower(), []).append(account_id)
         return sorted(limits)
 
     def limits(self) -> list[str]:
-        """Return why changes can be missing, each reason once, with the runs that it applies to."""
-        return [f"{_describe_runs(spans)}: {limit}" for limit, spans in self._limits.items()]
+        """Return why changes can be missing. Reasons that apply to the same runs share an entry."""
+        reasons = group_by(self._limits, lambda limit: _describe_runs(self._limits[limit]))
+        return [
+            f"{runs}: {shorten_list([sentence(text).removesuffix('.') for text in texts], 3, '. ')}."
+            for runs, texts in reasons.items()
+        ]
+
+    def find_newly_alone(self) -> dict[str, set[str]]:
+        """Return the names that can act alone since the latest run, with their services."""
+        services = defaultdict(set)
+        for (service, ability), history in self._histories.items():
+            new = [one for one in history.holders if one.is_new and one.first_run == self._number]
+            if ability == "alone" and new:
+                earlier = [one for one in history.holders if one.first_run != self._number]
+                earlier += [one for one in history.former if one.gone_in == self._number]
+                now, before = ({self._name(each) for one in own for each in one.accounts} for own in (new, earlier))
+                for name in now - before:
+                    services[name].add(service)
+        return services
 
     def changes(self) -> list[AccessChange]:
         """Return the changes, oldest first. Services in which an account has the same change share an entry."""
@@ -151,9 +184,7 @@ class Timeline:
         self, event: _Event, identity: str, abilities: Mapping[str, frozenset[Ability]]
     ) -> Iterator[AccessChange]:
         account_id, account = self._observer.accounts[identity]
-        name = account.name if account is not None else account_id.partition(":")[2]
-        if account is not None and account.type == "person" and len(account.holders) == 1:
-            name = account.holders[0]
+        name = self._name(identity)
         services = defaultdict(list)
         for service, own in abilities.items():
             services[own].append(service)
@@ -168,16 +199,15 @@ class Timeline:
                 first_seen=event[1],
                 last_seen=event[2],
                 gone_in=event[3],
-                still_holds=self._find_keys(name) if event[0] in {"lost", "temporary"} else [],
+                still_holds=self._keys.get(name.lower(), []) if event[0] in {"lost", "temporary"} else [],
             )
 
-    def _find_keys(self, person: str) -> list[str]:
-        """Return the deploy keys, Apps and machine accounts that a person holds in the latest run."""
-        return sorted(
-            account_id
-            for account_id, account in self._record.accounts.items()
-            if account.type != "person" and person.lower() in map(str.lower, account.holders)
-        )
+    def _name(self, identity: str) -> str:
+        """Return the name of the person, or of the account."""
+        account_id, account = self._observer.accounts[identity]
+        if account is None:
+            return account_id.partition(":")[2]
+        return account.holders[0] if account.type == "person" and len(account.holders) == 1 else account.name
 
 
 def _order(change: AccessChange) -> tuple[object, ...]:

@@ -284,6 +284,15 @@ class Store:
         """
         return self._join_document(run, run.report, partial(join_report, beside=beside), REPORT_VERSION)
 
+    def report_without_results(self, run: Run) -> Report:
+        """Return the report of a run without results, gaps, sources and paths, which are most of it. Raises StoreError."""
+
+        def join(tree: Tree, head: Mapping[str, Any], read: Read) -> Report:
+            members = {name: content for name, content in tree.members.items() if name != "services"}
+            return join_report(Tree(pieces={}, members=members, order={"gaps": [], "results": []}), head, read)
+
+        return self._join_document(run, run.report, join, REPORT_VERSION)
+
     def start_dividing(self, run: Run, evidence: Evidence, workers: Workers) -> Divided:
         """Start to divide newer evidence for `documents_before`. Raises StoreError."""
         try:
