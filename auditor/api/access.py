@@ -57,7 +57,8 @@ def finish_access(report: Report, access: AccessList, *, pseudonyms: bool) -> Ac
         limit = " The list is incomplete, so this does not prove that the person has no access."
         raise UsageError(
             f"The list has no person, account or service `{clip(access.person)}`.{limit * bool(access.incomplete)}",
-            did_you_mean(access.person, names) or "To list all names, run the command without this name.",
+            did_you_mean(access.person, [] if pseudonyms else names)
+            or "To list all names, run the command without this name.",
         )
     if not pseudonyms:
         return access

@@ -60,6 +60,8 @@ def list_access(report: Report, *, person: str = "", service: str = "") -> Acces
     services = {name: _service(report, name, record.services[name], groups) for name in names}
     with_grants = {grant.service for grant in grants}
     incomplete = _count_services(_incomplete(report, record, names, service), len(names))
+    if missing := held.keys() - record.accounts.keys():
+        incomplete.append(f"The report does not describe {plural(len(missing), 'account')} with a permission")
     uncovered = (
         (text, name) for name in names if name in report.services for text in report.services[name].not_evaluated
     )
@@ -176,10 +178,10 @@ def _bits(mask: int) -> Iterator[int]:
         mask &= mask - 1
 
 
-def order(entry: AccessEntry) -> tuple[int, bool, bool, str, list[str]]:
+def order(entry: AccessEntry) -> tuple[int, int, int, str, list[str]]:
     """Return the sort key of an entry: people are first, and among them those who can act alone."""
     rank = get_args(AccountType).index(entry.type)
-    return rank, not entry.alone.count, not entry.possibly_alone.count, entry.name.lower(), entry.accounts
+    return rank, -entry.alone.count, -entry.possibly_alone.count, entry.name.lower(), entry.accounts
 
 
 class _Groups:
