@@ -3,6 +3,7 @@ read from the pages and tables in the bundle."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import date, datetime
 from functools import cached_property, partial
@@ -17,6 +18,7 @@ from auditor.reports.common.shared import escape_url
 from auditor.reports.common.words import escape_controls
 from auditor.reports.xlsx import Cell, Link, Sheet
 from auditor.runs.assessment import columns, tables
+from auditor.runs.assessment.access import columns as access
 
 PAGE_SIZE = 50
 """Number of rows that the page shows at a time."""
@@ -26,6 +28,11 @@ _URL_COLUMNS = ("Page", "Job")
 _ABOUT_FILES = ("Where to look", "Format version", "Register of changes")
 """Rows of the overview that describe the files in the bundle."""
 _ABOUT_CONTROLS = ("Deviations", "Controls", "Populations", "Unknown results", "Not observed")
+_DAY = re.compile(r"(?<!\S)\d{4}-\d\d-\d\d(?!\S)")
+_DAY_HINT = (
+    "To see who could change production on a day, search for it as YYYY-MM-DD. A row whose `First seen` to `Last seen` "
+    "does not include this day may have applied on it. Permissions in a cloud are not evaluated."
+)
 _EVENT = ("Control", "Event", "Result", "Finding, or reason for an unknown result")
 
 
@@ -90,6 +97,20 @@ class Table:
         return {"rows": rows, "matches": len(matches), "total": len(self.rows), "size": PAGE_SIZE}
 
 
+class AccessPeriodTable(Table):
+    """The table of who could change production. A date in a query finds the rows whose period can contain it."""
+
+    def search(self, query: str) -> Sequence[int]:
+        """See Table."""
+        days = _DAY.findall(query)
+        first, last = self.headings.index("Possibly from"), self.headings.index("Possibly until")
+        return [
+            number
+            for number in super().search(_DAY.sub(" ", query))
+            if all(str(self.rows[number][first]) <= day <= str(self.rows[number][last]) for day in days)
+        ]
+
+
 def create_tables(assessment: Assessment, register: Register | None) -> list[Table]:
     """Return the tables of a bundle, in the order in which the page shows them."""
     changes = _register_tables(register) if register is not None else {}
@@ -124,6 +145,7 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
         changes.get("Sample"),
         events if has_sample else None,
         changes.get("Register"),
+        *_access_tables(assessment),
         Table(
             "Controls",
             "The result of each control, and how its population is determined.",
@@ -157,6 +179,18 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
     # without evaluated controls, an empty table would look like a result without deviations
     omitted = () if assessment.controls else _ABOUT_CONTROLS
     return [table for table in found if table is not None and table.title not in omitted]
+
+
+def _access_tables(assessment: Assessment) -> Iterator[Table]:
+    """Yield the tables about access, or one that states why there are none."""
+    if assessment.access and not assessment.access_tables:
+        yield Table(access.ACCESS, "The bundle has no access list.", ("Topic", "Statement"), lambda: assessment.access)
+    statements = dict(assessment.access)
+    for name, rows in assessment.access_tables.items():
+        table, is_list = access.TABLES[name], name == access.ACCESS
+        description = f"{table.description} {_DAY_HINT if is_list else statements.get(name, '')}".rstrip()
+        kind = AccessPeriodTable if is_list else Table
+        yield kind(name, description, table.headings, partial(iter, rows), table.main)
 
 
 def _headings(sheet: str) -> list[str]:

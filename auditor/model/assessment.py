@@ -4,6 +4,7 @@ For each criterion, an assessor needs to know what was tested, on which populati
 Whether a criterion is met is the assessor's decision, and is not part of these records.
 """
 
+from datetime import date
 from typing import Any, Literal, get_args
 
 from auditor.model.cause import Cause
@@ -322,6 +323,9 @@ class Criterion(Record, frozen=True, kw_only=True):
     """Control ID -> relationship with the clause."""
 
 
+AccessRow = tuple[str | int | date, ...]
+
+
 class Assessment(Record, frozen=True, kw_only=True):
     """Everything that the HTML page, the workbook and the CSV files show."""
 
@@ -379,6 +383,10 @@ class Assessment(Record, frozen=True, kw_only=True):
     """Former name -> current name of the resources and controls that the organization declares to be the same."""
     pseudonyms: bool = False
     """Whether the names of people are replaced."""
+    access: list[tuple[str, str]] = []
+    """Statements about who can change production, each with its label."""
+    access_tables: dict[str, list[AccessRow]] = {}
+    """Name of a table about access -> its rows. Empty if no run recorded access."""
     register: list[tuple[str, str]] = []
     """Statements about the register of changes, each with its label. Empty if the bundle contains no register."""
     register_omitted: bool = False

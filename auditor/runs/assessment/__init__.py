@@ -3,7 +3,7 @@
     index.html        scope, period, method, limits, criteria, controls, and how to verify the evidence
     evidence.xlsx     the same as tables, with the population of each control
     csv/CONTROL.csv   population of one control
-    tables/*.csv      deviations, times that were not observed, and runs
+    tables/*.csv      deviations, times that were not observed, runs, and who could change production
     oscal.json        the last run as OSCAL assessment results
 
 `assessing` creates the record (auditor/model/assessment.py) that all files are generated from.

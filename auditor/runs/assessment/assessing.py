@@ -28,6 +28,7 @@ from auditor.reports.common import view
 from auditor.reports.common.register import summary as register_summary
 from auditor.runs import provenance
 from auditor.runs.assessment import sampling
+from auditor.runs.assessment.access.deriving import add_access
 from auditor.runs.assessment.causes import StoredCauses
 from auditor.runs.assessment.deployments import DeploymentLog
 from auditor.runs.assessment.details import LoadedReport, load_details, load_report
@@ -62,7 +63,9 @@ class Options(Struct, frozen=True, kw_only=True):
 def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
     """Return the evidence from the runs of the period. Raises StoreError."""
     entries = load_runs(store, runs)
-    summary = _summarize_runs(store, entries, options)
+    summary = add_access(
+        _summarize_runs(store, entries, options), store, entries, resolve_renames(options.names.renamed)
+    )
     if len(summary.bare) == len(entries):
         return summary  # there are no runs, or only their records are left
     reader = Reader(store, resolve_renames(options.names.renamed), options.names.controls())

@@ -192,6 +192,9 @@ _PATTERNS = {"number": r"\d+", "date": r"\d{4}-\d\d-\d\d", "time": r"\d{4}-\d\d-
 
 def tables_schema() -> dict[str, Any]:
     """Return the JSON Schema of the CSV files."""
+    from auditor.runs.assessment.access.columns import TABLES
+
+    files = FILES | {table.path: (*table.columns, _VERSION) for table in TABLES.values()}
     return {
         "description": (
             f"Version {TABLES_VERSION} of the CSV files in an evidence bundle: path -> rows. A row maps the names in "
@@ -202,24 +205,28 @@ def tables_schema() -> dict[str, Any]:
         "type": "object",
         "properties": {
             path: _table_schema({column.name: column for column in columns}, len(columns), numbers=False)
-            for path, columns in FILES.items()
+            for path, columns in files.items()
         },
     }
 
 
 def workbook_schema() -> dict[str, Any]:
     """Return the JSON Schema of the workbook."""
+    from auditor.runs.assessment.access.columns import TABLES
+
+    sheets = SHEETS | {name: table.columns for name, table in TABLES.items()}
     return {
         "description": (
             f"Version {TABLES_VERSION} of `evidence.xlsx`: name of a sheet -> rows. A row maps the headings to its "
             "cells, with an empty text for an empty cell. `required` lists the columns in their order. The other "
-            "sheets are populations: their headings follow the first empty row, and they omit empty columns."
+            "sheets are populations: their headings follow the first empty row, and they omit empty columns. The "
+            "sheets about access exist if a run recorded access. Their days are date cells, written here as YYYY-MM-DD."
         ),
         "type": "object",
         "required": list(SHEETS),
         "properties": {
             name: _table_schema({column.title: column for column in columns}, len(columns), numbers=True)
-            for name, columns in SHEETS.items()
+            for name, columns in sheets.items()
         },
         "additionalProperties": _table_schema(
             {column.title: column for column in POPULATION}, REQUIRED_COLUMNS, numbers=True

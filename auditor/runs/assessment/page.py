@@ -20,6 +20,7 @@ from auditor.reports.common.words import ORIGIN_SIGNS, format_time, one_line
 from auditor.reports.html import templates
 from auditor.reports.html.pages import mark_code
 from auditor.runs.assessment import deviation_text, observation, tables, wording
+from auditor.runs.assessment.access.tables import excerpts
 from auditor.words import plural
 
 MAX_EVENTS = 25
@@ -124,6 +125,7 @@ def _environment() -> Any:
     environment = templates.environment(__package__)
     environment.globals.update(
         wording=wording,
+        access_excerpts=excerpts,
         deviation_text=deviation_text,
         observation=observation,
         COLUMNS=COLUMNS,

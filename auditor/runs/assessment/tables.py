@@ -18,6 +18,7 @@ from auditor.model.assessment import (
 from auditor.reports import csv, xlsx
 from auditor.reports.common.words import format_time, one_line
 from auditor.runs.assessment import columns, deviation_text, observation, wording
+from auditor.runs.assessment.access import tables as access
 
 Row = Sequence[str | int]
 
@@ -25,7 +26,7 @@ _MAX_DEPLOYMENTS = 200
 """Maximum number of deployments that a cell lists."""
 _GUIDE = (
     "The sheet Findings lists each deviation. Its duration, cause, correction, deployments and management's response "
-    "start in column O. The last two sheets, Not observed and Runs, list the times without reliable evidence and the "
+    "start in column O. The sheets Not observed and Runs list the times without reliable evidence and the "
     "origin of each run."
 )
 _FORBIDDEN = str.maketrans("[]:*?/\\'", "--------")
@@ -44,11 +45,15 @@ def csv_files(assessment: Assessment) -> dict[str, bytes]:
         "tables/not-observed.csv": unobserved_rows(assessment),
         "tables/runs.csv": _run_rows(assessment),
     }
-    return {
-        csv_path(name): _csv_file(columns.POPULATION_PATH, population_rows(assessment, control))
-        for name, control in assessment.controls.items()
-        if wording.result(control) != "not tested"
-    } | {path: _csv_file(path, rows) for path, rows in summaries.items()}
+    return (
+        {
+            csv_path(name): _csv_file(columns.POPULATION_PATH, population_rows(assessment, control))
+            for name, control in assessment.controls.items()
+            if wording.result(control) != "not tested"
+        }
+        | {path: _csv_file(path, rows) for path, rows in summaries.items()}
+        | access.csv_files(assessment)
+    )
 
 
 def _csv_file(path: str, rows: Iterable[Row]) -> bytes:
@@ -69,6 +74,7 @@ def workbook(assessment: Assessment) -> bytes:
         *(_population_sheet(assessment, name, names[name]) for name in evaluated),
         _sheet("Not observed", unobserved_rows(assessment)),
         _sheet("Runs", _run_rows(assessment), frozen_columns=2),
+        *access.sheets(assessment),
     ]
     created = assessment.runs[-1].as_of if assessment.runs else f"{assessment.last or '1980-01-01'}T00:00:00Z"
     return xlsx.workbook(
@@ -145,10 +151,12 @@ def overview_rows(assessment: Assessment) -> Iterator[Row]:
     yield from observation.summarize_runs(assessment) if assessment.runs else ()
     if assessment.controls:
         yield "Deviations", deviation_text.summarize(assessment)
+    yield from assessment.access
     for note in wording.limits(assessment):
         yield "Limit", note
     yield "Terms", wording.explain_aspects(assessment)
     yield "Where to look", _GUIDE
+    yield from [("Where to look", access.GUIDE)] * bool(assessment.access_tables)
     yield "Format version", columns.TABLES_VERSION
     if assessment.register:
         yield "Register of changes", "register/register.xlsx"

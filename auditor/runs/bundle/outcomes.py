@@ -10,6 +10,7 @@ import io
 import json
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import partial
 from itertools import dropwhile
 
 from auditor.runs.bundle import workbook
@@ -26,6 +27,13 @@ _RESULTS = {
     "what lies here could not be listed": "could not be listed",
 }
 """Result in the tables of earlier builds -> its current name."""
+_ACCESS_OUTCOMES = {
+    "tables/access.csv": (("Accounts",), "Type"),
+    "tables/access-reviews.csv": (("Review",), "Result"),
+    "tables/review-decisions.csv": (("Review", "Name"), "Removal"),
+    "tables/leavers.csv": (("Name",), "Removal"),
+}
+"""Table about access -> the columns that identify a row, and the column with its outcome."""
 _PAGE_ROW = re.compile(r'<tr><td><a href="#([\w.-]+)">[^<]*</a></td><td class="([a-z-]+)">([^<]*)</td>')
 """A control in the list of criteria, with its result and the text for it."""
 _COUNT = re.compile(r"\d[\d,]* of \d[\d,]*")
@@ -73,6 +81,7 @@ def _reader(path: str, derived: bytes) -> Callable[[bytes], Outcomes] | None:
     readers: dict[str, Callable[[bytes], Outcomes]] = {
         "index.html": _read_page,
         "oscal.json": _read_oscal,
+        **{path: partial(_read_access, *columns) for path, columns in _ACCESS_OUTCOMES.items()},
         "evidence.xlsx": lambda data: _read_workbook(workbook.Workbook(data, workbook.Workbook(derived))),
     }
     return readers.get(path)
@@ -80,6 +89,12 @@ def _reader(path: str, derived: bytes) -> Callable[[bytes], Outcomes] | None:
 
 def _csv_rows(data: bytes) -> list[list[str]]:
     return list(csv.reader(io.StringIO(data.decode(), newline="")))
+
+
+def _read_access(keys: Sequence[str], outcome: str, data: bytes) -> Outcomes:
+    headings, *rows = _csv_rows(data)
+    cells = (dict(zip(headings, row, strict=False)) for row in rows)
+    return {"": _group((", ".join(row[key] for key in keys), row[outcome]) for row in cells if row[keys[0]])}
 
 
 def _read_workbook(book: workbook.Workbook) -> Outcomes:

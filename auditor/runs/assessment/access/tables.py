@@ -1,0 +1,61 @@
+"""The tables about access as CSV files, as sheets, and for `index.html`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from auditor.model.assessment import AccessRow, Assessment
+from auditor.reports import csv, xlsx
+from auditor.runs.assessment.access.columns import TABLES, UNKNOWN_NAME, AccessTable
+from auditor.runs.assessment.columns import TABLES_VERSION
+
+MAX_ROWS = 30
+"""Maximum number of rows of each table on the page."""
+GUIDE = (
+    "The last five sheets are about access. To see who could change production on a day, filter the sheet Access: "
+    "`Possibly from` on or before the day, and `Possibly until` on or after it. Between `First seen` and `Last seen`, "
+    f"runs show the access. A row with the name {UNKNOWN_NAME} means that accounts can be missing."
+)
+
+
+class Excerpt(NamedTuple):
+    """The first rows of a table, with its main columns."""
+
+    name: str
+    table: AccessTable
+    rows: Sequence[Sequence[str]]
+    total: int
+
+
+def csv_files(assessment: Assessment) -> dict[str, bytes]:
+    """Return the CSV files: path -> content."""
+    return {
+        TABLES[name].path: csv.table(
+            [[*TABLES[name].headings, "Format version"], *([*map(str, row), TABLES_VERSION] for row in rows)]
+        ).encode("utf-8", "replace")
+        for name, rows in assessment.access_tables.items()
+    }
+
+
+def sheets(assessment: Assessment) -> Iterator[xlsx.Sheet]:
+    """Yield the sheets. Days are dates, so that a spreadsheet can filter them."""
+    for name, rows in assessment.access_tables.items():
+        columns = [(column.name, column.width) for column in TABLES[name].columns]
+        yield xlsx.Sheet(name=name, columns=columns, rows=rows, frozen_columns=1)
+
+
+def excerpts(assessment: Assessment) -> Iterator[Excerpt]:
+    """Yield the tables that have rows."""
+    for name, rows in assessment.access_tables.items():
+        table = TABLES[name]
+        shown = [_main_cells(table, row) for row in rows[:MAX_ROWS]]
+        if shown:
+            yield Excerpt(name, table, shown, len(rows))
+
+
+def _main_cells(table: AccessTable, row: AccessRow) -> list[str]:
+    cells = dict(zip(table.headings, map(str, row), strict=True))
+    if cells.get("Type", "") not in {"", "person"}:
+        cells["Name"] += f" ({cells['Type']})"
+    return [cells[heading] for heading in table.main]
