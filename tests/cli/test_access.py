@@ -5,7 +5,7 @@ import json
 from msgspec.structs import replace
 
 from auditor import api
-from tests.reports import access_lists, minimal, people
+from tests.reports import access_lists
 
 
 def write(tmp_path, report):
@@ -28,10 +28,10 @@ def test_a_complete_list_has_the_exit_code_0_and_the_bytes_of_the_api(auditor, t
 
 
 def test_a_report_without_access_is_not_an_empty_list(auditor, tmp_path):
-    outcome = auditor("access", "ada", *write(tmp_path, replace(people.report({"my-org/pay": people.service(2, 2)}), access=None)))
+    outcome = auditor("access", "ada", *write(tmp_path, access_lists.counted()))
     assert outcome.code == 3
     assert "Access is not recorded" in outcome.out
-    outcome = auditor("access", *write(tmp_path, minimal.make([])))
+    outcome = auditor("access", *write(tmp_path, replace(access_lists.counted(), services={})))
     assert outcome.code == 3
     assert "No repository was found" in outcome.out
 

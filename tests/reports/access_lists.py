@@ -5,7 +5,7 @@ from random import Random
 from auditor.model.access import AccessRecord
 from auditor.model.facts.access import AccessAccount, AccountGroup, Grant, ServiceAccess
 from auditor.model.place import At
-from tests.reports import minimal
+from tests.reports import minimal, people
 
 AT = At(source="owners", line=3)
 KEY = "key:my-org/pay/ben's laptop"
@@ -29,8 +29,18 @@ def service(*grants, **fields):
     return ServiceAccess(at=AT, grants=list(grants), **fields)
 
 
+def counted():
+    """Return a report with a service, but without a record of access."""
+    return people.report({"my-org/pay": people.service(2, 2)})
+
+
 def report(accounts, groups, services):
-    return minimal.make([], access=AccessRecord(accounts=dict(accounts), groups=groups, services=services))
+    return minimal.changed(
+        counted(),
+        access=AccessRecord(accounts=dict(accounts), groups=groups, services=services),
+        sources=people.SOURCES | minimal.SOURCES,
+        services={},
+    )
 
 
 def small(name="sam", incomplete=""):
@@ -73,11 +83,11 @@ def small(name="sam", incomplete=""):
 
 def large(services=1000):
     """Return a report of 2,000 people. All can write to half of the services, and 60 to each of the others."""
-    random, people = Random(1), [f"github:user{number}" for number in range(2000)]
-    groups, facts = {"all": group(*people)}, {}
+    random, users = Random(1), [f"github:user{number}" for number in range(2000)]
+    groups, facts = {"all": group(*users)}, {}
     for number in range(services):
-        groups |= {f"{kind}{number}": group(*random.sample(people, size)) for kind, size in (("w", 60), ("a", 3))}
+        groups |= {f"{kind}{number}": group(*random.sample(users, size)) for kind, size in (("w", 60), ("a", 3))}
         writers = "all" if number % 2 else f"w{number}"
         grants = grant("write", writers), grant("start", writers), grant("change the rules", f"a{number}")
         facts[f"my-org/service-{number}"] = service(*grants, alone=writers if number % 5 == 0 else "")
-    return report(map(account, people), groups, facts)
+    return report(map(account, users), groups, facts)

@@ -161,7 +161,7 @@ def test_pseudonyms_keep_the_access_of_each_person():
 def test_the_table_fits_80_columns_without_cutting_names():
     lines = [line.plain for line in lay_out(text.lines(api.list_access(small("x" * 70)), 80, verbose=False), 80)]
     assert max(map(len, lines)) <= 80
-    assert sum(len(part) for line in lines for part in re.findall("^x+", line)) == 70
+    assert sum(len(part) for line in lines for part in re.findall("^ *(x+)", line)) == 70
 
 
 @pytest.mark.slow

@@ -20,7 +20,7 @@ WIDTH = 100
 """Columns in a file."""
 MOST = 12
 """Maximum number of services, members and limits without -v."""
-_NARROWEST_COLUMN = 4
+_NARROWEST_COLUMN = 6
 _TITLES = ("name", "alone", "with others", "can change\nthe rules", "two-factor")
 _STYLES = {"off": "red", "unknown": "yellow"}
 
@@ -65,7 +65,7 @@ def _line(text: str, indent: int = 0, style: str = "") -> Line:
 
 
 def _row(entry: AccessEntry) -> tuple[str, ...]:
-    name = "\n".join(map(one_line, [wording.label(entry), *wording.held_by(entry, 3)]))
+    name = "\n".join(map(one_line, [wording.label(entry), *(f"({line})" for line in wording.held_by(entry, 3))]))
     return name, *wording.reach(entry, short=True), entry.two_factor
 
 
@@ -81,7 +81,7 @@ def _table(titles: Sequence[str], rows: Sequence[Sequence[str]], width: int) -> 
     yield EMPTY
     for number, row in enumerate(cells):
         columns = [
-            [text.plain for text in lay_out([Line(Text(part)) for part in cell], own)]
+            [text.plain for text in lay_out([Line(Text(part), hang=2) for part in cell], own)]
             for cell, own in zip(row, widths, strict=True)
         ]
         for parts in zip_longest(*columns, fillvalue=""):
