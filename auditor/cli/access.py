@@ -30,6 +30,11 @@ from auditor.reports.text import lines
 )
 @options.store
 @common.option(
+    "--since",
+    metavar="DATE",
+    help="Also list who gained and lost access since a date, or in a period such as 90d. Needs a run store.",
+)
+@common.option(
     "--format",
     "formats",
     multiple=True,
@@ -43,6 +48,7 @@ def command(
     demo: bool,
     document: Path | None,
     store: str | None,
+    since: str | None,
     formats: tuple[str, ...],
     pseudonyms: bool,
 ) -> int:
@@ -61,10 +67,18 @@ def command(
     """  # noqa: D301 - click reads the backspace
     if document is not None and demo:
         raise UsageError("--report and --demo cannot be combined.", "Remove one of the options.")
+    if since is not None and demo:
+        raise UsageError("--since needs stored runs, and --demo has none.", "Remove one of the options.")
     targets = output.parse_targets(formats, FORMATS)
     runtime = common.open_runtime(demo=demo)
-    report = audit_for_access(runtime) if document is None else lookup.find_report(document, store, runtime)
-    access = select_access(report, name)
+    if since is None:
+        report = audit_for_access(runtime) if document is None else lookup.find_report(document, store, runtime)
+        access = select_access(report, name)
+    else:
+        from auditor.api.store.access_changes import AccessPeriod
+
+        period = AccessPeriod(since, document, store, runtime)
+        report, access = period.report, period.add_changes(select_access(period.report, name))
     _write(finish_access(report, access, pseudonyms=pseudonyms), targets)
     return 3 if access.incomplete else 0
 

@@ -89,6 +89,7 @@ def describe_outsiders(access: AccessList) -> list[str]:
 def limits(access: AccessList) -> list[tuple[str, str]]:
     """Return the label and the text of everything that the list lacks."""
     return [
+        *(("Changes can be missing", text) for text in access.change_limits),
         *(("Incomplete", f"{text}.") for text in access.incomplete),
         *(("Not evaluated", f"{text}.") for text in access.not_evaluated),
     ]
