@@ -25,6 +25,7 @@ from auditor.words import plural, sentence, shorten_list
 
 NOT_RECORDED = "The version of `auditor` that read the evidence did not record who can change production."
 _MAX_SERVICES = 100
+_MAX_LIMITS = 4
 
 
 def add_access(
@@ -121,10 +122,13 @@ def _summarize(
     yield wording.TITLE, " ".join([f"{headline[:1].upper()}{headline[1:]}.", *further])
     unknown = [status for status in ("incomplete", "not recorded", "no run") if status in cells(ACCESS, "Status")]
     limits = [f"Accounts can be missing on some days ({', '.join(unknown)})."] * bool(unknown)
-    limits += [f"Not evaluated: {sentence(text)}" for text in latest.not_evaluated[:3]]
+    if texts := [f"{label}: {text}" for label, text in wording.limits(latest)]:
+        limits.append(f"In the last list: {sentence(shorten_list(texts, _MAX_LIMITS, ' '))}")
     yield "Limits of the access list", " ".join([wording.CLOUD, *limits])
     unchanged = "No change was seen between the runs." if runs > 1 else "Unknown, because only one run recorded access."
-    caveat = f" Changes can be missing. {shorten_list(missed, 3, ' ')}" if missed and runs > 1 else ""
+    caveat = (
+        f" Changes can be missing. {sentence(shorten_list(missed, _MAX_LIMITS, ' '))}" if missed and runs > 1 else ""
+    )
     yield CHANGES, sentence(tally(CHANGES, "Change") or unchanged) + caveat
     reviews = [
         f"{day or 'draft'} ({result})"

@@ -73,8 +73,10 @@ class AccessPeriods:
 
     def rows(self, changes: Sequence[AccessChange], first: str, last: str, no_run: Iterable[Days]) -> list[AccessRow]:
         """Return the rows for the period from `first` to `last`, those with unknown accounts first."""
-        rows = []
-        for days in no_run:
+        rows, before = [], (date.fromisoformat(self._runs[0].as_of[:10]) - date.fromisoformat(first)).days
+        # without a requested start, the period begins with the activity that the first run read
+        early = [Days(state="not observed", first=first, count=before)] if before > 0 else []
+        for days in [*early, *(days for days in no_run if not early or days.first != first)]:
             dates = dict.fromkeys(("First seen", "Possibly from"), to_day(days.first))
             dates |= dict.fromkeys(("Last seen", "Possibly until"), to_day(days.last))
             cells = {"Name": UNKNOWN_NAME, "Status": "no run", "Details": REASONS["no run"]}
