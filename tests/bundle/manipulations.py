@@ -184,7 +184,8 @@ PAGE_TEXT = substitute("index.html", r'(</a></td><td class="deviated">)[^<]+', r
 PAGE_NOTE = substitute("index.html", "</h1>", "</h1><p>All findings are false alarms.</p>")
 OSCAL = substitute("oscal.json", '"not-satisfied"', '"satisfied"')
 WORKBOOK = in_workbook("evidence.xlsx", in_failed_sheet)
-ACCESS_ROW = substitute("tables/access.csv", r'\n"[^"]+","person",.*', "")
+ACCESS_ROW = substitute("tables/access.csv", r'\n"\(unknown\)","","incomplete",.*', "")
+ADDED_ACCOUNT = substitute("tables/access.csv", r"\n", '\n"ana","person",' + '"",' * 14 + '"github:ana"\n')
 INVENTED_REVIEW = substitute("tables/access-reviews.csv", r"\n", '\n"review.yaml","2026-11-25","complete"\n')
 SHEET = "xl/worksheets/sheet1.xml"
 
@@ -194,13 +195,13 @@ MANIPULATIONS = {
         "edited page": (edited(PAGE_TEXT), "pages", "wrong", r"index.html: line \d+ has `no deviation found"),
         "edited table": (edited(in_failed_table), "pages", "wrong", r"\.csv: line \d+ has `passed.* instead of `failed"),
         "edited workbook": (edited(WORKBOOK), "pages", "wrong", r"evidence.xlsx: sheet .* is `passed`, not `failed`"),
-        "account removed from the access list": (
+        "incomplete access list shown as complete": (
             edited(ACCESS_ROW), "pages", "wrong", r"tables/access.csv: line \d+ has",
         ),
         "invented review": (edited(INVENTED_REVIEW), "pages", "wrong", "access-reviews.csv: line 2 has `.review.yaml"),
         "removed access list": (edited(remove_file("tables/access.csv")), "pages", "wrong", "access.csv: it is missing"),
-        "account removed from the access list, other build": (
-            edited(ACCESS_ROW, claim_other_build), "pages", "wrong", "access.csv, .*: missing in the file, person",
+        "edited access list, other build": (
+            edited(ADDED_ACCOUNT, claim_other_build), "pages", "wrong", "github:ana: person in the file, missing",
         ),
         "invented review, other build": (
             edited(INVENTED_REVIEW, claim_other_build), "pages", "wrong", "review.yaml: complete in the file, missing",
