@@ -47,11 +47,14 @@ def demo() -> Report:
 def answers() -> dict[Path, str]:
     """What GitHub answers about the demo organisation, recorded from the one of the tests, what its registry does, and
     its cluster, which `make cluster` records."""
+    from auditor.evidence.collected import WantedSettings
     from auditor.readers.http.response_store import ResponseStore
     from tests.github import compliant
     from tests.github.server import GitHub
 
+    lists = {name: WantedSettings(accounts=True, organization=True) for name in compliant.demo().repositories}
     with (
+        mock.patch("auditor.collect.job_settings.want_account_lists", return_value=lists),  # no pipelines are read
         GitHub(compliant.demo()) as github,
         package_data.unpacked_demo() as folder,
         mock.patch.dict(os.environ, GITHUB_TOKEN=compliant.ADMINISTRATOR),

@@ -11,7 +11,7 @@ from auditor.model.evidence import KINDS, can_be_in_files
 from auditor.model.facts.hosting import Bypass
 from auditor.model.facts.kubernetes import Applied, Difference
 from auditor.model.record import Remark
-from auditor.runs.anonymize import MESSAGE_FIELDS, NAME_FIELDS, TEXT_FIELDS, anonymize
+from auditor.runs.anonymize import EMPTIED_FIELDS, MESSAGE_FIELDS, NAME_FIELDS, TEXT_FIELDS, anonymize
 from tests import auditing
 from tests.losing import rows
 
@@ -54,6 +54,12 @@ PUBLIC_FIELDS = {
     *("installed_apps.apps.client_id", "installed_apps.apps.slug", "installed_apps.apps.writes"),
     *("available_runners.groups.name", "available_runners.groups.runners.labels", "available_runners.groups.workflows"),
     *("available_runners.groups.public_repositories", "actions_setting.value"),
+    *(
+        "writing_apps.apps.client_id",
+        "writing_apps.apps.slug",
+        "writing_apps.apps.writes",
+        "writing_keys.keys.last_used",
+    ),
     *("hosted_repository.closed_to", "hosted_repository.visibility"),
     *("tag_bypass.lets_off", "tag_bypass.target", "tag_bypass.way"),
     *("tag_rule.name", "tag_rule.repository", "tag_rule.tags"),
@@ -144,7 +150,7 @@ def test_names_in_the_scope_are_kept():
 
 def test_every_text_field_is_classified():
     """New fields cannot be published by accident."""
-    known = PUBLIC_FIELDS | NAME_FIELDS | TEXT_FIELDS
+    known = PUBLIC_FIELDS | NAME_FIELDS | TEXT_FIELDS | EMPTIED_FIELDS
     for kind, record in KINDS.items():
         if not can_be_in_files(kind):
             for path, declared in _text_fields(record, kind):

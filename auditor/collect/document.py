@@ -86,7 +86,7 @@ def _document(
         unread_environments=sorted(gathered.unread.environments),
         assumed=list(assumed),
         assessable=group_collectors_by_aspect(tasks),
-        readable=sorted({*readable_kinds(tasks), *(DERIVED_KINDS if facts["service"] else [])}),
+        readable=_list_readable(tasks, gathered, gaps),
         containers=dict(sorted(containers.items())),
         sources=sources,
         gaps=sorted(
@@ -96,6 +96,17 @@ def _document(
         live=Facts(**{kind: facts_of_type for kind, facts_of_type in gathered.live.items() if facts_of_type}),
         **facts,  # type: ignore[arg-type]
     )
+
+
+def _list_readable(tasks: list[Task], gathered: EvidenceBuilder, gaps: list[Gap]) -> list[str]:
+    """Return the fact types that were read. Responses of earlier versions contain nothing about second factors."""
+    kinds, coverage = set(readable_kinds(tasks)), "two_factor_coverage"
+    if gathered.facts["service"]:
+        kinds |= DERIVED_KINDS
+    is_needed = gathered.facts["service"] or any(gap.kind == "service" for gap in gaps)
+    if is_needed and not gathered.facts[coverage] and all(gap.kind != coverage for gap in gaps):
+        kinds.discard(coverage)
+    return sorted(kinds)
 
 
 def _gaps_of_named_repositories(

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from functools import partial
+from typing import Any
 
 from msgspec.structs import replace
 
 from auditor.analysis.production.access import is_harmless
 from auditor.analysis.production.declared import on_production
-from auditor.collect.named_branches import add_branches
+from auditor.collect.named_branches import add_branches, want_account_lists
 from auditor.collect.plan import Plan
 from auditor.collect.resolve.hosting import ENVIRONMENTS
 from auditor.collect.runner import EvidenceBuilder
@@ -35,6 +36,17 @@ def add_settings(plan: Plan, context: CollectContext, gathered: EvidenceBuilder)
     gathered.gaps[start:] = [replace(gap, unconfigured=plan.configuration.path is None) for gap in gaps]
     if plan.earlier is not None and KINDS[0] in plan.earlier.document.readable:
         gathered.gaps += _explain_new_needs(wanted, plan, gathered)
+    add_account_lists(gathered.facts, context, gathered)
+
+
+def add_account_lists(
+    facts: Mapping[str, Mapping[str, Any]], context: CollectContext, gathered: EvidenceBuilder
+) -> None:
+    """Add the lists that only `auditor access` and its controls need. They come last, so that they cannot use up the
+    rate limit of other controls. Their gaps do not affect the exit code."""
+    start = len(gathered.gaps)
+    read_wanted(want_account_lists(facts, gathered), context, gathered)
+    gathered.gaps[start:] = [replace(gap, unconfigured=True) for gap in gathered.gaps[start:] if not gap.unconfigured]
 
 
 def read_wanted(wanted: Mapping[str, WantedSettings], context: CollectContext, gathered: EvidenceBuilder) -> None:

@@ -26,7 +26,7 @@ def add_branches(
     names = {name.lower(): name for name in hosted}
     result = dict(wanted)
     for identity, ref in sorted(set(_list_refs(facts)) if names else ()):
-        name = next((names[folder] for folder in prefixes(identity.partition("#")[0].lower()) if folder in names), "")
+        name = _find_hosted(identity, names)
         branch, own = ref.removeprefix("branch "), f"{name}#refs/heads"
         if not name or _NO_BRANCH.fullmatch(ref) or own in read or f"{own}/{branch}" in read:
             continue
@@ -34,6 +34,20 @@ def add_branches(
             settings = result.get(name, WantedSettings())
             result[name] = replace(settings, branches=(*settings.branches, branch))
     return result
+
+
+def want_account_lists(facts: Mapping[str, Mapping[str, Any]], gathered: EvidenceBuilder) -> dict[str, WantedSettings]:
+    """Return the lists of accounts for the repositories that can be on a path to production. The lists of an
+    organization are read with its first repository."""
+    names = {name.lower(): name for name in gathered.facts["hosted_repository"]}
+    named = {identity for identity, _ in _list_refs(facts)} if names else ()
+    found = {_find_hosted(identity, names) for identity in named} - {""}
+    first = {name.partition("/")[0].lower(): name for name in sorted(found, reverse=True)}.values()
+    return {name: WantedSettings(accounts=True, organization=name in first) for name in sorted(found)}
+
+
+def _find_hosted(identity: str, names: Mapping[str, str]) -> str:
+    return next((names[folder] for folder in prefixes(identity.partition("#")[0].lower()) if folder in names), "")
 
 
 def _list_refs(facts: Mapping[str, Mapping[str, Any]]) -> Iterator[tuple[str, str]]:
@@ -50,6 +64,8 @@ def _list_refs(facts: Mapping[str, Mapping[str, Any]]) -> Iterator[tuple[str, st
     for identity, job in facts["job"].items():
         repository = identity.partition("#")[0]
         inputs += [(repository, *ref) for ref in _of_inputs(repository, job.inputs or ())]
+        if job.touches != [] or job.publishes or job.uploads or job.dispatches:
+            yield repository, ""
         if job.touches == [] and not job.publishes:
             continue
         deploying.add(repository)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections import ChainMap, Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
 from itertools import islice, takewhile
 from typing import Any
@@ -18,6 +18,7 @@ from auditor.evidence.compressed import has_same_record
 from auditor.model import pipeline_ids
 from auditor.model.comparison import FactChange
 from auditor.model.evidence import KINDS, Evidence
+from auditor.model.facts.account_lists import LIST_KINDS
 from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.place import At, SourceLine
 from auditor.model.record import Fact, Origin, is_within, prefixes
@@ -35,6 +36,7 @@ _LOCATION_FIELDS = frozenset({"at", "origin"})
 """Fields that contain locations. They change with each line that is added above."""
 _DERIVED_FIELDS = frozenset({"cause", "runs", "ignore_set_by", "invalid_lines"})
 """Optional fields that classify the message in another field. The change of this message is shown instead."""
+_ACCOUNT_LISTS = frozenset(LIST_KINDS) - {"second_factors"}
 _SCOPE_FIELDS = frozenset({"name", "namespace", "environment", "cluster", "credential"})
 """Fields that can decide whether a fact counts as production. After a renaming, it may no longer count."""
 _PRODUCTION_FIELDS = frozenset({"production", "reaches_production"})
@@ -80,8 +82,14 @@ class Changes:
 
     @cached_property
     def all_changes(self) -> list[FactChange]:
-        """All changed fields, by fact type. Services are omitted, because they only repeat changes of other facts."""
-        return [change for kind in KINDS if kind not in DERIVED_KINDS for change in self._compare_kind(kind)]
+        """All changed fields, by fact type. Services are omitted, because they only repeat changes of other facts.
+        Lists of accounts are omitted, because comparisons are published."""
+        changes = self.compare(kind for kind in KINDS if kind not in DERIVED_KINDS and kind not in _ACCOUNT_LISTS)
+        return [change for change in changes if (change.kind, change.field) != ("second_factors", "logins")]
+
+    def compare(self, kinds: Iterable[str]) -> list[FactChange]:
+        """Return all changed fields of these fact types."""
+        return [change for kind in kinds for change in self._compare_kind(kind)]
 
     def _compare_kind(self, kind: str) -> Iterator[FactChange]:
         for old, new in ((getattr(self.old, kind), getattr(self.new, kind)), self._live_facts(kind)):

@@ -76,6 +76,10 @@ class WantedSettings(Struct, frozen=True):
     """Whether the default permissions of `GITHUB_TOKEN` are read."""
     branches: tuple[str, ...] = ()
     """Names and patterns of the branches whose rules are read."""
+    accounts: bool = False
+    """Whether the deploy keys and invitations are read, for the list of who can change production."""
+    organization: bool = False
+    """With `accounts`, whether the accounts, second factors and Apps of the organization are read too."""
 
 
 class SettingsReader(Struct, frozen=True):

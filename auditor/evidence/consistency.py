@@ -22,6 +22,8 @@ ASPECTS = get_args(Aspect)
 MAX_LINE = 2**31
 _EMPTY_IF_UNKNOWN = frozenset({"job.inputs.outsiders", "job.publishes.tag"})
 """Fields that are empty instead of `null` if they have a gap."""
+_SHARED = frozenset({"access_account", "account_group"})
+"""Fact types that all services share. Their IDs are not paths."""
 _GLOB = set("*?")
 REFERENCES = {
     ("pipeline_file", "pipeline"): "pipeline",
@@ -144,7 +146,7 @@ def _container_problems(evidence: Evidence) -> Iterator[str]:
                 yield f"containers: the {sort} {name} is missing"
     containers = {*evidence.containers, ORGANIZATION}
     for kind in KINDS:
-        for identity in getattr(evidence, kind):
+        for identity in () if kind in _SHARED else getattr(evidence, kind):
             if not any(prefix in containers for prefix in prefixes(identity)):
                 yield f"{kind} {identity or '(without an id)'}: it belongs to no repository, no cluster and not to the organization"
 

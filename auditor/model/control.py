@@ -36,6 +36,7 @@ FAMILIES: dict[str, str] = {
     "branches": "Branch protection",
     "pipelines": "Pipelines",
     "credentials": "Credentials",
+    "access": "Access",
     "audit": "Audit integrity",
 }
 """Control family -> title, in the order in which they are shown. The first five are the prerequisites 1 to 5."""

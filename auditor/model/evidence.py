@@ -9,6 +9,7 @@ import msgspec
 from auditor.model.configuration import Known, Resolved, Scope
 from auditor.model.facts import (
     access,
+    account_lists,
     accounts,
     attestations,
     charts,
@@ -116,6 +117,11 @@ class Facts(Record, frozen=True, kw_only=True):
     deploy_keys: Mapping[str, settings.DeployKeys] = {}
     available_runners: Mapping[str, settings.AvailableRunners] = {}
     actions_setting: Mapping[str, settings.ActionsSetting] = {}
+    organization_accounts: Mapping[str, account_lists.OrganizationAccounts] = {}
+    second_factors: Mapping[str, account_lists.SecondFactors] = {}
+    writing_apps: Mapping[str, account_lists.WritingApps] = {}
+    writing_keys: Mapping[str, account_lists.WritingKeys] = {}
+    invitations: Mapping[str, account_lists.Invitations] = {}
     hosted_code_owners: Mapping[str, hosting.HostedCodeOwners] = {}
     branch: Mapping[str, hosting.Branch] = {}
     branch_rule: Mapping[str, hosting.BranchRule] = {}
@@ -169,6 +175,7 @@ class Facts(Record, frozen=True, kw_only=True):
     service_access: Mapping[str, access.ServiceAccess] = {}
     account_group: Mapping[str, access.AccountGroup] = {}
     access_account: Mapping[str, access.AccessAccount] = {}
+    two_factor_coverage: Mapping[str, access.TwoFactorCoverage] = {}
     bot_updates: Mapping[str, machines.BotUpdates] = {}
     signer: Mapping[str, organization.Signer] = {}
     waiver: Mapping[str, organization.Waiver] = {}
@@ -239,9 +246,12 @@ AUDIT_KINDS = frozenset({"schedule", "waiver"})
 
 ORGANIZATION_KINDS = AUDIT_KINDS | {
     "image", "image_signature", "image_attestation", "signer", "scope", "ci_server", "server_group", "team",
-    "installed_apps", "account_group", "access_account",
+    "installed_apps", "account_group", "access_account", "two_factor_coverage", *account_lists.ORGANIZATION_LISTS,
 }  # fmt: skip
 """Fact types that belong to no repository or cluster, and settings that apply to all of them."""
+
+
+_FROM_GITHUB = frozenset(module.__name__ for module in (hosting, refs, deployments, settings, account_lists))
 
 
 def can_be_in_files(kind: str) -> bool:
@@ -252,7 +262,7 @@ def can_be_in_files(kind: str) -> bool:
 
 def is_from_github(kind: str) -> bool:
     """Return whether GitHub provides the facts of this type, for each repository."""
-    return KINDS[kind].__module__ in {hosting.__name__, refs.__name__, deployments.__name__, settings.__name__}
+    return KINDS[kind].__module__ in _FROM_GITHUB
 
 
 @functools.cache

@@ -27,7 +27,7 @@ soc2-tsc-2017-2022:
       evidence_for: [audit]
     CC6.1:
       text: only authorized people and systems have access to protected assets
-      supports: [signatures, branches, credentials]
+      supports: [signatures, branches, credentials, access]
       evidence_for: [duties]
     CC6.3:
       text: access is granted, changed and removed by least privilege and segregation of duties
@@ -358,7 +358,7 @@ iso27001-2022:
       supports: [duties, branches]
     A.8.5:
       text: authentication is strong enough for the systems that it protects
-      partially_supports: [credentials]
+      partially_supports: [credentials, access]
     A.8.8:
       text: vulnerabilities of the systems in use are identified, evaluated and handled
       partially_supports: [pipelines]

@@ -122,6 +122,8 @@ def _missing_option(control: Control, names: list[str], readable: Collection[str
     for source in names:
         for kind in sorted(kinds.intersection(sources.describe()[source].kinds)):
             return _provider(source, kind)
+    if "two_factor_coverage" in kinds:
+        return "the pipelines, and the settings of the organization on GitHub"
     return (
         "evidence from a newer version: run `auditor collect` again"
         if kinds and kinds <= DERIVED_KINDS and names

@@ -27,6 +27,7 @@ from auditor.model.gap import Gap
 from auditor.model.place import Source, source_id
 from auditor.model.run import Provenance
 from auditor.policy import waivers
+from auditor.runs.anonymize_access import ACCESS_KINDS, anonymize_access
 from auditor.runs.anonymize_services import anonymize_service
 
 NAME_FIELDS = frozenset(
@@ -56,6 +57,8 @@ NAME_FIELDS = frozenset(
         "gate.approving_authors.message",
         "image_attestation.identity",
         "image_signature.identity",
+        "invitations.administrators",
+        "invitations.writers",
         "ref_rules.rules.restrictions.exempt",
         "repository_access.administrators",
         "repository_access.deploy_keys.added_by",
@@ -72,11 +75,15 @@ NAME_FIELDS = frozenset(
         "tag_bypass.actor",
         "tag_bypass.name",
         "team.members",
+        "writing_keys.keys.added_by",
+        "writing_keys.keys.title",
     }
 )
 """Fields with the names of people. The names of teams, apps and roles in them are kept."""
 TEXT_FIELDS = frozenset({"change.keys", "change.title", "cluster_user.grants.message", "job.disclosures.command"})
 """Fields with texts by people. Only whether the text starts like the title of a change is kept."""
+EMPTIED_FIELDS = frozenset({"organization_accounts.numbers", "second_factors.logins"})
+"""Lists of accounts that are removed."""
 MESSAGE_FIELDS = frozenset(
     {"fault", "message", "reason", "hint", "applied.differences.live", "applied.differences.written"}
 )
@@ -173,9 +180,17 @@ class _Anonymizer:
         for identity, source in self.sources.values():
             sources.add(identity, source)
         resolved, live = evidence.configuration, {kind: getattr(evidence.live, kind) for kind in KINDS}
+        changed: dict[str, Any] = {
+            kind: self._anonymize_facts(kind, {} if kind in ACCESS_KINDS else getattr(evidence, kind)) for kind in KINDS
+        }
+        for kind, identity, fact in anonymize_access(
+            evidence, self._replace_account, self._replace_person, self.replace_names
+        ):
+            if identity not in changed[kind]:
+                changed[kind].add(identity, self._update_source_ids(fact))
         return replace(
             evidence,
-            **{kind: self._anonymize_facts(kind, getattr(evidence, kind)) for kind in KINDS},
+            **changed,
             live=Facts(**{kind: self._anonymize_facts(kind, facts) for kind, facts in live.items() if facts}),
             gaps=[self._anonymize_gap(gap) for gap in evidence.gaps],
             sources=sources,
@@ -280,6 +295,8 @@ class _Anonymizer:
 
     def _replace_values(self, value: Any, path: str, actor: str = "") -> Any:
         """Return the plain data of a fact without names and texts."""
+        if path in EMPTIED_FIELDS:
+            return type(value)()
         if isinstance(value, dict):
             actor = value.get("actor", "") if path in {"bypass", "tag_bypass"} else ""
             return {key: self._replace_values(item, f"{path}.{key}", actor) for key, item in value.items()}
@@ -289,7 +306,7 @@ class _Anonymizer:
             return value
         if path in TEXT_FIELDS:
             return f"change: {OMITTED}" if _TITLE.match(value) else OMITTED
-        if path in {"repository_access.deploy_keys.title", "deploy_keys.keys.title"}:
+        if path in {"repository_access.deploy_keys.title", "deploy_keys.keys.title", "writing_keys.keys.title"}:
             return self.pseudonym(_DEPLOY_KEY + value)
         if path == "cluster_user.account":
             return self._replace_account(value)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 
 from msgspec.structs import replace
 
@@ -24,14 +24,8 @@ def anonymize_service(
     def anonymize_people(names: list[str]) -> list[str]:
         return [name if _UNNAMED.fullmatch(name) else replace_person(name) for name in names]
 
-    def anonymize_name(match: re.Match[str]) -> str:
-        word, name = match[1] or "", match[2]
-        if word in {"account ", "user "} or (not word and name in people):
-            return f"{word}`{replace_person(name)}`"
-        return word.rstrip() or match[0]
-
     def anonymize_text(text: str) -> str:
-        return replace_names(_NAME.sub(anonymize_name, text))
+        return anonymize_sentence(text, people, replace_person, replace_names)
 
     def anonymize_path(path: ProductionPath) -> ProductionPath:
         steps = [
@@ -46,3 +40,17 @@ def anonymize_service(
         not_evaluated=[*map(anonymize_text, service.not_evaluated)],
         administrators=[replace(entry, people=anonymize_people(entry.people)) for entry in service.administrators],
     )
+
+
+def anonymize_sentence(
+    text: str, people: Collection[str], replace_person: Callable[[str], str], replace_names: Callable[[str], str]
+) -> str:
+    """Return a sentence without names. `people`: names that are known to be those of people."""
+
+    def anonymize_name(match: re.Match[str]) -> str:
+        word, name = match[1] or "", match[2]
+        if word in {"account ", "user "} or (not word and (name in people or name.lower() in people)):
+            return f"{word}`{replace_person(name)}`"
+        return word.rstrip() or match[0]
+
+    return replace_names(_NAME.sub(anonymize_name, text))

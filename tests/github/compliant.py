@@ -3,7 +3,7 @@
 The rules of `pay`, `mail` and `orders` apply to everyone, and those of `shop` do not apply to administrators. In `shop`, the owner
 ada merged her own pull request without approval and with an unusual title, and pushed to `main` once. The branch
 `redesign` is two months old, and people who start a deployment can approve it. The other repositories have no
-findings. Most tests need only `pay` and `shop`. `demo()` adds `mail` and `orders`, whose pipelines are GitHub Actions
+findings. In `demo()`, sam has no second factor. Most tests need only `pay` and `shop`. `demo()` adds `mail` and `orders`, whose pipelines are GitHub Actions
 workflows. `mail` is public. Each of their deployments had an independent approval.
 """
 
@@ -92,9 +92,11 @@ def demo() -> World:
     history.people(made, "shop-robot")
     shop.collaborators["shop-robot"] = "write"
     shop.stored["secrets", "repository"] = {"ROBOT_TOKEN": ""}
+    made.users["sam"].two_factor = False
     made.apps["github-actions"] = App("github-actions", ACTIONS, "my-org", {"checks": "write", "metadata": "read"})
     mail = _repository(made, "mail", MAIL, checks=("test", "test"), app="github-actions")
     mail.private = False
+    mail.keys.append(Key("Build server", 62, read_only=False, added_by="eli", used="2026-11-20T06:00:00Z"))
     mail.environments = [Environment("production", 72, ["sre-team"], refs=["main"], administrators_bypass=False)]
     first, second, third, _ = (pull.landed[-1] for pull in mail.pulls.values())
     deployments.deploy(mail, "sam", "cleo", "2026-10-08T09:00:00Z", commit=first)

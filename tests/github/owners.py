@@ -7,7 +7,7 @@ import json
 from typing import Any
 
 from tests.github import views
-from tests.github.access import LEVELS, Call, Refused, edits, grants, sees_members, sees_team, visible
+from tests.github.access import LEVELS, Call, Refused, edits, grants, is_insider, sees_members, sees_team, visible
 from tests.github.history import digest
 from tests.github.rest import REPO, route
 from tests.github.world import App, Organization, Token
@@ -32,8 +32,10 @@ def _organization(call: Call) -> Any:
     found = _owner(call, "org")
     if found.personal:
         raise Refused(404, "Not Found")
+    is_shown = _acts_as_owner(call, found) and grants(call.token, "organization_administration")
     return {
         **(views.user(call.world, found.login) or {}),
+        **({"two_factor_requirement_enabled": found.requires_two_factor} if is_shown else {}),
         "description": None,
         "has_organization_projects": True,
         "has_repository_projects": True,
@@ -41,6 +43,20 @@ def _organization(call: Call) -> Any:
         "created_at": "2026-01-05T09:00:00Z",
         "updated_at": "2026-01-05T09:00:00Z",
     }
+
+
+def _acts_as_owner(call: Call, found: Organization) -> bool:
+    token = call.token
+    return is_insider(call.world, token, found) and bool(token and (token.app or token.user in found.owners))
+
+
+def _list_users(call: Call, found: Organization, logins: set[str]) -> list[Any]:
+    """Return a page of accounts. Only owners can select those without a second factor."""
+    if call.query.get("filter") == "2fa_disabled":
+        if not _acts_as_owner(call, found):
+            raise Refused(422, "Only owners can use this filter.")
+        logins = {login for login in logins if not call.world.users[login].two_factor}
+    return [views.user(call.world, one) for one in call.page(sorted(logins))]
 
 
 def _listed(call: Call, owner: str | None) -> list[Any]:
@@ -132,7 +148,16 @@ def _members(call: Call) -> Any:
         else found.owners | found.members
     )
     held = held if sees_members(call, found) else held & found.public
-    return [views.user(call.world, one) for one in call.page(sorted(held))]
+    return _list_users(call, found, held)
+
+
+@route("GET /orgs/{org}/outside_collaborators")
+def _outside_collaborators(call: Call) -> Any:
+    found = member(call, "members")
+    own = (made for made in call.world.repositories.values() if made.owner == found.login)
+    return _list_users(
+        call, found, {login for made in own for login in made.collaborators} - found.owners - found.members
+    )
 
 
 @route("GET /orgs/{org}/installations")

@@ -256,6 +256,18 @@ def _keys(call: Call) -> Any:
     ]
 
 
+@route(f"GET {REPO}/invitations")
+def _invitations(call: Call) -> Any:
+    made = call.repository()
+    need(call, made, "administration")
+    shared = {"repository": views.repository(call.world, made, merging=False), "inviter": None, "expired": False}
+    return [
+        {"id": number, "invitee": views.user(call.world, login), "permissions": role, "created_at": made.created_at}
+        | shared
+        for number, (login, role) in enumerate(call.page(sorted(made.invitations.items())), 1)
+    ]
+
+
 @route(f"GET {REPO}/actions/permissions")
 def _actions(call: Call) -> Any:
     made = call.repository()

@@ -23,6 +23,7 @@ GRAPHQL = ("@octokit/graphql-schema@15.26.1", "053e74249dafce2118fd9b7ae499b067d
 PATHS = """
 /app /app/installations /app/installations/{installation_id}/access_tokens /installation/repositories /rate_limit /user /user/{account_id} /apps/{app_slug}
 /orgs/{org} /orgs/{org}/repos /orgs/{org}/rulesets /orgs/{org}/rulesets/{ruleset_id} /orgs/{org}/teams /orgs/{org}/teams/{team_slug}/members
+/orgs/{org}/outside_collaborators /repos/{owner}/{repo}/invitations
 /orgs/{org}/members /orgs/{org}/installation /orgs/{org}/installations /users/{username} /users/{username}/repos
 /repos/{owner}/{repo} /repos/{owner}/{repo}/installation
 /repos/{owner}/{repo}/branches /repos/{owner}/{repo}/branches/{branch} /repos/{owner}/{repo}/branches/{branch}/protection

@@ -25,6 +25,7 @@ class User:
     login: str
     id: int
     kind: str = "User"
+    two_factor: bool = True
 
 
 @dataclass
@@ -234,6 +235,8 @@ class Repository:
     collaborators: dict[str, str] = field(default_factory=dict)
     teams: dict[str, str] = field(default_factory=dict)
     keys: list[Key] = field(default_factory=list)
+    invitations: dict[str, str] = field(default_factory=dict)
+    """Login -> role, for invitations that were not accepted yet."""
     environments: list[Any] = field(default_factory=list)
     """The deployment environments (environments.py)."""
     stored: dict[tuple[str, str], dict[str, str]] = field(default_factory=dict)
@@ -313,6 +316,7 @@ class Organization:
     rulesets: list[Ruleset] = field(default_factory=list)
     base: str = "read"
     plan: str = "team"
+    requires_two_factor: bool = False
     personal: bool = False
     public: set[str] = field(default_factory=set)
     """The owners and members whose membership everyone can see."""

@@ -64,7 +64,8 @@ class Attempt:
         elif state.stage == "new":
             for person, account in self.reviewers:
                 yield "open", State("open", account, account)
-                yield "open", State("open", account, account, True, acted=frozenset([person]))
+                if (person, account) in self.editors:  # an account that can only approve cannot push the last edit
+                    yield "open", State("open", account, account, True, acted=frozenset([person]))
             for person, account in self.holders(self.outsiders.accounts if self.outsiders else ()):  # from a fork
                 yield "open", State("open", account, account, True, acted=frozenset([person]))
             if self.branch.workflows_approve and not self.outsiders:
@@ -164,6 +165,21 @@ def play_randomly(permissions, random):
         # Of several random actors, the one who adds nobody is preferred: such sequences can disprove a number.
         state = min(random.choices(states, k=3), key=lambda following: len(following.acted))
     return len(state.acted)
+
+
+def list_alone(permissions):
+    """Return each person for whom some sequence of actions changes production without another person."""
+    found = set()
+    for attempt in list_attempts(permissions):
+        seen, waiting = set(), [State()]
+        while waiting:
+            state = waiting.pop()
+            if state.stage == "deployed":
+                found |= state.acted
+            following = {each for _, each in attempt.actions(state) if len(each.acted) < 2} - seen
+            seen |= following
+            waiting += following
+    return found
 
 
 def fewest_people(permissions, limit=7):

@@ -1,14 +1,23 @@
 """The count for a large organization."""
 
 import time
+import zlib
+from collections import defaultdict
 from random import Random
+from types import SimpleNamespace
 
 import pytest
 from msgspec.structs import replace
 
 from auditor.analysis.people import count_people, search
-from auditor.analysis.people.counter import UNFINISHED
+from auditor.analysis.people.counter import UNFINISHED, Counter
 from auditor.analysis.people.permissions import People, Permissions
+from auditor.collect.resolve.services.access import AccessFacts
+from auditor.collect.resolve.services.access_accounts import AccountFacts
+from auditor.collect.resolve.services.accounts import Accounts
+from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.evidence.compressed import encode
+from auditor.model.configuration import Scope
 from auditor.model.place import At
 from tests.people.building import STRICT, any_branch, branch, bypass, direct, gate, group, job, machine, service
 
@@ -63,6 +72,31 @@ def test_a_thousand_services_take_less_than_ten_seconds_of_processor_time():
     assert time.process_time() - start < 10
     assert {count.most for count in counts} >= {1, 2, 3}
     assert all(count.fixes for count in counts)
+
+
+@pytest.mark.slow
+def test_the_access_list_of_a_thousand_services_adds_less_than_five_seconds_and_five_megabytes():
+    services = list(create_organization(1000))
+    least = [Counter(service.people).interval(service)[0] for service in services]
+    audit = SimpleNamespace(
+        facts=defaultdict(dict),
+        scope=Scope(organization="my-org"),
+        hosting=SimpleNamespace(hosted=()),
+        explain_unhosted=lambda _: (),
+    )
+    start = time.process_time()
+    access, facts = AccessFacts(audit, services[0].people), {}
+    for number, each in enumerate(services):
+        paths = ServicePaths(f"my-org/service{number}", jobs=list(each.jobs), direct=list(each.direct))
+        facts[paths.repository] = access.describe(paths, each.jobs[0].at, least[number])
+    accounts = dict(AccountFacts(audit, Accounts(audit), facts, access.groups, set()).list_facts())
+    data = encode([accounts, access.groups, facts])
+    stored = 2 * len(zlib.compress(data))  # a run contains the facts in its evidence and in its report
+    print("MEASURED", time.process_time() - start, len(data), stored, len(accounts), len(access.groups))
+    assert time.process_time() - start < 5
+    assert stored < 5_000_000
+    assert len(accounts) > 2000
+    assert sum(bool(fact.alone) for fact in facts.values()) > 500
 
 
 def share_accounts(accounts, approvals):

@@ -17,6 +17,7 @@ FAMILIES = {
     "branches",
     "pipelines",
     "credentials",
+    "access",
     "audit",
 }
 

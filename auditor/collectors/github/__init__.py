@@ -17,6 +17,7 @@ from auditor.errors import UsageError
 from auditor.evidence.collected import HostedRepository, Output, SettingsReader
 from auditor.evidence.context import AttestationReader, CollectContext, FileServer, LabelReader
 from auditor.model.evidence import Assumed, Period
+from auditor.model.facts.account_lists import LIST_KINDS
 from auditor.model.record import Record
 from auditor.readers.http import address
 from auditor.readers.http.response_store import ResponseStore
@@ -46,7 +47,11 @@ REPOSITORY_KINDS = (
     "deployment",
 )
 """Fact types that are read for each repository."""
-KINDS = (*REPOSITORY_KINDS, "stored_names", "installed_apps", "deploy_keys", "available_runners", "actions_setting")
+KINDS = (
+    *REPOSITORY_KINDS,
+    *("stored_names", "installed_apps", "deploy_keys", "available_runners", "actions_setting"),
+    *LIST_KINDS,
+)
 ASPECTS = ("implementation", "operation")
 HOST = "https://api.github.com"
 MAX_DAYS = 365

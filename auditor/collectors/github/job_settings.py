@@ -9,7 +9,7 @@ from typing import Any
 
 import msgspec
 
-from auditor.collectors.github import ref_rules
+from auditor.collectors.github import account_lists, ref_rules
 from auditor.collectors.github.api import Api, encode_path
 from auditor.collectors.github.granting import is_missing_in_plan
 from auditor.collectors.github.permissions import list_keys
@@ -53,9 +53,8 @@ def _read_branches(api: Api, name: str, branches: tuple[str, ...]) -> list[Item]
 def guess_wanted(content: Content) -> WantedSettings:
     """Return the settings that a repository probably needs, without its files: the secrets of production."""
     found = (item[1] for item in content[1] or () if isinstance(item, tuple))
-    return WantedSettings(
-        secrets=tuple(fact.name for fact in found if isinstance(fact, Environment) and fact.production)
-    )
+    secrets = tuple(fact.name for fact in found if isinstance(fact, Environment) and fact.production)
+    return WantedSettings(secrets=secrets, accounts=bool(secrets))
 
 
 class _Lists:
@@ -89,6 +88,8 @@ class _Lists:
             yield "actions_setting", f"{name}#actions/forks", self._read_forks
         if wanted.token:
             yield "actions_setting", f"{name}#actions/token", self._read_token
+        if wanted.accounts:
+            yield from account_lists.select(self._repository, self._read_apps, with_organization=wanted.organization)
 
     def _read_setting(self, name: str) -> ResponseDocument:
         return self._repository.get(

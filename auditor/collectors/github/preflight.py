@@ -92,6 +92,11 @@ def _check_job_settings(pool: Pool, contents: list[Content]) -> Iterator[Notice]
     missing = _find_permissions(item.hint for item in result.content[1] or () if isinstance(item, Gap))
     state = f"Missing: {', '.join(missing)}." if missing else f"None is missing for {content[0]}."
     yield Notice("note", f"{_FOR_WORKFLOWS} {state}")
+    wanted = WantedSettings(accounts=True, organization=True)
+    result = read_part(pool, ConfiguredRepository(content[0]), partial(job_settings.read, content[0], wanted))
+    if gaps := [item for item in result.content[1] or () if isinstance(item, Gap) and not item.unconfigured]:
+        advice = " ".join(dict.fromkeys(gap.hint or gap.reason for gap in gaps))
+        yield Notice("note", f"GitHub: `auditor access` cannot list all keys, Apps and second factors. {advice}")
 
 
 def _select_samples(api: Api, repositories: list[ConfiguredRepository]) -> list[ConfiguredRepository]:

@@ -1,5 +1,7 @@
 """Who can change production. These facts are derived from the same permissions as the number of people."""
 
+import hashlib
+from collections.abc import Sequence
 from typing import Literal
 
 from auditor.model.place import At
@@ -8,6 +10,7 @@ from auditor.model.record import Fact, Record
 Permission = Literal[
     "write", "merge", "code owner", "bypass rules", "start", "approve", "skip a gate", "change directly", "change the rules"
 ]  # fmt: skip
+TwoFactor = Literal["on", "off", "unknown", ""]
 GrantState = Literal["granted", "possible", "invited"]
 AccountType = Literal["person", "machine", "app", "deploy key", "group"]
 
@@ -28,8 +31,10 @@ class AccessAccount(Fact, frozen=True, kw_only=True):
     """Numeric ID on GitHub, which stays the same if the login changes. 0 if there is none, or if it was not read."""
     holders: list[str] = []
     """Names of the people who can use the account. Empty if no person is known to hold it."""
-    two_factor: Literal["on", "off", "unknown", ""] = ""
-    """Whether the account has a second factor on GitHub. Empty for other systems, and for machines."""
+    two_factor: TwoFactor = ""
+    """Whether the account has a second factor on GitHub. Empty for other systems, and for Apps."""
+    last_used: str = ""
+    """For a deploy key, the date of its last use. Empty if GitHub shows none."""
 
 
 class AccountGroup(Fact, frozen=True, kw_only=True):
@@ -79,3 +84,23 @@ class ServiceAccess(Fact, frozen=True, kw_only=True):
     unread_systems: list[str] = []
     """Systems whose accounts can be missing because of `unread`: values of `access_account.system`, or `app` for the
     Apps on GitHub. The accounts of all other systems are complete."""
+
+
+class TwoFactorCoverage(Fact, frozen=True, kw_only=True):
+    """Whether the accounts that can change the services of an organization have a second factor. It contains no names,
+    because findings are published.
+
+    ID: `organization/accounts/OWNER` in lower case.
+    """
+
+    organization: str
+    """Name of the organization."""
+    without: int
+    """Number of such accounts that are known to have no second factor."""
+    complete: bool | None = True
+    """`true` if all other such accounts have a second factor, `null` if this is unknown."""
+
+
+def group_id(accounts: Sequence[str], incomplete: str) -> str:
+    """Return the ID of an `account_group`."""
+    return hashlib.sha256("\n".join([incomplete, *accounts]).encode(errors="replace")).hexdigest()[:16]

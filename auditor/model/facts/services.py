@@ -11,7 +11,9 @@ MOST_PEOPLE = 6
 """Largest number of people that is searched for. `least` is one more if that many are not enough."""
 SERVICE_SOURCES = frozenset({"job", "deployed_branch"})
 """Fact types that show whether a repository changes production."""
-DERIVED_KINDS = frozenset({"service", "bot_updates", "service_access", "account_group", "access_account"})
+DERIVED_KINDS = frozenset(
+    {"service", "bot_updates", "service_access", "account_group", "access_account", "two_factor_coverage"}
+)
 """Fact types that are derived from the paths to production."""
 UNREAD_FILES = "(unread files)"
 """Name of the path that stands for all jobs in files that could not be read."""

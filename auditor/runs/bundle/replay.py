@@ -32,6 +32,7 @@ from auditor.evidence.context import CollectContext
 from auditor.model.comparison import FactChange
 from auditor.model.earlier_messages import is_former_gap
 from auditor.model.evidence import KINDS, Evidence, Facts, can_be_in_files
+from auditor.model.facts.account_lists import LIST_KINDS
 from auditor.model.gap import Gap, contains_kind
 from auditor.model.record import is_within
 from auditor.readers.http.response_store import ResponseStore
@@ -178,6 +179,8 @@ def _collect(
     wanted = job_settings.list_wanted(evidence.job, evidence.scope, builder)
     facts = {kind: getattr(evidence, kind) for kind in named_branches.KINDS}
     job_settings.read_wanted(named_branches.add_branches(wanted, facts, builder), context, builder)
+    if LIST_KINDS[0] in evidence.readable:
+        job_settings.add_account_lists(facts, context, builder)
     return builder
 
 
@@ -254,7 +257,8 @@ class _Comparison:
 
     def _changes(self) -> list[FactChange]:
         old = replace(self._evidence, **{kind: {} for kind in KINDS if kind not in SERVER_KINDS}, live=Facts())
-        return Changes(old, replace(old, **{kind: self._replayed.facts[kind] for kind in SERVER_KINDS}), {}).all_changes
+        new = replace(old, **{kind: self._replayed.facts[kind] for kind in SERVER_KINDS})
+        return Changes(old, new, {}).compare(SERVER_KINDS)
 
     def _add_change(self, change: FactChange) -> None:
         if (change.kind, change.field) in DERIVED_FIELDS or _explains(self._missing_responses, change):

@@ -25,7 +25,7 @@ from msgspec.structs import replace
 from auditor.analysis.people import controls, count_people
 from auditor.analysis.people.permissions import People, Permissions, Unread
 from auditor.collect.resolve.services.access import AccessFacts
-from auditor.collect.resolve.services.access_accounts import describe_accounts
+from auditor.collect.resolve.services.access_accounts import AccountFacts
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.paths import PathFinder
 from auditor.collect.resolve.services.service_paths import ServicePaths
@@ -74,21 +74,20 @@ def _count_services(audit: Audit, workers: Workers) -> Iterator[_Item]:
     people = finder.accounts.people()  # it is complete only after all groups were created
 
     def count(part: Sequence[ServicePaths]) -> list[_Item]:
-        access = AccessFacts(people)
+        access = AccessFacts(audit, people)
         items = [item for paths in part for item in _count_service(audit, people, paths, access)]
         return [*items, *access.groups.items()]
 
-    groups, locations, used = set[str](), dict[str, At](), dict[str, At]()
+    groups, holders, unknown = dict[str, AccountGroup](), dict[str, ServiceAccess](), set[str]()
     for item in workers.divide(count, services, len(services)):
-        if not isinstance(item, Gap) and isinstance(fact := item[1], AccountGroup):
-            if item[0] in groups:  # another process has created it too
-                continue
-            groups.add(item[0])
-            locations.update(dict.fromkeys(set(fact.accounts).difference(locations), fact.at))
-        elif not isinstance(item, Gap) and isinstance(item[1], ServiceAccess):
-            used = {grant.through: grant.at for grant in item[1].grants if grant.through} | used
+        if isinstance(item, Gap):
+            unknown.update([item.path] if item.kind == "service" else ())
+        elif isinstance(item[1], ServiceAccess):
+            holders[item[0]] = item[1]
+        elif isinstance(item[1], AccountGroup) and groups.setdefault(item[0], item[1]) is not item[1]:
+            continue  # another process has created the same group
         yield item
-    yield from describe_accounts(used | locations, finder.accounts, people)
+    yield from AccountFacts(audit, finder.accounts, holders, groups, unknown).list_facts()
     for gap in audit.gaps_outside_repositories("job"):
         yield from _copy_gaps((gap,), "service", gap.path)
 

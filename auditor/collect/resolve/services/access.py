@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Iterator
 from functools import cache
 
@@ -10,11 +9,13 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.accounts import Actor, system_of
 from auditor.analysis.people.alone import find_alone
-from auditor.analysis.people.permissions import OUTSIDER, Account, Job, People, Permissions, Right, Unread
+from auditor.analysis.people.permissions import OUTSIDER, Account, Branch, Job, People, Permissions, Right, Unread
 from auditor.collect.resolve.services import ci_server, clusters
 from auditor.collect.resolve.services.accounts import CLUSTER, GITHUB, GOCDNEXT
+from auditor.collect.resolve.services.audit import Audit
+from auditor.collect.resolve.services.other_access import APP, KEY, list_other_access
 from auditor.collect.resolve.services.service_paths import Holding, ServicePaths
-from auditor.model.facts.access import AccountGroup, Grant, GrantState, Permission, ServiceAccess
+from auditor.model.facts.access import AccountGroup, Grant, GrantState, Permission, ServiceAccess, group_id
 from auditor.model.facts.services import UNREAD_FILES
 from auditor.model.gap import Gap
 from auditor.model.place import At
@@ -29,8 +30,8 @@ _RIGHTS: dict[Right, Permission] = {"push": "write", "approve": "approve", "merg
 class AccessFacts:
     """Creates the facts of services. `groups`: the groups that they refer to, by ID."""
 
-    def __init__(self, people: People) -> None:
-        self._people = people
+    def __init__(self, audit: Audit, people: People) -> None:
+        self._audit, self._people = audit, people
         self._unheld = frozenset(account for account, holders in people.holders.items() if not holders)
         self._with_machines = People({**people.holders, **{name: frozenset({name}) for name in self._unheld}})
         """Each machine account without a holder acts like a person."""
@@ -41,6 +42,12 @@ class AccessFacts:
     def describe(self, paths: ServicePaths, at: At, least: int) -> ServiceAccess:
         """Return the permissions of a service. `least`: the number of people that a change needs."""
         holdings = [*(each for job in paths.jobs for each in _list_holdings(job)), *_list_direct(paths), *paths.others]
+        others, unread = list[Holding](), [*paths.unread_lists]
+        repositories = {each.group.repository for each in holdings if each.permission in {"write", "change the rules"}}
+        for repository in sorted(name for name in repositories if name in self._audit.facts["hosted_repository"]):
+            found, missing = list_other_access(self._audit, repository)
+            others, unread = others + found, unread + missing
+        holdings += others
         holdings = sorted(dict.fromkeys(holdings), key=lambda holding: holding.state != "granted")
         grants: dict[tuple[str, ...], Grant] = {}
         for permission, group, state, through, location in holdings:
@@ -51,7 +58,8 @@ class AccessFacts:
                     through=name_account(through), at=location or group.at,
                 )  # fmt: skip
                 grants.setdefault((permission, identity, through), grant)
-        unread = [(each.group.system, each.group.unread) for each in holdings] + paths.unread_lists
+        unread += [(each.group.system, each.group.unread) for each in holdings]
+        unread += [(system, self._audit.explain_unhosted(paths.repository)) for system in (KEY, APP)]
         for job in paths.jobs:
             unread += [(GITHUB, branch.unread) for branch in (job.source, job.definition) if branch is not None]
             unread += [(gate.approvers.system, gate.unread) for gate in job.gates]
@@ -60,6 +68,8 @@ class AccessFacts:
         reasons |= {(_UNCONFIGURED[it], f"The {it} were not read.") for it in paths.not_evaluated & {*_UNCONFIGURED}}
         known = frozenset[Account]().union(*{each.group.accounts for each in holdings if each.state != "invited"})
         alone, possibly, doubts = self._find_alone(paths, known, least)
+        certain, uncertain = self._find_pushers(paths, others)
+        alone, possibly = alone | certain, (possibly | uncertain) - alone - certain
         return ServiceAccess(
             at=at,
             grants=list(grants.values()),
@@ -85,6 +95,38 @@ class AccessFacts:
             possible |= machines.intersection(actor.person for actor in found.possible)
         return proven, possible - proven, unread
 
+    def _find_pushers(
+        self, paths: ServicePaths, others: list[Holding]
+    ) -> tuple[frozenset[Account], frozenset[Account]]:
+        """Return the deploy keys and Apps that can change production with a push, and those that possibly can."""
+        writing = [each for each in others if each.permission == "write" and each.state != "invited"]
+
+        def open_to_machines(branch: Branch) -> Branch:
+            own = (
+                each.group.accounts
+                for each in writing
+                if each.group.repository == branch.writers.repository and not branch.pull_request
+            )
+            writers = replace(branch.writers, accounts=frozenset[Account]().union(*own), unread=())
+            return replace(
+                branch, writers=writers, bypasses=(), pushers=branch.pushers and replace(writers, accounts=frozenset())
+            )
+
+        jobs = tuple(
+            replace(
+                job,
+                source=open_to_machines(job.source),
+                definition=job.definition and open_to_machines(job.definition),
+                machines=(),
+            )
+            for job in (paths.jobs if writing else ())
+            if not job.outsiders and not all(each.pull_request for each in (job.source, job.definition) if each)
+        )
+        found = find_alone(Permissions(people=self._with_machines, jobs=jobs))
+        accounts = {account: each.state for each in writing for account in each.group.accounts}
+        certain = frozenset(actor.account for actor in found.proven if accounts.get(actor.account) == "granted")
+        return certain, frozenset(actor.account for actor in found.possible if actor.account in accounts)
+
     def _list_accounts(self, actors: frozenset[Actor], known: frozenset[Account]) -> frozenset[Account]:
         """Return accounts whose holders are exactly the people who act alone. The open run also tries people who have no
         account in `known`; they are left out."""
@@ -107,7 +149,7 @@ class AccessFacts:
         key = accounts, min((gap.reason for gap in unread), default="")
         if key not in self._ids:
             names = sorted(filter(None, map(name_account, accounts)))
-            identity = hashlib.sha256("\n".join([key[1], *names]).encode(errors="replace")).hexdigest()[:16]
+            identity = group_id(names, key[1])
             self.groups.setdefault(identity, AccountGroup(at=at, accounts=names, incomplete=key[1]))
             self._ids[key] = identity
         return self._ids[key]

@@ -67,6 +67,12 @@ class Accounts:
         self._holders.update({key: own for key, own in people.holders.items() if own or key not in self._holders})
         self._undeclared |= people.undeclared
 
+    def find_key_holders(self, title: str, added_by: str) -> frozenset[str]:
+        """Return the people who list a deploy key, or else the person who added it."""
+        login = added_by.lower()
+        adder = frozenset([login] if login and not self.is_machine(login) else ())
+        return self._declared.get(DEPLOY_KEY + title.lower()) or self._declared.get(login, adder)
+
     def has_unheld_account(self, group: Group) -> bool:
         """Return whether a group contains a machine account or App that no person lists."""
         return not self._unheld.isdisjoint(group.accounts)

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Gate, Job, Unread
 from auditor.collect.resolve.services import ci_server, clusters, packages
-from auditor.collect.resolve.services.accounts import Accounts
+from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.bot_updates import find_bot_updates
 from auditor.collect.resolve.services.gitops import GitOps
@@ -93,6 +93,8 @@ class PathFinder:
         admins = self.accounts.role(repository.branches.repository, "admin", repository.at)
         paths.administrators.insert(0, Administrators(system="GitHub", people=self.accounts.list_people(admins)))
         paths.others.append(Holding("change the rules", admins))
+        if any(job.source.code_owner_review for job in paths.jobs):
+            paths.unread_lists.append((GITHUB, audit.gaps(name, "code_owners")))
         return paths
 
     def _explain_possible(self, name: str, selected: list[SelectedJob], unread: Unread) -> Unread:
