@@ -16,6 +16,7 @@ from auditor.analysis.people.routes import list_routes
 from auditor.analysis.people.runs import UNDECLARED, list_runs, list_unread
 from auditor.analysis.people.search import MOST_STEPS, Role, Seat
 
+_BLOCK = 64
 _ALL_ACCOUNTS = 200
 """After this number of steps, the search looks only for more people, not for their other accounts."""
 
@@ -43,14 +44,25 @@ def find_alone(permissions: Permissions) -> Alone:
                     search.fill({})
                     unread += [UNFINISHED] if search.steps > MOST_STEPS else []
                     unread += [part for part in parts if part != UNDECLARED] if search.has_unnamed else []
-    actors = _name_actors(directory, tuple(proven.items()))
+    actors = _name_actors(directory, proven)
     gaps = tuple(dict.fromkeys(gap for part in unread for gap in part))
-    return Alone(actors, actors | _name_actors(directory, tuple(possible.items())), gaps)
+    return Alone(actors, actors | _name_actors(directory, possible), gaps)
 
 
-@lru_cache(maxsize=16)
-def _name_actors(directory: Directory, masks: tuple[tuple[Layer, int], ...]) -> frozenset[Actor]:
-    return frozenset(directory.actor(layer, bit) for layer, mask in masks for bit in bits_of(mask))
+def _name_actors(directory: Directory, masks: dict[Layer, int]) -> frozenset[Actor]:
+    """Return the people in the masks. Masks are split into blocks, because those of services differ in few bits."""
+    blocks = (
+        _name_block(directory, layer, block)
+        for layer, mask in masks.items()
+        for start in range(0, mask.bit_length(), _BLOCK)
+        if (block := mask & (((1 << _BLOCK) - 1) << start))
+    )
+    return frozenset[Actor]().union(*blocks)
+
+
+@lru_cache(maxsize=1024)
+def _name_block(directory: Directory, layer: Layer, mask: int) -> frozenset[Actor]:
+    return frozenset(directory.actor(layer, bit) for bit in bits_of(mask))
 
 
 class _Search:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from functools import cache
+from functools import lru_cache
 
 from msgspec.structs import replace
 
@@ -33,11 +33,13 @@ class AccessFacts:
     def __init__(self, audit: Audit, people: People) -> None:
         self._audit, self._people = audit, people
         self._unheld = frozenset(account for account, holders in people.holders.items() if not holders)
+        self._owners = {account: min(holders) for account, holders in people.holders.items() if len(holders) == 1}
+        self._shared = frozenset(account for account, holders in people.holders.items() if len(holders) > 1)
         self._with_machines = People({**people.holders, **{name: frozenset({name}) for name in self._unheld}})
         """Each machine account without a holder acts like a person."""
         self.groups: dict[str, AccountGroup] = {}
         self._ids: dict[tuple[frozenset[Account], str], str] = {}
-        self._name_alone = cache(self._list_accounts)
+        self._name_alone = lru_cache(maxsize=32)(self._list_accounts)
 
     def describe(self, paths: ServicePaths, at: At, least: int) -> ServiceAccess:
         """Return the permissions of a service. `least`: the number of people that a change needs."""
@@ -130,25 +132,25 @@ class AccessFacts:
     def _list_accounts(self, actors: frozenset[Actor], known: frozenset[Account]) -> frozenset[Account]:
         """Return accounts whose holders are exactly the people who act alone. The open run also tries people who have no
         account in `known`; they are left out."""
-        holders = self._people.holders
-        people = {actor.person for actor in actors}
-        accounts = {
-            account
-            for person, account in actors
-            if account in known and person in (own := holders.get(account, {account})) and own <= people
-        }
-        rest = people - {person for account in accounts for person in holders.get(account, (account,))}
-        for account in sorted(known, key=lambda account: (len(holders.get(account, "1")), account)) if rest else ():
-            for person in rest.intersection(own := holders.get(account, {account})):
-                accounts.add(account if own <= people else person if ":" in person else f"person:{person}")
-                rest.remove(person)
-        return frozenset(accounts)
+        holders, owner = self._people.holders, self._owners.get
+        people = {person for person, _ in actors}
+        accounts = {account for person, account in actors if owner(account, account) == person} & known
+        rest = people - {owner(account, account) for account in accounts}
+        if rest:  # they act as a machine account, whose key they can read with their accounts on GitHub
+            accounts |= {it for it in known if owner(it, it) in rest and it.startswith(GITHUB)}
+            rest -= {owner(account, account) for account in accounts}
+        used = {account for _, account in actors} if not known.isdisjoint(self._shared) else ()
+        shared = [account for account in known & self._shared if account in used]
+        accounts.update(account for account in shared if holders[account] <= people)
+        rest.difference_update(*(holders[account] for account in shared if account in accounts))
+        named = rest & {person for account in shared for person in holders[account]}
+        return frozenset(accounts | {person if ":" in person else f"person:{person}" for person in named})
 
     def _add_group(self, accounts: frozenset[Account], unread: Unread, at: At) -> str:
         """Return the ID of a group."""
         key = accounts, min((gap.reason for gap in unread), default="")
         if key not in self._ids:
-            names = sorted(filter(None, map(name_account, accounts)))
+            names = sorted(filter(None, [name_account(it) if ":?" in it else it for it in accounts]))
             identity = group_id(names, key[1])
             self.groups.setdefault(identity, AccountGroup(at=at, accounts=names, incomplete=key[1]))
             self._ids[key] = identity
