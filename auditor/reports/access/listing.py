@@ -18,6 +18,7 @@ from auditor.model.access import (
     ListedService,
     SomeServices,
 )
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.access import AccountType, Permission, ServiceAccess
 from auditor.model.report import Report
 from auditor.reports.common.shared import evidence_location, page_url
@@ -236,7 +237,7 @@ def _service(report: Report, name: str, service: ServiceAccess, groups: _Groups)
 def _incomplete(report: Report, record: AccessRecord, names: Sequence[str], only: str) -> Iterator[tuple[str, str]]:
     """Yield each reason why the list can be incomplete, with its service if it has one."""
     if not record.services:
-        yield NOT_RECORDED if report.services else NO_SERVICES, ""
+        yield NOT_RECORDED if report.services or PEOPLE_CONTROL not in report.controls else NO_SERVICES, ""
     for name in names:
         service = record.services[name]
         for text in service.unread:
