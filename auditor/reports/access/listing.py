@@ -18,6 +18,7 @@ from auditor.model.access import (
     ListedService,
     SomeServices,
 )
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.access import AccountType, Permission, ServiceAccess
 from auditor.model.report import Report
 from auditor.reports.common.shared import evidence_location, page_url
@@ -59,12 +60,18 @@ def list_access(report: Report, *, person: str = "", service: str = "") -> Acces
     grants = [grant for name in names for grant in _grants(report, name, record.services[name], groups)]
     services = {name: _service(report, name, record.services[name], groups) for name in names}
     with_grants = {grant.service for grant in grants}
+    incomplete = _count_services(_incomplete(report, record, names, service), len(names))
+    if missing := held.keys() - record.accounts.keys():
+        incomplete.append(f"The report does not describe {plural(len(missing), 'account')} with a permission")
+    uncovered = (
+        (text, name) for name in names if name in report.services for text in report.services[name].not_evaluated
+    )
     return AccessList(
         organization=report.organization,
         as_of=report.as_of,
         person=person,
         service=service,
-        entries=sorted(entries, key=_order),
+        entries=sorted(entries, key=order),
         services={
             name: listed
             for name, listed in services.items()
@@ -72,9 +79,9 @@ def list_access(report: Report, *, person: str = "", service: str = "") -> Acces
         },
         grants=grants,
         groups=groups.listed,
-        incomplete=_count_services(_incomplete(report, record, names, service), len(names)),
+        incomplete=incomplete,
         not_evaluated=_count_services(
-            ((text, name) for name in names if name in report.services for text in report.services[name].not_evaluated),
+            (pair for pair in uncovered if f"The {pair[0]} were not read." not in record.services[pair[1]].unread),
             len(names),
         ),
     )
@@ -172,10 +179,10 @@ def _bits(mask: int) -> Iterator[int]:
         mask &= mask - 1
 
 
-def _order(entry: AccessEntry) -> tuple[int, bool, bool, str, list[str]]:
-    """Sort people first, and among them those who can act alone."""
+def order(entry: AccessEntry) -> tuple[int, int, int, str, list[str]]:
+    """Return the sort key of an entry: people are first, and among them those who can act alone."""
     rank = get_args(AccountType).index(entry.type)
-    return rank, not entry.alone.count, not entry.possibly_alone.count, entry.name.lower(), entry.accounts
+    return rank, -entry.alone.count, -entry.possibly_alone.count, entry.name.lower(), entry.accounts
 
 
 class _Groups:
@@ -208,6 +215,7 @@ def _grants(report: Report, name: str, service: ServiceAccess, groups: _Groups) 
             state=grant.state,
             group=key,
             granted_to=grant.name,
+            through=grant.through,
             setting=evidence_location(report, grant.at),
             url=page_url(report, grant.at),
         )
@@ -229,7 +237,7 @@ def _service(report: Report, name: str, service: ServiceAccess, groups: _Groups)
 def _incomplete(report: Report, record: AccessRecord, names: Sequence[str], only: str) -> Iterator[tuple[str, str]]:
     """Yield each reason why the list can be incomplete, with its service if it has one."""
     if not record.services:
-        yield NOT_RECORDED if report.services else NO_SERVICES, ""
+        yield NOT_RECORDED if report.services or PEOPLE_CONTROL not in report.controls else NO_SERVICES, ""
     for name in names:
         service = record.services[name]
         for text in service.unread:
