@@ -49,7 +49,7 @@ def audit(
         history = open_history(project, run, alerts, place=str(store or ""), save=save, reuse=reuse)
         project = history.with_previous_run()
         files_cache = None if run.record else history.cache  # a recording must contain all archives
-        evidence = collect_project(project, run, probe=probe, cache=files_cache)
+        evidence = collect_project(project, run, probe=probe, cache=files_cache, store=str(store or ""), use_store=save)
         history.prepare(evidence)
         report = run_policies(evidence, project.library, run, cache=history.cache)
         report = history.add(report, evidence, with_register=with_register)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Sequence
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from auditor import collect as collecting
 from auditor.api.projects import Project, load_project
@@ -15,6 +16,9 @@ from auditor.config import Configuration
 from auditor.errors import UsageError
 from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import Assumed, Evidence
+
+if TYPE_CHECKING:
+    from auditor.collect.access.snapshots import StoredRuns
 
 
 def collect(
@@ -40,11 +44,19 @@ def collect_project(
     sources: Sequence[str] = (),
     probe: bool = False,
     cache: RunCache | None = None,
+    store: str = "",
+    use_store: bool = True,
 ) -> Evidence:
-    """Collect the evidence with the time and the responses of this run.
+    """Collect the evidence with the time and the responses of this run. Access reviews and leavers are checked with the
+    run store in `store` or in auditor.yaml. Without `use_store`, it is only read if it is a folder.
 
     If a server that auditor.yaml does not configure rejects the credentials, report a note and read only files.
     """
+
+    def open_runs() -> StoredRuns:
+        from auditor.api.reviews import open_stored_runs
+
+        return open_stored_runs(project.configuration, runtime, store, local=not use_store)
 
     def read(configuration: Configuration, assumed: Sequence[Assumed]) -> Evidence:
         with runtime.steps("Reading") as progress:
@@ -58,6 +70,7 @@ def collect_project(
                 answers=runtime.responses,
                 probe=probe,
                 reader=reader,
+                stored_runs=open_runs,
             )
 
     reader = collecting.Reader(workers=runtime.workers, cache=cache, note=runtime.note)

@@ -42,6 +42,7 @@ from auditor.reports.text import lines
     envvar="AUDITOR_ACCESS_FORMAT",
     help=f"Format, with an optional file; can be repeated. Formats: {', '.join(FORMATS)}.",
 )
+@common.option("--start-review", is_flag=True, help="Write the file in which a reviewer decides about a stored run.")
 @common.option("--pseudonyms", is_flag=True, help="Replace the names of people.")
 def command(
     name: str,
@@ -50,6 +51,7 @@ def command(
     store: str | None,
     since: str | None,
     formats: tuple[str, ...],
+    start_review: bool,
     pseudonyms: bool,
 ) -> int:
     """List who can change production.
@@ -65,6 +67,11 @@ def command(
       2  The command could not run, or NAME is not in the list
       3  The list can be incomplete
     """  # noqa: D301 - click reads the backspace
+    if start_review:
+        others = {"NAME": name, "--demo": demo, "--since": since, "--pseudonyms": pseudonyms}
+        if other := next((option for option, value in others.items() if value), ""):
+            raise UsageError(f"--start-review cannot be combined with {other}.", "It lists everyone in a stored run.")
+        return _start_review(store, str(document or "latest"))
     if document is not None and demo:
         raise UsageError("--report and --demo cannot be combined.", "Remove one of the options.")
     if since is not None and demo:
@@ -81,6 +88,14 @@ def command(
         report, access = period.report, period.add_changes(select_access(period.report, name))
     _write(finish_access(report, access, pseudonyms=pseudonyms), targets)
     return 3 if access.incomplete else 0
+
+
+def _start_review(store: str | None, run: str) -> int:
+    from auditor.api.reviews import start_review
+
+    path = start_review(common.open_runtime(), store=store, run=run)
+    common.print_note(f"Wrote {path}. Enter the decisions and the date, then merge the file with a pull request.")
+    return 0
 
 
 def _write(access: AccessList, targets: Sequence[output.Target]) -> None:

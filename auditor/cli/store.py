@@ -237,9 +237,11 @@ def prune(store: str | None, keep: str | None, dry_run: bool) -> int:
     months = pruning.prune(opened, duration, dry_run=dry_run)
     for month in months:
         click.echo(f"{month.month}: {plural(month.files, 'file')}")
-    if not months:
+    if reviewed := pruning.find_reviewed_runs(opened, opened.runs()):
+        common.print_note(f"Run {reviewed[0].number} and all later runs are kept, because an access review names it.")
+    if not (months or reviewed):
         common.print_note(f"There is no month of runs older than {written}.")
-    elif dry_run:
+    elif months and dry_run:
         common.print_note("This was a dry run. No files were deleted.")
     return 0
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from auditor.collect import document, settings, steps
 from auditor.collect.moved_sources import explain_missing_paths
@@ -18,6 +19,9 @@ from auditor.model.evidence import Assumed, Evidence, Period
 from auditor.policy.library import Library
 from auditor.readers.http.response_store import ResponseStore, default_folder
 from auditor.workers import Workers
+
+if TYPE_CHECKING:
+    from auditor.collect.access.snapshots import StoredRuns
 
 __all__ = ["Reader", "collect"]
 
@@ -35,17 +39,23 @@ def collect(
     answers: ResponseStore | None = None,
     progress: Progress = lambda _: None,
     reader: Reader | None = None,
+    stored_runs: Callable[[], StoredRuns | None] = lambda: None,
 ) -> Evidence:
     """Return everything that the configured sources contain. Unreadable sources become gaps.
 
     `only`: names of the sources to read, all if empty. `probe`: send test Pods to clusters, if the configuration defines
-    them. `assumed`: assumptions that the configuration contains. Raises ConfigurationError and UsageError.
+    them. `assumed`: assumptions that the configuration contains. `stored_runs`: opens the runs with which access reviews
+    and leavers are checked. Raises ConfigurationError and UsageError.
     """
     reader = reader or Reader()
     plan = reader.plan(configuration, library, only, probe=probe)
     settings.check_controls(plan.configuration, library)
     context, gathered = reader.read(plan, _context(plan, library, as_of, progress, answers, reader.workers))
     context = steps.connect_sources(plan, context, gathered, reader.workers)
+    if configuration.leavers is not None or configuration.has_reviews():
+        from auditor.collect import access
+
+        access.add_facts(configuration, context, gathered, stored_runs())
     gathered.gaps = explain_missing_paths(gathered.gaps, plan.configuration, gathered.facts["repository"])
     evidence = document.build(plan.configuration, plan.selected, context, gathered, assumed, reader.workers)
     return plan.complete(evidence)

@@ -19,6 +19,7 @@ from auditor.evidence.compressed import PackedRecords
 from auditor.evidence.context import CollectContext
 from auditor.evidence.redaction import without_secrets
 from auditor.model.evidence import Assumed, Evidence, Facts
+from auditor.model.facts.reviews import REVIEW_KINDS
 from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.gap import Gap
 from auditor.model.record import ORGANIZATION, container_finder, is_within, prefixes
@@ -75,6 +76,8 @@ def _document(
         sources.discard(own[0])
         sources.add(own[0], msgspec.structs.replace(own[1], read_at=context.as_of))
     unread_files.add_checkouts(gathered.unread, context, repository_folders(context), workers)
+    has_reviews = any(facts[kind] for kind in REVIEW_KINDS)
+    derived = [*(DERIVED_KINDS if facts["service"] else ()), *(REVIEW_KINDS if has_reviews else ())]
     return Evidence(
         as_of=context.as_of,
         period=context.period,
@@ -86,7 +89,7 @@ def _document(
         unread_environments=sorted(gathered.unread.environments),
         assumed=list(assumed),
         assessable=group_collectors_by_aspect(tasks),
-        readable=sorted({*readable_kinds(tasks), *(DERIVED_KINDS if facts["service"] else [])}),
+        readable=sorted({*readable_kinds(tasks), *derived}),
         containers=dict(sorted(containers.items())),
         sources=sources,
         gaps=sorted(

@@ -16,6 +16,7 @@ import msgspec
 from msgspec import Struct
 
 from auditor.config import baseline
+from auditor.config.leavers import Leavers, check_leavers, reject_path_as_leavers
 from auditor.config.responses import check_responses
 from auditor.errors import ConfigurationError
 from auditor.model.configuration import (
@@ -27,6 +28,7 @@ from auditor.model.configuration import (
     DeclaredResponse,
     DeclaredWaiver,
     Known,
+    LeaversFile,
     ManagementResponse,
     Production,
     Resolved,
@@ -51,6 +53,7 @@ NAME = "auditor.yaml"
 OTHER_NAME = "auditor.yml"
 """Another spelling that is accepted."""
 NAMES = (NAME, OTHER_NAME)
+REVIEWS_FOLDER = "access-reviews"
 MAX_ALTERNATIVES = 100
 _BRACES = compile_lazily(r"\{([^{}]*)\}")
 _EMPTY_IMAGES = compile_lazily(
@@ -96,6 +99,16 @@ class Configuration(Struct, frozen=True):
     changes: ChangeSettings | None = None
     responses: list[ManagementResponse] = []
     """Management's responses to deviations. Only `auditor export` uses them."""
+    leavers: Leavers | None = None
+
+    def has_reviews(self) -> bool:
+        """Return whether access is reviewed: there is a review, or `access.reviewed` has parameters."""
+        return "access.reviewed" in self.resolved.controls.parameters or bool(list_review_files(self.root))
+
+
+def list_review_files(root: Path) -> list[Path]:
+    """Return the reviews of access beside the configuration in the folder `root`."""
+    return sorted(path for path in (root / REVIEWS_FOLDER).glob("*") if path.suffix.lower() in {".yaml", ".yml"})
 
 
 class _Scope(CommonScope, frozen=True, kw_only=True):
@@ -103,6 +116,10 @@ class _Scope(CommonScope, frozen=True, kw_only=True):
 
     builders: list[str | BuilderSpec] = []
     """Trusted builders: a builder ID (`builder.id`), or a mapping with its signers and build types."""
+    leavers: dict[str, str] = {}
+    """Person who has left -> their last day (YYYY-MM-DD). A person is a name in `people`, a login or an address."""
+    leavers_file: str | LeaversFile = ""
+    """CSV file with further leavers: its path, or a mapping with the path and the format."""
 
 
 class _Root(Record, frozen=True, kw_only=True):
@@ -177,6 +194,7 @@ def redact_configuration(text: str, scope: CommonScope) -> str:
 
 
 def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -> Configuration:
+    reject_path_as_leavers(node)
     root: _Root = decode_node(_Root, node, "the configuration")
     if not root.organization.strip():
         raise Mismatch(
@@ -207,7 +225,9 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         "stage": _expand_patterns(root.scope.stage, node),
         **_builders(root.scope, node),
     }
-    places = dict(_setting_locations(node, identity))
+    leavers = check_leavers(declared.pop("leavers"), declared.pop("leavers_file"), node, identity)
+    declared["has_leavers"] = leavers is not None or msgspec.UNSET
+    places = {key: at for key, at in _setting_locations(node, identity) if not key.startswith("leavers.")}
     if _EMPTY_IMAGES.search(decode(data)) and "production.images" in places and not root.scope.production.images:
         places[UNEDITED_IMAGES] = places["production.images"]
     standard = (root.changes and root.changes.standard) or msgspec.UNSET
@@ -237,6 +257,7 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         omits_sources=node.get("sources") is None,
         changes=root.changes,
         responses=check_responses(root.responses, node),
+        leavers=leavers,
     )
 
 

@@ -1,7 +1,7 @@
 """The configuration from `auditor.yaml`, as other packages and the evidence use it. `auditor.config` reads the file."""
 
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, Literal
 
 import msgspec
 
@@ -82,6 +82,19 @@ class BuilderSpec(Record, frozen=True, kw_only=True):
     """Accepted build types (`buildType`). Empty for all."""
 
 
+class LeaversFile(Record, frozen=True, kw_only=True):
+    """A CSV file with the people who have left."""
+
+    path: str
+    """Path, relative to `auditor.yaml`."""
+    date_order: Literal["DMY", "MDY", "YMD", ""] = ""
+    """Order of day, month and year in dates such as `01/02/2026`. Empty if the dates in the file show it."""
+    name_column: str = ""
+    """Header of the column with the login, e-mail address or name. Empty for the usual headers."""
+    date_column: str = ""
+    """Header of the column with the last day. Empty for the usual headers."""
+
+
 class CommonScope(Record, frozen=True, kw_only=True):
     """Settings that `scope` in `auditor.yaml` and in the evidence have in common."""
 
@@ -130,6 +143,8 @@ class Scope(CommonScope, frozen=True, kw_only=True):
     """`changes.standard`. Missing if it is empty."""
     built_images: list[str] | msgspec.UnsetType = msgspec.UNSET
     """Images that a folder without `auditor.yaml` builds. `*/NAME` if a variable sets the account."""
+    has_leavers: bool | msgspec.UnsetType = msgspec.UNSET
+    """`true` if `leavers` or `leavers_file` is set. Missing otherwise."""
 
 
 class Selection(Record, frozen=True, kw_only=True):

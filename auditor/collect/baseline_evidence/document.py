@@ -18,6 +18,7 @@ from auditor.evidence.compressed import PackedRecords, encode
 from auditor.evidence.consistency import locations
 from auditor.model.evidence import KINDS, ORGANIZATION_KINDS, Evidence, Facts, can_be_in_files, is_from_github
 from auditor.model.facts import accounts, attestations, kubernetes, rollouts
+from auditor.model.facts.reviews import REVIEW_KINDS
 from auditor.model.gap import Gap
 from auditor.model.place import Source, source_id
 from auditor.model.record import ORGANIZATION, Fact, container_of, is_within
@@ -129,7 +130,7 @@ class _Selection:
     def wants(self, kind: str, path: str, origin: str) -> bool:
         kind = kind.partition(".")[0]
         container = container_of(path, self.evidence.containers)
-        if kind == "scope" or (
+        if kind in {"scope", *REVIEW_KINDS} or (
             not self.wide and kind not in LOOKED_UP and is_other_repository(self.evidence, self.mine, container)
         ):
             return False
@@ -209,7 +210,9 @@ def with_gaps(evidence: Evidence, reason: str) -> Evidence:
 def _can_contain(sort: str, kind: str) -> bool:
     """Return whether files can contain facts of this type about a repository or cluster."""
     module = KINDS[kind].__module__
-    return module != accounts.__name__ and (module in _OF_BOTH or (module in _OF_CLUSTERS) == (sort == "cluster"))
+    if module == accounts.__name__ or kind in REVIEW_KINDS:
+        return False
+    return module in _OF_BOTH or (module in _OF_CLUSTERS) == (sort == "cluster")
 
 
 def _types_in_files(evidence: Evidence) -> Iterator[str]:

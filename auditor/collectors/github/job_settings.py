@@ -131,7 +131,15 @@ class _Lists:
             return facts.StoredNames(at=At(source=error.source), origin="live", type=store, level=level, names=[])
         self._readable.add(store)
         entries = [] if level == "organization" and self._repository.is_personal else _list_entries(pages, store)
-        names = [facts.StoredName(name=entry["name"].upper(), at=at) for at, entry in entries]
+        is_dated = self._api.context.scope.has_leavers is True
+        names = [
+            facts.StoredName(
+                name=entry["name"].upper(),
+                updated=str(entry.get("updated_at") or "") if is_dated else msgspec.UNSET,
+                at=at,
+            )
+            for at, entry in entries
+        ]
         return facts.StoredNames(at=pages[0].at("total_count"), origin="live", type=store, level=level, names=names)
 
     def _read_apps(self) -> facts.InstalledApps:

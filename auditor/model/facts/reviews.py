@@ -60,7 +60,7 @@ class HeldAccount(Record, frozen=True, kw_only=True):
     number: int = 0
     """Numeric ID on GitHub. 0 if there is none, or if it was not read."""
     services: list[str]
-    """Repositories, sorted."""
+    """Repositories, sorted. For a leaver, only those for which no run has proven the removal yet."""
 
 
 class AccessRemoval(Fact, frozen=True, kw_only=True):

@@ -2,6 +2,8 @@
 
 from typing import Literal
 
+from msgspec import UNSET, UnsetType
+
 from auditor.model.facts.hosting import DeployKey
 from auditor.model.place import At
 from auditor.model.record import Fact, Record
@@ -15,6 +17,8 @@ class StoredName(Record, frozen=True, kw_only=True):
 
     name: str
     """Name in upper case."""
+    updated: str | UnsetType = UNSET
+    """Time of the last change (RFC 3339). Missing unless leavers are configured."""
     at: At
 
 

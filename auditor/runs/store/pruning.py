@@ -7,9 +7,10 @@ from datetime import datetime, timedelta
 import msgspec
 from msgspec import Struct
 
-from auditor.model.run import PrunedRuns
+from auditor.model.run import PrunedRuns, Run
 from auditor.readers.text.times import now
 from auditor.runs.store import CONTENTS, Store, next_month, pruned_path
+from auditor.runs.store.access import read_access
 
 DAY = 86400
 
@@ -27,7 +28,7 @@ def prune(store: Store, keep: int, *, dry_run: bool = False) -> list[PrunedMonth
     removes nothing. Raises StoreError.
 
     The age is relative to the older of the last two runs, so that one run with a wrong clock removes nothing. The month
-    of the latest run is always kept.
+    of the latest run is always kept. So are the runs that access reviews name, and all later ones.
     """
     runs = store.runs()
     if len(runs) < 2:
@@ -41,9 +42,19 @@ def prune(store: Store, keep: int, *, dry_run: bool = False) -> list[PrunedMonth
         if ended > limit or month in pruned[:-1]:  # pruning the newest one may have been interrupted
             continue
         if names := list(store.objects.names(f"{CONTENTS}/{month}")):
+            if month not in pruned and any(run.month == month for run in find_reviewed_runs(store, runs)):
+                break  # an evidence bundle cannot have pruned runs after complete ones
             removed.append(PrunedMonth(month, len(names)))
             if not dry_run:
                 marker = PrunedRuns(at=now(), keep=keep)
                 store.objects.create(pruned_path(month), msgspec.json.encode(marker))
                 store.objects.remove(names)
     return removed
+
+
+def find_reviewed_runs(store: Store, runs: list[Run]) -> list[Run]:
+    """Return the runs that the access reviews of the last two runs name. Raises StoreError."""
+    pruned = store.pruned_months()
+    records = (read_access(store, run) for run in runs[-2:] if run.month not in pruned)
+    numbers = {review.run for record in records if record is not None for review in record.reviews.values()}
+    return [run for run in runs if run.number in numbers and run.month not in pruned]

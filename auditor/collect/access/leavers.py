@@ -1,0 +1,190 @@
+"""Derive the fact `leaver`: follow the accounts of each person who has left through the stored runs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from fnmatch import fnmatchcase
+from typing import Any
+
+from msgspec.structs import replace
+
+from auditor.collect.access.removals import UNREAD_HINT
+from auditor.collect.access.reviews import STORE_HINT
+from auditor.collect.access.secrets import ProductionSecrets, follow_secret_access
+from auditor.collect.access.snapshots import Snapshot, StoredRuns, count_days, list_systems
+from auditor.config import Configuration
+from auditor.errors import StoreError
+from auditor.evidence.context import CollectContext
+from auditor.model.configuration import DEPLOY_KEY, LeaversFile, Scope
+from auditor.model.facts.reviews import HeldAccount, Leaver
+from auditor.model.gap import Gap, gap_at
+from auditor.model.place import At
+from auditor.policy.waivers import person
+from auditor.readers.text.decode import did_you_mean
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.leavers import read_leavers
+from auditor.words import clip
+
+PREFIX = "organization/leaver"
+RETIRED_DAYS = 30
+"""A service that is missing in a run this many days before a person's last day needs no proof of the removal."""
+_ALWAYS = frozenset({"github", "key"})
+"""Systems in which each leaver is searched."""
+
+
+def describe_leavers(
+    configuration: Configuration,
+    context: CollectContext,
+    facts: Mapping[str, Mapping[str, Any]],
+    current: Snapshot,
+    runs: StoredRuns,
+) -> Iterator[tuple[str, Leaver] | Gap]:
+    """Yield each person whose last day has passed, and gaps for what prevents a result."""
+    assert configuration.leavers is not None
+    listed, leavers = list(configuration.leavers.declared), dict[str, Leaver]()
+    for item in _read_file(configuration.leavers.file, context) if configuration.leavers.file else ():
+        if isinstance(item, Gap):
+            yield item
+        else:
+            listed.append(item)
+    for leaver in sorted(listed, key=lambda leaver: leaver.left_on):  # of two dates, the later one counts
+        leavers[f"{PREFIX}/{leaver.name.lower()}"] = leaver
+    names = _index_names(context.scope)
+    leavers = {
+        identity: replace(leaver, names=sorted({one for name in leaver.names for one in names.get(name, [name])}))
+        for identity, leaver in leavers.items()
+        if leaver.left_on < context.as_of[:10]
+    }
+    renamed, trouble = configuration.resolved.renamed or {}, runs.trouble
+    try:
+        if leavers and not trouble:
+            leavers = _follow_stored_runs(leavers, runs, renamed)
+    except StoreError as error:
+        trouble = str(error)
+    secrets, similar = ProductionSecrets(facts, context.scope), _index_undeclared(current, names)
+    for identity, earlier in leavers.items():
+        leaver, unread = _observe(earlier, current, renamed)
+        leaver, unread_secrets = secrets.check(leaver)
+        doubts = [
+            (f"Earlier runs were not searched for `{clip(leaver.name)}`. {trouble}" if trouble else "", STORE_HINT),
+            _doubt_identity(leaver, current, similar, is_declared=not names.keys().isdisjoint(leaver.names)),
+            (unread, UNREAD_HINT),
+            unread_secrets,
+        ]
+        reason, hint = next((doubt for doubt in doubts if doubt[0]), ("", ""))
+        yield identity, replace(leaver, complete=None if reason else True)
+        if reason:
+            yield gap_at(leaver.at, "leaver.complete", identity, reason, hint=hint, unconfigured=runs.is_optional)
+
+
+def _read_file(file: LeaversFile, context: CollectContext) -> Iterator[Leaver | Gap]:
+    """Yield the people in a CSV file. Its lines are never quoted, because other columns can be confidential."""
+    path = context.root / file.path
+    try:
+        document = context.document(path)
+    except Unreadable as error:
+        hint = error.hint or "Correct `scope.leavers_file`. The path is relative to auditor.yaml."
+        yield gap_at(context.mention(path), "leaver", PREFIX, f"{context.uri(path)}: {error.reason}.", hint=hint)
+        return
+    rows, problems = read_leavers(document.data, file)
+    for line, message, hint in problems:
+        yield gap_at(
+            document.at(line=line), "leaver", f"{PREFIX}s-file", f"{document.uri}:{line}: {message}.", hint=hint
+        )
+    declared = {name.lower() for name in context.scope.people}
+    for row in rows:
+        # Beside a login, a name such as `Ben` must not match the login of another person.
+        names = [
+            *row.logins,
+            *(name for name in row.names if not row.logins or name.lower() in declared),
+            *row.addresses,
+        ]
+        at = At(source=document.source, line=row.line)
+        title = (row.logins or row.addresses or row.names)[0]
+        yield Leaver(at=at, name=title, left_on=row.left_on, names=[name.lower() for name in names])
+
+
+def _index_names(scope: Scope) -> dict[str, list[str]]:
+    """Return all names and personal accounts of a person in `scope.people`, for each of them."""
+    machines = [DEPLOY_KEY + "*", "*[[]bot]", "*@service-account", *map(str.lower, scope.machine_accounts)]
+    index: dict[str, list[str]] = {}
+    for name, accounts in scope.people.items():
+        own = [one for one in map(str.lower, accounts) if not any(fnmatchcase(one, glob) for glob in machines)]
+        index.update(dict.fromkeys([name.lower(), *own], [name.lower(), *own]))  # noqa: RUF024 - the list never changes
+    return index
+
+
+def _follow_stored_runs(leavers: dict[str, Leaver], runs: StoredRuns, renamed: Mapping[str, str]) -> dict[str, Leaver]:
+    """Return the leavers as of the previous run. Only those that it does not contain need all runs, so that a leaver
+    stays known after the runs with their accounts are pruned. Raises StoreError."""
+    previous, known, new = runs.read_previous().leavers, {}, {}
+    for identity, leaver in leavers.items():
+        old = previous.get(identity)
+        if old is not None and old.searched and old.left_on == leaver.left_on and set(leaver.names) <= set(old.names):
+            known[identity] = replace(old, at=leaver.at, name=leaver.name, names=leaver.names)
+        else:
+            new[identity] = replace(leaver, searched=True)
+    for snapshot in runs.snapshots() if new else ():
+        new = {identity: _observe(leaver, snapshot, renamed)[0] for identity, leaver in new.items()}
+    return known | new
+
+
+def _observe(leaver: Leaver, run: Snapshot, renamed: Mapping[str, str]) -> tuple[Leaver, str]:
+    """Return a leaver with their state in the next run, and the reason if this run does not show the complete state."""
+    days_left = count_days(run.as_of, leaver.left_on)
+    held = run.list_permissions(run.find_accounts(leaver.names, leaver.accounts))
+    if days_left >= 0:  # until the last day, a login belongs to the person, whoever had it before
+        held |= run.list_permissions(run.find_accounts(leaver.names, ()))
+    if not (held or leaver.accounts):
+        return leaver, ""
+    accounts = {one.account: one for one in leaver.accounts}
+    for key in held:
+        old = accounts.get(key, HeldAccount(account=key, services=[]))
+        accounts[key] = replace(old, number=run.record.accounts[key].number or old.number)
+    for key, one in accounts.items():
+        unproven = {renamed.get(name, name) for name in one.services}
+        unproven &= run.record.services.keys() if days_left >= RETIRED_DAYS else unproven
+        unproven = {name for name in unproven if run.explain_unread(name, list_systems([one]))}
+        accounts[key] = replace(one, services=sorted(unproven.union(name for name, _ in held.get(key, ()))))
+    services = {*run.record.services, *run.unlisted, *(name for one in accounts.values() for name in one.services)}
+    doubt = run.find_doubt(held, _ALWAYS | list_systems(accounts.values()), services)
+    doubt = doubt or ("" if services else "No service was read.")
+    remaining = run.describe(held)
+    return replace(
+        leaver,
+        accounts=[accounts[key] for key in sorted(accounts)],
+        secret_access=follow_secret_access(leaver.secret_access, held, run, renamed),
+        remaining=remaining,
+        last_seen=run.as_of if remaining else leaver.last_seen,
+        gone_at="" if remaining else leaver.gone_at or ("" if doubt else run.as_of),
+    ), doubt
+
+
+def _comparable(name: str) -> str:
+    """Return the same text for `oidc:ben.ott`, `ben-ott`, `Ben Ott` and `ben.ott@example.com`."""
+    return person(name.rpartition(":")[2])[0]
+
+
+def _index_undeclared(run: Snapshot, declared: Mapping[str, list[str]]) -> dict[str, list[str]]:
+    """Return the personal accounts that `scope.people` does not list, by their comparable names."""
+    index: dict[str, list[str]] = {}
+    for key, account in run.record.accounts.items():
+        if account.type == "person" and account.name.lower() not in declared:
+            index.setdefault(_comparable(account.name), []).append(key)
+    return index
+
+
+def _doubt_identity(
+    leaver: Leaver, run: Snapshot, undeclared: Mapping[str, list[str]], *, is_declared: bool
+) -> tuple[str, str]:
+    """Return why a leaver can have other accounts than the known ones, and a hint. Both are empty if nothing suggests it."""
+    name, own = f"`{clip(leaver.name)}`", {one.account for one in leaver.accounts}
+    hint = "List all accounts of the person under one name in `scope.people`."
+    if not own:
+        guess = did_you_mean(leaver.name.lower(), run.by_name) or "Check the spelling."
+        return f"{name} matches no account in any stored run.", f"{guess} {hint} If they never had access, remove them."
+    for key in (key for alias in leaver.names for key in undeclared.get(_comparable(alias), ()) if key not in own):
+        return f"The account `{run.record.accounts[key].name}` can belong to {name}.", hint
+    if not is_declared and _ALWAYS.isdisjoint(list_systems(leaver.accounts)):
+        return f"The login of {name} on GitHub is unknown.", hint
+    return "", ""

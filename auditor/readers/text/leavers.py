@@ -1,0 +1,189 @@
+"""Read a list of leavers from a CSV file, as HR systems and spreadsheets save it."""
+
+from __future__ import annotations
+
+import csv
+import io
+import re
+import unicodedata
+from collections.abc import Iterator, Sequence
+from datetime import date, timedelta
+from typing import NamedTuple
+
+from auditor.model.configuration import LeaversFile
+from auditor.words import clip, plural
+
+MOST_TITLE_ROWS = 20
+_HEADERS = {
+    "login": r"(github)?(login|username|user|account|handle)(name)?|github(id)?",
+    "address": r"(work|business|company|primary|employee)?e?mail(address)?(work)?",
+    "name": r"(full|display|employee|legal|preferred)?name|employee|person|worker|leaver",
+    "first": r"(legal)?(first|given)name",
+    "last": r"(legal)?(last|family)name|surname",
+    "status": r"(employment|employee|worker)?status",
+    "date": r"(dateof)?(termination|term|leaving|leave|exit|separation|departure|offboarding|(employment|contract)?end)"
+    r"(date)?|(date)?(left|terminated)(on|at|date)?|last(working)?day(worked|ofwork|ofemployment)?",
+    "other date": r"(effective)?date",
+}
+"""Type of column -> pattern for the letters of its header, without remarks in parentheses."""
+_MONTHS = "january february march april may june july august september october november december".split()  # noqa: SIM905
+_TIME = re.compile(r"(?:t|,? +)\d{1,2}:\d\d.*")
+_WEEKDAY = re.compile(r"^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? +")
+_SUMMARY = re.compile(
+    r"#|(?:grand |sub)?(?:total|sum|count|generated|exported|end of report)\b|\(?\d+ (?:rows|records)", re.IGNORECASE
+)
+_ORDER_HINT = "Set `date_order: DMY` or `MDY` in `scope.leavers_file`, or save the dates as YYYY-MM-DD."
+
+Problem = tuple[int, str, str]
+"""A line, what is wrong in it, and what to do."""
+
+
+class Row(NamedTuple):
+    """A person and their last day (YYYY-MM-DD)."""
+
+    line: int
+    logins: list[str]
+    addresses: list[str]
+    names: list[str]
+    left_on: str
+
+
+def read_leavers(data: bytes, file: LeaversFile) -> tuple[list[Row], list[Problem]]:
+    """Return the rows that were understood, and the problems of the others."""
+    if data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
+        return [], [(1, "the file is a workbook", "Save the sheet as CSV.")]
+    table = _find_table(_decode(data), file)
+    if table is None:
+        hint = (
+            "Name the columns `login` and `last day`, or set `name_column` and `date_column` in `scope.leavers_file`."
+        )
+        return [], [(1, "no row has headers for a person and a date", hint)]
+    columns, records, problems = table
+    dated, undated = [], []
+    for line, cells in records:
+        values = {kind: [cells[n] for n in numbers if n < len(cells) and cells[n]] for kind, numbers in columns.items()}
+        logins = [re.sub(r"^(?:@|(?:https?://)?github\.com/)", "", one).rstrip("/") for one in values["login"]]
+        names = values["name"] or ([" ".join([*values["first"][:1], *values["last"][:1]])] if values["last"] else [])
+        row = Row(line, logins, values["address"], names, "".join(values["date"][:1]))
+        if not row.left_on and "active" in map(str.lower, values["status"]):
+            continue
+        if not _list_dates(row.left_on) and (_SUMMARY.match(next(filter(None, cells))) or _find_columns(cells, file)):
+            continue
+        if not (logins or row.addresses or names):
+            problems.append((line, "the row has no name", "Enter the login or e-mail address, or remove the row."))
+        elif row.left_on:
+            dated.append(row)
+        else:
+            undated.append(line)
+    if undated:
+        hint = "Enter the last day. Remove current employees, or mark them as `active` in a column `status`."
+        problems.append((undated[0], f"the last day is missing ({plural(len(undated), 'row')})", hint))
+    return list(_with_dates(dated, file.date_order, problems)), sorted(problems)
+
+
+def _decode(data: bytes) -> str:
+    if data[:2] in {b"\xff\xfe", b"\xfe\xff"}:
+        return data.decode("utf-16", "replace")
+    if b"\0" in data[:4]:
+        return data.decode("utf-16-be" if data[0] == 0 else "utf-16-le", "replace")
+    try:
+        return data.decode("utf-8-sig")
+    except UnicodeDecodeError:
+        return data.decode("cp1252", "replace")
+
+
+def _find_table(
+    text: str, file: LeaversFile
+) -> tuple[dict[str, list[int]], list[tuple[int, list[str]]], list[Problem]] | None:
+    """Return the columns, the rows below the headers and their problems, with the first separator that gives headers."""
+    for separator in ",;\t|":
+        reader = csv.reader(io.StringIO(text.rstrip("\x1a\0"), newline=""), delimiter=separator, skipinitialspace=True)
+        columns, records, problems, line = None, [], [], 1
+        try:
+            for written in reader:
+                cells = [_clean(cell) for cell in written]
+                if columns is None:
+                    if (columns := _find_columns(cells, file)) is None and reader.line_num > MOST_TITLE_ROWS:
+                        break
+                elif any(
+                    separator in cell and re.search(r"\d\d[-/.]\d.*[\r\n]|[\r\n].*\d[-/.]\d\d", cell)
+                    for cell in written
+                ):
+                    problems.append((line, "a quoted value contains further rows", "Add the missing closing quote."))
+                elif any(cells):
+                    records.append((line, cells))
+                line = reader.line_num + 1
+        except csv.Error as error:
+            problems.append((line, f"invalid CSV ({error})", "Check the quotes in this row."))
+        if columns is not None:
+            return columns, records, problems
+    return None
+
+
+def _clean(cell: str) -> str:
+    """Return a value without invisible characters, and without the marks that make a spreadsheet keep it as text."""
+    text = "".join(letter for letter in unicodedata.normalize("NFKC", cell) if unicodedata.category(letter) != "Cf")
+    return re.sub(r'^="(.*)"$', r"\1", " ".join(text.split())).strip("'\"‘’“”")  # noqa: RUF001
+
+
+def _find_columns(cells: Sequence[str], file: LeaversFile) -> dict[str, list[int]] | None:
+    """Return the numbers of the columns of each type. None if the row lacks the headers for a person and a date."""
+    headers = ["".join(filter(str.isalpha, re.sub(r"\(.*\)", "", cell.lower()))) for cell in cells]
+    columns = {
+        kind: [n for n, one in enumerate(headers) if re.fullmatch(pattern, one)] for kind, pattern in _HEADERS.items()
+    }
+    columns["date"] = columns["date"] or columns["other date"]
+    for kind, header in (("login", file.name_column), ("date", file.date_column)):
+        if header:
+            columns[kind] = [n for n, cell in enumerate(cells) if cell.lower() == _clean(header).lower()]
+            if not columns[kind]:
+                return None
+    return columns if columns["date"] and any(columns[kind] for kind in ("login", "address", "name", "last")) else None
+
+
+def _with_dates(rows: list[Row], order: str, problems: list[Problem]) -> Iterator[Row]:
+    """Yield the rows whose date has one meaning. A date such as 31/10/2026 shows the order for the whole file."""
+    meanings = [_list_dates(row.left_on) for row in rows]
+    shown = {min(dates) for dates in meanings if len(dates) == 1} - {""}
+    order = order or (min(shown) if len(shown) == 1 else "")
+    for row, dates in zip(rows, meanings, strict=True):
+        # No country writes the month first with dots.
+        own = order or ("DMY" if not shown and re.match(r"\d+\. ?\d+\. ?\d{4}", row.left_on) else "")
+        days = sorted({day for key, day in dates.items() if not own or key in {"", own}})
+        if len(days) == 1:
+            yield row._replace(left_on=days[0])
+        elif days:
+            problems.append((row.line, f"`{clip(row.left_on)}` can mean {' or '.join(days)}", _ORDER_HINT))
+        else:
+            expected = f" in the order {own}" if dates else ""
+            problems.append(
+                (row.line, f"`{clip(row.left_on)}` is not a date{expected}", "Write the date as YYYY-MM-DD.")
+            )
+
+
+def _list_dates(written: str) -> dict[str, str]:
+    """Return the days that a text can mean, by the order of its parts: `DMY`, `MDY`, `YMD`, or "" if it is certain."""
+    text = _WEEKDAY.sub("", _TIME.sub("", written.lower()))
+    if re.fullmatch(r"[3-6]\d{4}([.,]\d+)?", text):  # spreadsheets count days
+        return {"": (date(1899, 12, 30) + timedelta(days=int(text[:5]))).isoformat()}
+    parts = re.findall(r"\d+|[^\W\d]+", re.sub(r"(?<=\d)(?:st|nd|rd|th)\b| of\b", "", text))
+    parts = [text[:4], text[4:6], text[6:]] if re.fullmatch(r"\d{8}", text) else parts
+    if len(parts) != 3:
+        return {}
+    first, second, third = parts
+    if len(first) == 4 and first.isdigit():
+        orders = {"": (first, second, third)}
+    elif not (first.isdigit() and second.isdigit()):
+        orders = {"": (third, second, first) if first.isdigit() else (third, first, second)}
+    else:
+        orders = {"DMY": (third, second, first), "MDY": (third, first, second)}
+        orders |= {"YMD": (first, second, third)} if len(third) == 2 and "-" in text else {}
+    days = {}
+    for order, (year, month, day) in orders.items():
+        named = [number for number, name in enumerate(_MONTHS, 1) if len(month) > 2 and name.startswith(month)]
+        try:
+            found = date(int(year) + 2000 * (len(year) == 2), named[0] if named else int(month), int(day))
+        except (ValueError, OverflowError):
+            continue
+        days |= {order: found.isoformat()} if found.year >= 1970 else {}
+    return days

@@ -1,0 +1,62 @@
+# METADATA
+# title: People who have left cannot change production
+# description: |
+#   - Leavers are the people in `scope.leavers` and in the CSV file `scope.leavers_file`, from the day after
+#     their last day. Without leavers, this control is not applicable.
+#   - Their accounts, invitations and deploy keys count, and the machine accounts that they hold according to
+#     `scope.people`. A renamed login is recognized by its numeric ID.
+#   - A production secret counts if the person could read it in a stored run, and it was not changed since.
+#     Each writer can read the secrets of a repository. Those of an environment or of gocdnext need an
+#     administrator, or a person who can deploy alone.
+#   - The result is unknown if the name matches no account in any stored run, or if a list was not read.
+#   - Permissions in a cloud, and Secrets in clusters, are not evaluated.
+# custom:
+#   risk: A person who has left can still change production
+#   summary: >-
+#     After their last day, a person must have no account or key that can change production. Production
+#     secrets that they could read must be rotated.
+#   severity: high
+#   step: 3
+#   aspects: [design]
+#   subjects: [leaver]
+#   subjects_description: people in `scope.leavers` or `scope.leavers_file` whose last day has passed
+#   reads: [leaver.complete]
+#   per: organization
+#   frameworks:
+#     soc2-tsc-2017-2022: [CC6.2]
+#     pci-4.0.1: [8.2.5]
+#     iso27001-2022: [A.5.18]
+#   remediation: |
+#     Remove the accounts, invitations and deploy keys of the person. Then give each production secret that
+#     they could read a new value, and revoke the old one. To see the setting behind each permission, run
+#     `auditor access NAME`.
+#   examples:
+#     passes: |
+#       scope: {leavers: {ben: 2026-10-31}}
+#       # the account and the deploy key of ben are removed
+#     fails: |
+#       scope: {leavers: {ben: 2026-10-31}}
+#       # the account is removed, but a deploy key that ben added can still push
+#   added_in: "0.1.0"
+package controls.access.leavers_removed
+
+subjects contains id if some id, _ in input.leaver
+
+failures contains {"subject": id, "message": _message(leaver, remark), "at": remark.at, "fix": fix} if {
+	some id, leaver in input.leaver
+	some remark in leaver.remaining
+	fix := sprintf("Remove this access. To see the settings that grant it, run `auditor access %v`.", [
+		json.marshal(leaver.name),
+	])
+}
+
+failures contains {
+	"subject": id, "message": _message(leaver, remark), "at": remark.at,
+	"risk": "A person who has left can still know a production secret",
+	"fix": "After you remove all access of the person, store a new value, and revoke the old one.",
+} if {
+	some id, leaver in input.leaver
+	some remark in leaver.secrets
+}
+
+_message(leaver, remark) := sprintf("`%v` left on %v, but %v.", [leaver.name, leaver.left_on, remark.message])

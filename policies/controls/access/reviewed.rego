@@ -1,0 +1,150 @@
+# METADATA
+# title: Access is reviewed regularly, and ordered removals take place
+# description: |
+#   - A review is a file in the folder `access-reviews` beside auditor.yaml. Without such a file, this
+#     control is not applicable, unless one of its parameters is set.
+#   - A review is complete if it has a date, and a decision for each entry of the list. No one can review
+#     their own access, a second account from `scope.people`, or a key that they hold.
+#   - A review is not accepted if its run is not stored, its hash does not match, or its date is in the future.
+#   - A faulty review is a finding until a later one is complete. A draft without a date is no finding while
+#     an earlier review is recent enough.
+#   - Each ordered removal has its own result. It is unknown if a list that can contain the account was not
+#     read.
+# custom:
+#   risk: People can keep access to production that they no longer need
+#   summary: >-
+#     A complete review of who can change production must be at most {max_days} days old. Access that a
+#     review removes must be gone within {removal_days} days.
+#   severity: high
+#   step: 3
+#   aspects: [design]
+#   subjects: [access_review.file, access_removal.name]
+#   subjects_description: the reviews in the folder `access-reviews`, and each removal that they order
+#   reads: [access_removal.remaining, absent access_removal.complete, absent access_review.state]
+#   per: organization
+#   parameters:
+#     max_days:
+#       default: 180
+#       schema: {type: integer, minimum: 1, maximum: 3660}
+#       description: Maximum age of the latest complete review in days.
+#     removal_days:
+#       default: 14
+#       schema: {type: integer, minimum: 0, maximum: 3660}
+#       description: Days after a review until the removals that it orders must be done.
+#   frameworks:
+#     soc2-tsc-2017-2022: [CC6.2, CC6.3]
+#     pci-4.0.1: [7.2.4]
+#     iso27001-2022: [A.5.18]
+#   remediation: |
+#     Run `auditor access --start-review`. Enter the decisions and the date in the new file, and merge it with
+#     a pull request. Then remove the access that the review does not keep.
+#   examples:
+#     passes: |
+#       decisions:
+#         ada: {decision: keep, by: cleo}
+#         cleo: {decision: keep, by: ada}
+#     fails: |
+#       decisions:
+#         ada: {decision: keep, by: ada}    # a review of the own access
+#         cleo: {decision: keep, by: ada}
+#   added_in: "0.1.0"
+package controls.access.reviewed
+
+import future.keywords.not
+
+subjects contains _all if count(input.access_review) > 0
+
+subjects contains id if some id, _ in input.access_removal
+
+failures contains {"subject": _all, "message": message, "at": problem.at, "fix": fix} if {
+	some review in input.access_review
+	_is_reported(review)
+	some problem in review.problems
+	message := sprintf("The review `%v` is %v: %v", [review.file, review.state, problem.message])
+	fix := "Correct this line of the review, or start a new one with `auditor access --start-review`."
+}
+
+failures contains {"subject": _all, "message": message, "at": review.at, "absent": ["access_review"]} if {
+	not _is_recent
+	some review in _complete
+	review.age_days == min({other.age_days | some other in _complete})
+	message := sprintf("The latest complete review (%v, of run %v) is %v old, and the limit is %v.", [
+		review.reviewed_on, review.run, _days(review.age_days), _days(_limits.max_days),
+	])
+}
+
+failures contains {"subject": _all, "message": message, "at": review.at, "absent": ["access_review"]} if {
+	count(_complete) == 0
+	some review in input.access_review
+	review.problems == []
+	message := "There is no complete review in the folder `access-reviews`."
+}
+
+failures contains {"subject": id, "message": message, "at": remark.at, "risk": _overdue, "fix": fix} if {
+	some id, removal in input.access_removal
+	removal.age_days > _limits.removal_days
+	some remark in removal.remaining
+	message := sprintf("%v, but %v.", [_order(removal), remark.message])
+	fix := sprintf("Remove this access. To see the settings that grant it, run `auditor access %v`.", [
+		json.marshal(removal.name),
+	])
+}
+
+failures contains {
+	"subject": id, "message": sprintf("%v, and this run does not prove it.", [_order(removal)]),
+	"at": removal.at, "risk": _overdue, "absent": ["access_removal.complete"],
+} if {
+	some id, removal in input.access_removal
+	removal.age_days > _limits.removal_days
+	removal.complete == null
+}
+
+_all := "organization/access-review"
+
+_overdue := "Access that a review has removed can still be used"
+
+_limits := data.parameters["access.reviewed"]
+
+_complete := [review | some review in input.access_review; review.state == "complete"]
+
+_is_recent if {
+	some review in _complete
+	review.age_days <= _limits.max_days
+}
+
+_is_reported(review) if {
+	not _is_replaced(review)
+	not _is_early_draft(review)
+}
+
+_is_replaced(review) if {
+	some later in input.access_review
+	later.state in {"complete", null}
+	_is_later(later, review)
+}
+
+# An invalid file has no run, so its name decides.
+_is_later(later, review) if {
+	review.run == 0
+	later.file > review.file
+}
+
+_is_later(later, review) if {
+	review.run > 0
+	later.reviewed_on >= review.reviewed_on
+	later.run >= review.run
+}
+
+_is_early_draft(review) if {
+	review.state == "incomplete"
+	review.reviewed_on == ""
+	some other in input.access_review
+	other.state in {"complete", null}
+	other.age_days <= _limits.max_days
+}
+
+_order(removal) := sprintf("The review of %v ordered the removal of `%v` within %v", [
+	removal.ordered_on, removal.name, _days(_limits.removal_days),
+])
+
+_days(number) := data.lib.words.counted(number, "day")
