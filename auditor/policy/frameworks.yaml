@@ -29,9 +29,12 @@ soc2-tsc-2017-2022:
       text: only authorized people and systems have access to protected assets
       supports: [signatures, branches, credentials]
       evidence_for: [duties]
+    CC6.2:
+      text: users are authorized before they get credentials, which are removed when access is no longer authorized
+      partially_supports: [access]
     CC6.3:
       text: access is granted, changed and removed by least privilege and segregation of duties
-      supports: [duties, credentials]
+      supports: [duties, credentials, access]
       evidence_for: [branches, pipelines, audit]
     CC6.8:
       text: unauthorized or malicious software is prevented, or detected and handled
@@ -264,6 +267,12 @@ pci-4.0.1:
     6.5.4:
       text: roles in production and pre-production are separated, so that only reviewed and approved changes are deployed
       supports: [duties, pipelines, credentials]
+    7.2.4:
+      text: user accounts and their privileges are reviewed at least every six months, and inappropriate access is addressed
+      partially_supports: [access]
+    8.2.5:
+      text: the access of people who have left is revoked immediately
+      partially_supports: [access]
 
 osps-baseline:
   title: Open Source Project Security Baseline
@@ -341,6 +350,9 @@ iso27001-2022:
     A.5.17:
       text: passwords, keys and tokens are issued and handled in a controlled way
       partially_supports: [credentials]
+    A.5.18:
+      text: access rights are granted, reviewed, changed and removed according to the rules for access
+      partially_supports: [access]
     A.5.21:
       text: security risks from the supply chain of IT products and services are managed
       partially_supports: [digests]

@@ -123,7 +123,7 @@ def _find_table(
 def _clean(cell: str) -> str:
     """Return a value without invisible characters, and without the marks that make a spreadsheet keep it as text."""
     text = "".join(letter for letter in unicodedata.normalize("NFKC", cell) if unicodedata.category(letter) != "Cf")
-    return re.sub(r'^="(.*)"$', r"\1", " ".join(text.split())).strip("'\"‘’“”")  # noqa: RUF001
+    return re.sub(r'^="(.*)"$', r"\1", " ".join(text.split())).strip("'\"‘’“”")
 
 
 def _find_columns(cells: Sequence[str], file: LeaversFile) -> dict[str, list[int]] | None:
