@@ -19,6 +19,7 @@ from auditor.evidence.compressed import PackedRecords
 from auditor.evidence.context import CollectContext
 from auditor.evidence.redaction import without_secrets
 from auditor.model.evidence import Assumed, Evidence, Facts
+from auditor.model.facts.reviews import REVIEW_KINDS
 from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.gap import Gap
 from auditor.model.record import ORGANIZATION, container_finder, is_within, prefixes
@@ -75,6 +76,8 @@ def _document(
         sources.discard(own[0])
         sources.add(own[0], msgspec.structs.replace(own[1], read_at=context.as_of))
     unread_files.add_checkouts(gathered.unread, context, repository_folders(context), workers)
+    has_reviews = any(facts[kind] for kind in REVIEW_KINDS)
+    derived = [*(DERIVED_KINDS if facts["service"] else ()), *(REVIEW_KINDS if has_reviews else ())]
     return Evidence(
         as_of=context.as_of,
         period=context.period,
@@ -86,7 +89,7 @@ def _document(
         unread_environments=sorted(gathered.unread.environments),
         assumed=list(assumed),
         assessable=group_collectors_by_aspect(tasks),
-        readable=_list_readable(tasks, gathered, gaps),
+        readable=sorted({*readable_kinds(tasks), *derived} - _list_unrecorded(gathered, gaps)),
         containers=dict(sorted(containers.items())),
         sources=sources,
         gaps=sorted(
@@ -98,15 +101,11 @@ def _document(
     )
 
 
-def _list_readable(tasks: list[Task], gathered: EvidenceBuilder, gaps: list[Gap]) -> list[str]:
-    """Return the fact types that were read. Responses of earlier versions contain nothing about second factors."""
-    kinds, coverage = set(readable_kinds(tasks)), "two_factor_coverage"
-    if gathered.facts["service"]:
-        kinds |= DERIVED_KINDS
+def _list_unrecorded(gathered: EvidenceBuilder, gaps: list[Gap]) -> set[str]:
+    """Return the fact types for which the responses of an earlier version contain nothing."""
+    kind = "two_factor_coverage"
     is_needed = gathered.facts["service"] or any(gap.kind == "service" for gap in gaps)
-    if is_needed and not gathered.facts[coverage] and all(gap.kind != coverage for gap in gaps):
-        kinds.discard(coverage)
-    return sorted(kinds)
+    return {kind} if is_needed and not gathered.facts[kind] and all(gap.kind != kind for gap in gaps) else set()
 
 
 def _gaps_of_named_repositories(

@@ -13,6 +13,8 @@ Permission = Literal[
 TwoFactor = Literal["on", "off", "unknown", ""]
 GrantState = Literal["granted", "possible", "invited"]
 AccountType = Literal["person", "machine", "app", "deploy key", "group"]
+MAX_UNREAD = 10
+"""Maximum number of entries in `service_access.unread`."""
 
 
 class AccessAccount(Fact, frozen=True, kw_only=True):
