@@ -50,7 +50,7 @@ class AccessPeriod:
             changes = [replace(one, services=[access.service]) for one in changes if access.service in one.services]
         if access.person:
             changes = _select_person(changes, access)
-        limits = [*describe_unobserved(self._runs, self._since, self._until), *timeline.limits()]
+        limits = [*describe_unobserved(self._runs, self._since, self._until), *timeline.limits(constant=False)]
         if last.as_of != self.report.as_of:
             limits.insert(0, f"The report is not a stored run. The changes end with run {last.number}.")
         elif len(self._runs) == 1:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 
 from auditor.model.access import AccessChange, AccessEntry, AccessList, ListedGrant, SomeServices
+from auditor.model.record import group_by
 from auditor.words import and_more, join_words, plural, shorten_list
 
 TITLE = "Who can change production"
@@ -19,6 +20,7 @@ MEANINGS = {
 }
 SIGNS = {"gained": "+", "lost": "-", "temporary": "~", "unknown": "?"}
 CHANGES = {"gained": "gained", "lost": "lost", "temporary": "gained and lost", "unknown": "may still have"}
+UNPROVEN = "no later run proves a removal"
 _SYSTEMS = {"github": "GitHub", "key": "GitHub"}
 
 
@@ -105,13 +107,28 @@ def changes_title(access: AccessList) -> str:
     return f"Changes since {access.since[:10]}" if access.since else "Changes"
 
 
+def summarize_changes(access: AccessList) -> list[tuple[str, str, str]]:
+    """Return the sign, the names and the text of each change. Accounts that became unknown together share an entry."""
+    unknown = [change for change in access.changes if change.change == "unknown" and not access.person]
+    entries = [
+        (SIGNS[change.change], change.name, describe_change(change))
+        for change in access.changes
+        if change.change != "unknown" or access.person
+    ]
+    for time, same in group_by(unknown, lambda change: change.last_seen).items():
+        names, services = sorted({one.name for one in same}), sorted({name for one in same for name in one.services})
+        text = f"may still have permissions for {shorten_list(services, 3)}: last seen {time[:10]}, {UNPROVEN}"
+        entries.append((SIGNS["unknown"], shorten_list(names), text))
+    return entries
+
+
 def describe_change(change: AccessChange) -> str:
     """Return "gained write and merge for my-org/pay: first seen 2026-09-14"."""
     times = [
         *[f"first seen {change.first_seen[:10]}"] * bool(change.first_seen),
         *[f"last seen {change.last_seen[:10]}"] * bool(change.last_seen),
         *[f"gone in run {change.gone_in}"] * bool(change.gone_in),
-        *["then no longer readable"] * (change.change == "unknown"),
+        *[UNPROVEN] * (change.change == "unknown"),
     ]
     what = join_words([f"`{permission}`" for permission in change.permissions])
     text = f"{CHANGES[change.change]} {what} for {shorten_list(change.services, 3)}: {', '.join(times)}".rstrip(": ")

@@ -17,6 +17,8 @@ ABILITIES: tuple[Ability, ...] = ("alone", *get_args(Permission))
 Identities = frozenset[str]
 """Accounts as `SYSTEM:NUMBER`, with a serial number that stays the same if a login changes."""
 _ALL_SYSTEMS = "*"
+_NEED_WRITE: tuple[Ability, ...] = ("alone", "merge", "code owner", "bypass rules")
+"""Permissions that an account on GitHub can only use with write access."""
 
 
 class Observation(Struct, frozen=True, kw_only=True):
@@ -32,6 +34,8 @@ class Observation(Struct, frozen=True, kw_only=True):
     """Systems of these lists."""
     through: frozenset[str] = frozenset()
     """Systems of the machine accounts, Apps and deploy keys that give the permission to other accounts."""
+    write: Observation | None = None
+    """The permission `write`, if accounts on GitHub need it for this one."""
     scope: object = None
     """Everything that determines which settings were evaluated."""
     grants: Sequence[str] = ()
@@ -42,22 +46,24 @@ class Observation(Struct, frozen=True, kw_only=True):
     def find_absent(self, accounts: Identities, seen: Observation) -> Identities:
         """Return the accounts that are proven not to have the permission. They have it in `seen`, so this run must
         cover at least the same lists."""
-        unread = self.incomplete
+        unread, missing = self.incomplete, accounts - self.held - self.possible
         if not (self.unread <= seen.unread and self.unread_systems <= seen.unread_systems):
             unread |= self.unread_systems
         if unread & {_ALL_SYSTEMS, *seen.through} or (self.scope != seen.scope and self.grants != seen.grants):
             return frozenset()
+        cannot_write = self.write.find_absent(missing, seen.write) if unread and self.write and seen.write else ()
         return frozenset(
             account
-            for account in accounts - self.held - self.possible
-            if not (unread and _can_be_missing(account.partition(":")[0], unread))
+            for account in missing
+            if (not _can_be_missing(account, unread) or (account in cannot_write and account.startswith("github:")))
             and self.declared.get(account, seen.declared.get(account)) == seen.declared.get(account)
         )
 
 
-def _can_be_missing(system: str, unread: frozenset[str]) -> bool:
+def _can_be_missing(account: str, unread: frozenset[str]) -> bool:
     """Apps are also in the lists of GitHub, and a person without an own account can be behind any list."""
-    return system in unread or system == "person" or (system == "app" and "github" in unread)
+    system = account.partition(":")[0]
+    return system in unread or (system == "person" and bool(unread)) or (system == "app" and "github" in unread)
 
 
 def _find_system(account_id: str) -> str:
@@ -104,8 +110,10 @@ class Observer:
         self._record, self._sets, self._unions = record, {own: own for own in self._unions.values()}, {}
         self._systems, self._time = {}, report.as_of
         for name, service in record.services.items():
+            write = self._observe(service, "write", None)
             for ability in ABILITIES:
-                yield (names.get(name, name), ability), self._observe(service, ability)
+                needed = write if ability in _NEED_WRITE and write.grants else None
+                yield (names.get(name, name), ability), self._observe(service, ability, needed)
 
     def _identify(self, account_id: str, account: AccessAccount | None, renamed: Mapping[str, str]) -> str:
         """Return the identity of an account. The numeric ID decides; without one, the name does."""
@@ -124,7 +132,7 @@ class Observer:
         self.accounts[identity] = (account_id, account)
         return identity
 
-    def _observe(self, service: ServiceAccess, ability: Ability) -> Observation:
+    def _observe(self, service: ServiceAccess, ability: Ability, write: Observation | None) -> Observation:
         grants = _find_grants(service, ability)
         held = [grant.group for grant in grants if grant.state == "granted"]
         possible = [grant.group for grant in grants if grant.state == "possible"]
@@ -143,6 +151,7 @@ class Observer:
             unread=frozenset(unread),
             unread_systems=systems if unread or service.unread_systems else frozenset(),
             through=frozenset(_find_system(grant.through) for grant in grants if grant.through),
+            write=write,
             scope=self.scope,
             grants=sorted(grant.name for grant in grants),
             declared=self._declared if ability == "alone" else {},

@@ -17,7 +17,7 @@ from auditor.model.access import AccessChange, AccessRecord
 from auditor.model.record import group_by
 from auditor.model.report import Report
 from auditor.runs.access.observations import ABILITIES, Ability, Identities, Observation, Observer
-from auditor.words import sentence, shorten_list
+from auditor.words import sentence
 
 _UNOBSERVED = Observation()
 _MAX_EARLIER = 8
@@ -33,7 +33,6 @@ class _Holders(Struct, frozen=True, kw_only=True):
     """Latest observation in which they have it."""
     is_new: bool = False
     """Whether an earlier run proves that they did not have it."""
-    first_run: int = 0
     first_seen: str = ""
     last_seen: str = ""
     gone_in: int = 0
@@ -58,6 +57,12 @@ class _History(Struct):
     """The latest observation for each combination of unread lists."""
     holders: list[_Holders] = []
     former: list[_Holders] = []
+    earlier_held: Identities = frozenset()
+    """Accounts of the observation before `latest`."""
+    changed_in: int = 0
+    """Number of the run in which `latest` began."""
+    added: Identities = frozenset()
+    """Accounts that this run added: new ones, and possible ones that are now proven although no further list was read."""
 
     def add(self, now: Observation, number: int, time: str, previous_time: str) -> None:
         """Add an observation. `previous_time` is empty for the first run."""
@@ -73,8 +78,11 @@ class _History(Struct):
         gained, others = _split(
             new, frozenset[str]().union(*(old.find_absent(new, now) for old in self.earlier.values()))
         )
-        holders += [_Holders(accounts=gained, seen=now, is_new=True, first_run=number, first_seen=time)]
+        holders += [_Holders(accounts=gained, seen=now, is_new=True, first_seen=time)]
         holders += [_Holders(accounts=others, seen=now, first_seen=time if previous_time else "")]
+        is_same_view = self.latest.unread <= now.unread and self.latest.scope == now.scope
+        self.changed_in, self.added = number, gained | (now.held & self.latest.possible if is_same_view else set())
+        self.earlier_held = self.latest.held
         self.latest, self.holders = now, [entry for entry in holders if entry.accounts]
         key = (now.incomplete, now.unread, now.unread_systems, now.possible)
         self.earlier.pop(key, None)
@@ -99,7 +107,7 @@ class Timeline:
         self._keys: dict[str, list[str]] = {}
         """Person in lower case -> their deploy keys, Apps and machine accounts in the latest run."""
         self._limits: dict[str, list[tuple[int, int]]] = defaultdict(list)
-        self._number = 0
+        self._first = self._number = 0
 
     def add(self, number: int, report: Report) -> None:
         """Add the next run."""
@@ -117,7 +125,7 @@ class Timeline:
             spans = self._limits[limit]
             first = spans.pop()[0] if spans and spans[-1][1] == self._number else number
             spans.append((first, number))
-        self._number = number
+        self._first, self._number = self._first or number, number
 
     def _follow(self, number: int, report: Report, record: AccessRecord) -> list[str]:
         """Update the history of each permission. Return what limits the comparison with this run."""
@@ -141,11 +149,13 @@ class Timeline:
                 self._keys.setdefault(holder.lower(), []).append(account_id)
         return sorted(limits)
 
-    def limits(self) -> list[str]:
-        """Return why changes can be missing. Reasons that apply to the same runs share an entry."""
-        reasons = group_by(self._limits, lambda limit: _describe_runs(self._limits[limit]))
+    def limits(self, *, constant: bool = True) -> list[str]:
+        """Return why changes can be missing. Reasons that apply to the same runs share an entry. `constant`:
+        include those that apply to all runs."""
+        limits = [text for text, spans in self._limits.items() if constant or spans != [(self._first, self._number)]]
+        reasons = group_by(limits, lambda limit: _describe_runs(self._limits[limit]))
         return [
-            f"{runs}: {shorten_list([sentence(text).removesuffix('.') for text in texts], 3, '. ')}."
+            " ".join([f"{runs}:", *map(sentence, texts[:2]), *[f"({len(texts) - 2:,} more)"] * (len(texts) > 2)])
             for runs, texts in reasons.items()
         ]
 
@@ -153,12 +163,8 @@ class Timeline:
         """Return the names that can act alone since the latest run, with their services."""
         services = defaultdict(set)
         for (service, ability), history in self._histories.items():
-            new = [one for one in history.holders if one.is_new and one.first_run == self._number]
-            if ability == "alone" and new:
-                earlier = [one for one in history.holders if one.first_run != self._number]
-                earlier += [one for one in history.former if one.gone_in == self._number]
-                now, before = ({self._name(each) for one in own for each in one.accounts} for own in (new, earlier))
-                for name in now - before:
+            if ability == "alone" and history.changed_in == self._number and history.added:
+                for name in set(map(self._name, history.added)) - set(map(self._name, history.earlier_held)):
                     services[name].add(service)
         return services
 
