@@ -1,6 +1,7 @@
 """A quarter on a mock of GitHub: who gained and lost access, in `auditor access --since` and in notifications."""
 
 import json
+import re
 import shutil
 
 from tests.github import compliant, history
@@ -35,6 +36,7 @@ def test_quarter(auditor, receiver, tmp_path, monkeypatch):
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     monkeypatch.setenv("GITHUB_TOKEN", compliant.AUDITOR)
     permissions = world.tokens[compliant.AUDITOR].permissions
+    permissions["administration"] = "write"  # shows the bypass lists
 
     def audit(day):
         world.now = f"{day}T02:00:00Z"
@@ -59,10 +61,54 @@ def test_quarter(auditor, receiver, tmp_path, monkeypatch):
         del permissions["members"]
         audit("2027-01-06")
         blind = access("--format", "json")
-        print(access("-v").out)
+        blind_text = access().out
         permissions["members"] = "read"
         audit("2027-02-17")
-    print(access("-v").out)
-    print(access("ben").out)
-    print([[(c["effect"], c["text"]) for c in message["causes"]] for message in webhook.got])
-    shutil.copytree(tmp_path, "/tmp/s43/timeline/q", dirs_exist_ok=True)
+
+    def changes(outcome):
+        return [
+            (one["name"], one["change"], one["services"], one["first_seen"][:10], one["last_seen"][:10], one["gone_in"])
+            for one in json.loads(outcome.out)["changes"]
+        ]
+
+    expected = [
+        ("kim", "gained", [ORDERS], "2026-12-09", "", 0),
+        ("sam", "temporary", [MAIL], "2026-12-20", "2026-12-22", 5),
+        ("ben", "lost", [ORDERS], "", "2026-12-22", 5),
+    ]
+    outcome = access("--format", "json")
+    shutil.copytree(tmp_path, "/tmp/s43/timeline/q2", dirs_exist_ok=True)
+    assert changes(outcome) == expected
+    document = json.loads(outcome.out)
+    _, administrator, leaver = document["changes"]
+    assert {"alone", "change the rules"} <= set(administrator["permissions"])
+    assert "write" not in administrator["permissions"]
+    missing, token = document["change_limits"]
+    assert missing == "2 scheduled runs are missing between 2027-01-06 (run 6) and 2027-02-17 (run 7)."
+    assert token.startswith("Run 6: GitHub does not show this token all members")
+
+    assert blind.code == 3
+    assert [one for one in changes(blind) if one[1] != "unknown"] == expected
+    assert {one[0] for one in changes(blind) if one[1] == "unknown"} == {"ada", "bo", "cleo", "dina", "eli"}
+    assert blind_text.count("may still have") == 1
+
+    (cause,) = [one for message in webhook.got for one in message["causes"] if one["effect"] == "new access"]
+    assert cause["text"] == "`sam` can now change `my-org/mail` without another person"
+    assert "sam" in auditor(*cause["fix"].split("`")[1].split()[1:]).out
+
+    assert changes(access("ben", "--format", "json")) == expected[2:]
+    assert changes(access("mail", "--format", "json")) == expected[1:2]
+    assert changes(auditor("access", "--since", "1d", "--report", "5", "--format", "json")) == [
+        ("ben", "lost", [ORDERS], "", "2026-12-22", 5),
+        ("sam", "lost", [MAIL], "", "2026-12-22", 5),
+    ]
+    assert not re.search(r"(?i)\b(ben|kim|sam|build server)\b", access("--pseudonyms", "--format", "json").out)
+    for since in ("yesterday", "0d", "2026-02-30", "999999w", "2099-01-01", ""):
+        outcome = auditor("access", "--since", since)
+        assert (outcome.code, "--since" in outcome.err) == (2, True), outcome.err
+    assert leaver["still_holds"] == ["key:my-org/orders/build server"]
+
+
+def test_changes_need_stored_runs(auditor):
+    assert "There is no run store" in auditor("access", "--since", "90d").err
+    assert "--since needs stored runs" in auditor("access", "--since", "90d", "--demo").err

@@ -47,8 +47,7 @@ def lines(access: AccessList, width: int, *, verbose: bool) -> Iterator[Line]:
         )
     if wording.has_period(access):
         yield from (EMPTY, _line(wording.changes_title(access), style="bold"))
-        for change in access.changes:
-            yield _line(f"{wording.SIGNS[change.change]} {wording.label(change)} {wording.describe_change(change)}", 2)
+        yield from (_line(" ".join(parts), 2) for parts in wording.summarize_changes(access))
         yield from [_line(wording.NO_CHANGES, 2)] * (not access.changes)
     limits = wording.limits(access)
     yield from [EMPTY] * bool(limits)

@@ -111,12 +111,12 @@ def summarize_changes(access: AccessList) -> list[tuple[str, str, str]]:
     """Return the sign, the names and the text of each change. Accounts that became unknown together share an entry."""
     unknown = [change for change in access.changes if change.change == "unknown" and not access.person]
     entries = [
-        (SIGNS[change.change], change.name, describe_change(change))
+        (SIGNS[change.change], label(change), describe_change(change))
         for change in access.changes
         if change.change != "unknown" or access.person
     ]
     for time, same in group_by(unknown, lambda change: change.last_seen).items():
-        names, services = sorted({one.name for one in same}), sorted({name for one in same for name in one.services})
+        names, services = sorted(set(map(label, same))), sorted({name for one in same for name in one.services})
         text = f"may still have permissions for {shorten_list(services, 3)}: last seen {time[:10]}, {UNPROVEN}"
         entries.append((SIGNS["unknown"], shorten_list(names), text))
     return entries
