@@ -45,6 +45,12 @@ def run(*, service=PAY, numbers=None, unread=(), systems=("github",), scope=EMPT
     )
 
 
+def with_second_gate(report):
+    service = report.access.services[PAY]
+    grants = [*service.grants, replace(service.grants[0], name="second gate")]
+    return replace(report, access=replace(report.access, services={PAY: replace(service, grants=grants)}))
+
+
 def numbered(reports):
     return ((number, replace(report, as_of=f"{number}")) for number, report in enumerate(reports, 1))
 
@@ -86,6 +92,10 @@ CASES = {
     "wider scope": ([run(write="a", scope=NARROWER), run(write="a", approve="a")], []),
     "removed gate": ([run(write="a", approve="a"), A], ["a lost approve -1 2"]),
     "unread file": ([run(write="a", approve="a"), run(write="a", unread=["File."])], ["a unknown approve -1 0"]),
+    "removed from one group while another is unread": (
+        [with_second_gate(run(approve="a")), run(approve="a", unread=["File."]), run(approve="b", unread=["File."])],
+        ["a unknown approve -2 0", "b gained approve 3- 0"],
+    ),
     "unread cluster": (
         [run(write="a b", change_directly="cluster:c"), run(write="a", unread=["Cluster."], systems=["cluster"])],
         ["b lost write -1 2", "c unknown change directly -1 0"],

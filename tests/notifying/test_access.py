@@ -77,7 +77,6 @@ def test_quarter(auditor, receiver, tmp_path, monkeypatch):
         ("ben", "lost", [ORDERS], "", "2026-12-22", 5),
     ]
     outcome = access("--format", "json")
-    shutil.copytree(tmp_path, "/tmp/s43/timeline/q2", dirs_exist_ok=True)
     assert changes(outcome) == expected
     document = json.loads(outcome.out)
     _, administrator, leaver = document["changes"]

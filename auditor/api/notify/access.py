@@ -14,7 +14,7 @@ from auditor.model.report import Report
 from auditor.words import plural, shorten_list
 
 EARLIER_RUNS = 30
-"""Number of earlier runs that can prove that a person could not act alone."""
+"""Number of earlier runs that are read if the previous run lacks evidence."""
 
 
 def find_access_events(runs: Runs, report: Report, number: int) -> Iterator[AuditEvent]:
@@ -49,12 +49,19 @@ def _find_newly_alone(runs: Runs, report: Report, number: int) -> dict[str, set[
         return {}
     from auditor.runs.access.reading import read_timeline, select_runs
 
-    earlier = select_runs(runs.store.runs()[: number - 1], "", report.as_of)[-EARLIER_RUNS:]
-    if not earlier or earlier[-1].number != runs.last.number:
+    count = EARLIER_RUNS if _lacks_evidence(before, record) else 1
+    earlier = select_runs(runs.store.runs()[: number - 1], "", report.as_of)[-count:]
+    if not earlier or earlier[-1].number != number - 1:
         return {}  # one of the two runs was added for an earlier date
     timeline = read_timeline(runs.store, earlier, runs.settings.renamed)
     timeline.add(number, report)
     return timeline.find_newly_alone()
+
+
+def _lacks_evidence(before: AccessRecord, now: AccessRecord) -> bool:
+    """Return whether the previous run has no services, or could not read a list that this run has read."""
+    services = before.services.keys() & now.services.keys()
+    return not services or any({*before.services[name].unread} - {*now.services[name].unread} for name in services)
 
 
 def _list_alone(record: AccessRecord) -> tuple[dict[str, str], dict[str, int]]:

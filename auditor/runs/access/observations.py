@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Literal, get_args
 
@@ -42,6 +43,10 @@ class Observation(Struct, frozen=True, kw_only=True):
     """Names of the groups that have the permission."""
     declared: Mapping[str, object] = {}
     """For acting alone, the entries of `scope.people` for each account."""
+
+    def hides_grants(self, earlier: Observation) -> bool:
+        """Return whether groups of an earlier run can be missing because fewer lists were read."""
+        return not self.unread <= earlier.unread and bool(Counter(earlier.grants) - Counter(self.grants))
 
     def find_absent(self, accounts: Identities, seen: Observation) -> Identities:
         """Return the accounts that are proven not to have the permission. They have it in `seen`, so this run must

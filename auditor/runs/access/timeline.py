@@ -30,7 +30,7 @@ class _Holders(Struct, frozen=True, kw_only=True):
 
     accounts: Identities
     seen: Observation
-    """Latest observation in which they have it."""
+    """Latest observation in which they have it, unless that one lacks groups of an earlier one."""
     is_new: bool = False
     """Whether an earlier run proves that they did not have it."""
     first_seen: str = ""
@@ -71,7 +71,9 @@ class _History(Struct):
             staying, missing = _split(old.accounts, now.held)
             gone, unknown = _split(missing, now.find_absent(missing, old.seen))
             last_seen, new = old.last_seen or previous_time, new - staying if staying else new
-            holders += [replace(old, accounts=staying, seen=now, last_seen="")]
+            holders += [
+                replace(old, accounts=staying, seen=old.seen if now.hides_grants(old.seen) else now, last_seen="")
+            ]
             holders += [replace(old, accounts=unknown, last_seen=last_seen)]
             if gone:
                 self.former.append(replace(old, accounts=gone, seen=_UNOBSERVED, last_seen=last_seen, gone_in=number))
