@@ -92,7 +92,6 @@ def test_the_access_list_of_a_thousand_services_adds_less_than_five_seconds_and_
     accounts = dict(AccountFacts(audit, Accounts(audit), facts, access.groups, set()).list_facts())
     data = encode([accounts, access.groups, facts])
     stored = 2 * len(zlib.compress(data))  # a run contains the facts in its evidence and in its report
-    print("MEASURED", time.process_time() - start, len(data), stored, len(accounts), len(access.groups))
     assert time.process_time() - start < 5
     assert stored < 5_000_000
     assert len(accounts) > 2000

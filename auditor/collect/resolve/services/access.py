@@ -15,12 +15,11 @@ from auditor.collect.resolve.services.accounts import CLUSTER, GITHUB, GOCDNEXT
 from auditor.collect.resolve.services.audit import Audit
 from auditor.collect.resolve.services.other_access import APP, KEY, list_other_access
 from auditor.collect.resolve.services.service_paths import Holding, ServicePaths
-from auditor.model.facts.access import AccountGroup, Grant, GrantState, Permission, ServiceAccess, group_id
+from auditor.model.facts.access import MAX_UNREAD, AccountGroup, Grant, GrantState, Permission, ServiceAccess, group_id
 from auditor.model.facts.services import UNREAD_FILES
 from auditor.model.gap import Gap
 from auditor.model.place import At
 
-MAX_REASONS = 10
 OUTSIDERS, ANONYMOUS = "github:group:outsiders", "gocdnext:group:anonymous"
 _UNNAMED = {OUTSIDER: OUTSIDERS, f"{GOCDNEXT}:?1": ANONYMOUS}
 _UNCONFIGURED = {clusters.NOT_EVALUATED: CLUSTER, ci_server.NOT_EVALUATED: GOCDNEXT}
@@ -77,7 +76,7 @@ class AccessFacts:
             grants=list(grants.values()),
             alone=self._add_group(alone, (), at) if alone else "",
             possibly_alone=self._add_group(possibly, doubts, at) if possibly or doubts else "",
-            unread=sorted({reason for _, reason in reasons})[:MAX_REASONS],
+            unread=sorted({reason for _, reason in reasons})[:MAX_UNREAD],
             unread_systems=sorted({system for system, _ in reasons}),
         )
 
@@ -89,7 +88,8 @@ class AccessFacts:
         jobs, direct = tuple(paths.jobs), tuple(paths.direct)
         if least == 1:
             found = find_alone(Permissions(people=self._people, jobs=jobs, direct=direct))
-            proven, possible = self._name_alone(found.proven, known), self._name_alone(found.possible, known)
+            proven = self._name_alone(found.proven, known, is_proven=True)
+            possible = self._name_alone(found.possible, known) if found.possible != found.proven else proven
             unread = found.unread
         if machines := known & self._unheld:
             found = find_alone(Permissions(people=self._with_machines, jobs=jobs, direct=direct))
@@ -129,7 +129,9 @@ class AccessFacts:
         certain = frozenset(actor.account for actor in found.proven if accounts.get(actor.account) == "granted")
         return certain, frozenset(actor.account for actor in found.possible if actor.account in accounts)
 
-    def _list_accounts(self, actors: frozenset[Actor], known: frozenset[Account]) -> frozenset[Account]:
+    def _list_accounts(
+        self, actors: frozenset[Actor], known: frozenset[Account], *, is_proven: bool = False
+    ) -> frozenset[Account]:
         """Return accounts whose holders are exactly the people who act alone. The open run also tries people who have no
         account in `known`; they are left out."""
         holders, owner = self._people.holders, self._owners.get
@@ -143,7 +145,7 @@ class AccessFacts:
         shared = [account for account in known & self._shared if account in used]
         accounts.update(account for account in shared if holders[account] <= people)
         rest.difference_update(*(holders[account] for account in shared if account in accounts))
-        named = rest & {person for account in shared for person in holders[account]}
+        named = rest if is_proven else rest & {person for account in shared for person in holders[account]}
         return frozenset(accounts | {person if ":" in person else f"person:{person}" for person in named})
 
     def _add_group(self, accounts: frozenset[Account], unread: Unread, at: At) -> str:
