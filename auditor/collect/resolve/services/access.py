@@ -2,24 +2,24 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Iterator
-from functools import cache
+from functools import lru_cache
 
 from msgspec.structs import replace
 
 from auditor.analysis.people.accounts import Actor, system_of
 from auditor.analysis.people.alone import find_alone
-from auditor.analysis.people.permissions import OUTSIDER, Account, Job, People, Permissions, Right, Unread
+from auditor.analysis.people.permissions import OUTSIDER, Account, Branch, Job, People, Permissions, Right, Unread
 from auditor.collect.resolve.services import ci_server, clusters
 from auditor.collect.resolve.services.accounts import CLUSTER, GITHUB, GOCDNEXT
+from auditor.collect.resolve.services.audit import Audit
+from auditor.collect.resolve.services.other_access import APP, KEY, list_other_access
 from auditor.collect.resolve.services.service_paths import Holding, ServicePaths
-from auditor.model.facts.access import AccountGroup, Grant, GrantState, Permission, ServiceAccess
+from auditor.model.facts.access import MAX_UNREAD, AccountGroup, Grant, GrantState, Permission, ServiceAccess, group_id
 from auditor.model.facts.services import UNREAD_FILES
 from auditor.model.gap import Gap
 from auditor.model.place import At
 
-MAX_REASONS = 10
 OUTSIDERS, ANONYMOUS = "github:group:outsiders", "gocdnext:group:anonymous"
 _UNNAMED = {OUTSIDER: OUTSIDERS, f"{GOCDNEXT}:?1": ANONYMOUS}
 _UNCONFIGURED = {clusters.NOT_EVALUATED: CLUSTER, ci_server.NOT_EVALUATED: GOCDNEXT}
@@ -29,18 +29,26 @@ _RIGHTS: dict[Right, Permission] = {"push": "write", "approve": "approve", "merg
 class AccessFacts:
     """Creates the facts of services. `groups`: the groups that they refer to, by ID."""
 
-    def __init__(self, people: People) -> None:
-        self._people = people
+    def __init__(self, audit: Audit, people: People) -> None:
+        self._audit, self._people = audit, people
         self._unheld = frozenset(account for account, holders in people.holders.items() if not holders)
+        self._owners = {account: min(holders) for account, holders in people.holders.items() if len(holders) == 1}
+        self._shared = frozenset(account for account, holders in people.holders.items() if len(holders) > 1)
         self._with_machines = People({**people.holders, **{name: frozenset({name}) for name in self._unheld}})
         """Each machine account without a holder acts like a person."""
         self.groups: dict[str, AccountGroup] = {}
         self._ids: dict[tuple[frozenset[Account], str], str] = {}
-        self._name_alone = cache(self._list_accounts)
+        self._name_alone = lru_cache(maxsize=32)(self._list_accounts)
 
     def describe(self, paths: ServicePaths, at: At, least: int) -> ServiceAccess:
         """Return the permissions of a service. `least`: the number of people that a change needs."""
         holdings = [*(each for job in paths.jobs for each in _list_holdings(job)), *_list_direct(paths), *paths.others]
+        others, unread = list[Holding](), [*paths.unread_lists]
+        repositories = {each.group.repository for each in holdings if each.permission in {"write", "change the rules"}}
+        for repository in sorted(name for name in repositories if name in self._audit.facts["hosted_repository"]):
+            found, missing = list_other_access(self._audit, repository)
+            others, unread = others + found, unread + missing
+        holdings += others
         holdings = sorted(dict.fromkeys(holdings), key=lambda holding: holding.state != "granted")
         grants: dict[tuple[str, ...], Grant] = {}
         for permission, group, state, through, location in holdings:
@@ -51,7 +59,8 @@ class AccessFacts:
                     through=name_account(through), at=location or group.at,
                 )  # fmt: skip
                 grants.setdefault((permission, identity, through), grant)
-        unread = [(each.group.system, each.group.unread) for each in holdings] + paths.unread_lists
+        unread += [(each.group.system, each.group.unread) for each in holdings]
+        unread += [(system, self._audit.explain_unhosted(paths.repository)) for system in (KEY, APP)]
         for job in paths.jobs:
             unread += [(GITHUB, branch.unread) for branch in (job.source, job.definition) if branch is not None]
             unread += [(gate.approvers.system, gate.unread) for gate in job.gates]
@@ -60,12 +69,14 @@ class AccessFacts:
         reasons |= {(_UNCONFIGURED[it], f"The {it} were not read.") for it in paths.not_evaluated & {*_UNCONFIGURED}}
         known = frozenset[Account]().union(*{each.group.accounts for each in holdings if each.state != "invited"})
         alone, possibly, doubts = self._find_alone(paths, known, least)
+        certain, uncertain = self._find_pushers(paths, others)
+        alone, possibly = alone | certain, (possibly | uncertain) - alone - certain
         return ServiceAccess(
             at=at,
             grants=list(grants.values()),
             alone=self._add_group(alone, (), at) if alone else "",
             possibly_alone=self._add_group(possibly, doubts, at) if possibly or doubts else "",
-            unread=sorted({reason for _, reason in reasons})[:MAX_REASONS],
+            unread=sorted({reason for _, reason in reasons})[:MAX_UNREAD],
             unread_systems=sorted({system for system, _ in reasons}),
         )
 
@@ -77,7 +88,8 @@ class AccessFacts:
         jobs, direct = tuple(paths.jobs), tuple(paths.direct)
         if least == 1:
             found = find_alone(Permissions(people=self._people, jobs=jobs, direct=direct))
-            proven, possible = self._name_alone(found.proven, known), self._name_alone(found.possible, known)
+            proven = self._name_alone(found.proven, known, is_proven=True)
+            possible = self._name_alone(found.possible, known) if found.possible != found.proven else proven
             unread = found.unread
         if machines := known & self._unheld:
             found = find_alone(Permissions(people=self._with_machines, jobs=jobs, direct=direct))
@@ -85,29 +97,63 @@ class AccessFacts:
             possible |= machines.intersection(actor.person for actor in found.possible)
         return proven, possible - proven, unread
 
-    def _list_accounts(self, actors: frozenset[Actor], known: frozenset[Account]) -> frozenset[Account]:
+    def _find_pushers(
+        self, paths: ServicePaths, others: list[Holding]
+    ) -> tuple[frozenset[Account], frozenset[Account]]:
+        """Return the deploy keys and Apps that can change production with a push, and those that possibly can."""
+        writing = [each for each in others if each.permission == "write" and each.state != "invited"]
+
+        def open_to_machines(branch: Branch) -> Branch:
+            own = (
+                each.group.accounts
+                for each in writing
+                if each.group.repository == branch.writers.repository and not branch.pull_request
+            )
+            writers = replace(branch.writers, accounts=frozenset[Account]().union(*own), unread=())
+            return replace(
+                branch, writers=writers, bypasses=(), pushers=branch.pushers and replace(writers, accounts=frozenset())
+            )
+
+        jobs = tuple(
+            replace(
+                job,
+                source=open_to_machines(job.source),
+                definition=job.definition and open_to_machines(job.definition),
+                machines=(),
+            )
+            for job in (paths.jobs if writing else ())
+            if not job.outsiders and not all(each.pull_request for each in (job.source, job.definition) if each)
+        )
+        found = find_alone(Permissions(people=self._with_machines, jobs=jobs))
+        accounts = {account: each.state for each in writing for account in each.group.accounts}
+        certain = frozenset(actor.account for actor in found.proven if accounts.get(actor.account) == "granted")
+        return certain, frozenset(actor.account for actor in found.possible if actor.account in accounts)
+
+    def _list_accounts(
+        self, actors: frozenset[Actor], known: frozenset[Account], *, is_proven: bool = False
+    ) -> frozenset[Account]:
         """Return accounts whose holders are exactly the people who act alone. The open run also tries people who have no
         account in `known`; they are left out."""
-        holders = self._people.holders
-        people = {actor.person for actor in actors}
-        accounts = {
-            account
-            for person, account in actors
-            if account in known and person in (own := holders.get(account, {account})) and own <= people
-        }
-        rest = people - {person for account in accounts for person in holders.get(account, (account,))}
-        for account in sorted(known, key=lambda account: (len(holders.get(account, "1")), account)) if rest else ():
-            for person in rest.intersection(own := holders.get(account, {account})):
-                accounts.add(account if own <= people else person if ":" in person else f"person:{person}")
-                rest.remove(person)
-        return frozenset(accounts)
+        holders, owner = self._people.holders, self._owners.get
+        people = {person for person, _ in actors}
+        accounts = {account for person, account in actors if owner(account, account) == person} & known
+        rest = people - {owner(account, account) for account in accounts}
+        if rest:  # they act as a machine account, whose key they can read with their accounts on GitHub
+            accounts |= {it for it in known if owner(it, it) in rest and it.startswith(GITHUB)}
+            rest -= {owner(account, account) for account in accounts}
+        used = {account for _, account in actors} if not known.isdisjoint(self._shared) else ()
+        shared = [account for account in known & self._shared if account in used]
+        accounts.update(account for account in shared if holders[account] <= people)
+        rest.difference_update(*(holders[account] for account in shared if account in accounts))
+        named = rest if is_proven else rest & {person for account in shared for person in holders[account]}
+        return frozenset(accounts | {person if ":" in person else f"person:{person}" for person in named})
 
     def _add_group(self, accounts: frozenset[Account], unread: Unread, at: At) -> str:
         """Return the ID of a group."""
         key = accounts, min((gap.reason for gap in unread), default="")
         if key not in self._ids:
-            names = sorted(filter(None, map(name_account, accounts)))
-            identity = hashlib.sha256("\n".join([key[1], *names]).encode(errors="replace")).hexdigest()[:16]
+            names = sorted(filter(None, [name_account(it) if ":?" in it else it for it in accounts]))
+            identity = group_id(names, key[1])
             self.groups.setdefault(identity, AccountGroup(at=at, accounts=names, incomplete=key[1]))
             self._ids[key] = identity
         return self._ids[key]
