@@ -15,12 +15,11 @@ from auditor.collect.resolve.services.accounts import CLUSTER, GITHUB, GOCDNEXT
 from auditor.collect.resolve.services.audit import Audit
 from auditor.collect.resolve.services.other_access import APP, KEY, list_other_access
 from auditor.collect.resolve.services.service_paths import Holding, ServicePaths
-from auditor.model.facts.access import AccountGroup, Grant, GrantState, Permission, ServiceAccess, group_id
+from auditor.model.facts.access import MAX_UNREAD, AccountGroup, Grant, GrantState, Permission, ServiceAccess, group_id
 from auditor.model.facts.services import UNREAD_FILES
 from auditor.model.gap import Gap
 from auditor.model.place import At
 
-MAX_REASONS = 10
 OUTSIDERS, ANONYMOUS = "github:group:outsiders", "gocdnext:group:anonymous"
 _UNNAMED = {OUTSIDER: OUTSIDERS, f"{GOCDNEXT}:?1": ANONYMOUS}
 _UNCONFIGURED = {clusters.NOT_EVALUATED: CLUSTER, ci_server.NOT_EVALUATED: GOCDNEXT}
@@ -75,7 +74,7 @@ class AccessFacts:
             grants=list(grants.values()),
             alone=self._add_group(alone, (), at) if alone else "",
             possibly_alone=self._add_group(possibly, doubts, at) if possibly or doubts else "",
-            unread=sorted({reason for _, reason in reasons})[:MAX_REASONS],
+            unread=sorted({reason for _, reason in reasons})[:MAX_UNREAD],
             unread_systems=sorted({system for system, _ in reasons}),
         )
 
