@@ -30,7 +30,7 @@ _MONTHS = "january february march april may june july august september october n
 _TIME = re.compile(r"(?:t|,? +)\d{1,2}:\d\d.*")
 _WEEKDAY = re.compile(r"^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? +")
 _SUMMARY = re.compile(
-    r"#|(?:grand |sub)?(?:total|sum|count|generated|exported|end of report)\b|\(?\d+ (?:rows|records)", re.IGNORECASE
+    r"#|(?:grand |sub)?(?:total|sum|count|generated|exported|end of report)(?:[ :]|$)|\(?\d+ (?:rows|records)", re.IGNORECASE
 )
 _ORDER_HINT = "Set `date_order: DMY` or `MDY` in `scope.leavers_file`, or save the dates as YYYY-MM-DD."
 

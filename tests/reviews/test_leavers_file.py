@@ -1,0 +1,56 @@
+"""Lists of leavers, as HR systems and spreadsheets save them."""
+
+import pytest
+
+from auditor.model.configuration import LeaversFile
+from auditor.readers.text.leavers import read_leavers
+
+PLAIN = "login,last day\nben,2026-10-31\nkim,2026-02-01\n"
+EXPECTED = [("ben", "2026-10-31"), ("kim", "2026-02-01")]
+
+
+def read(data, **options):
+    rows, problems = read_leavers(data.encode() if isinstance(data, str) else data, LeaversFile(path="x", **options))
+    return [((row.logins or row.addresses or row.names)[0], row.left_on) for row in rows], problems
+
+
+@pytest.mark.parametrize(
+    "data",
+    [
+        *(PLAIN.encode(encoding) for encoding in ("utf-8-sig", "utf-16", "utf-16-le")),
+        *(PLAIN.replace(",", separator) for separator in (";", "\t", "|", " , ")),
+        *(PLAIN.replace("\n", end) for end in ("\r\n", "\r", ",,\n,,\n")),
+        "sep=;\nLeavers, all teams\n\n" + PLAIN.replace(",", ";") + "Total;2\n",
+        "Grund;GitHub Username;Termination Date (UTC)\nKündigung;@ben;31.10.2026\n;kim;01.02.2026\n".encode("cp1252"),
+        "Hire date,Manager,User,Exit date,Status\n2020-01-01,ada,ben,10/31/26,left\n,ada,kim,2/1/26,\n,,ada,,Active\n",
+        'name,date\nben,"Saturday, October 31st, 2026"\nkim,1-Feb-26\n',
+        "name,left_on\nben,2026-10-31T17:00:00+01:00\nname,left_on\nkim,46054\n",
+    ],
+)
+def test_each_form_gives_the_same_people(data):
+    assert read(data) == (EXPECTED, [])
+
+
+def test_headers_and_order_can_be_configured():
+    options = {"name_column": "Konto", "date_column": "Austritt", "date_order": "MDY"}
+    assert read("Konto,Austritt\nkim,02/01/2026\n", **options) == (EXPECTED[1:], [])
+
+
+@pytest.mark.parametrize(
+    ("data", "line", "message"),
+    [
+        (PLAIN + "lee,03/04/2026\n", 4, "`03/04/2026` can mean 2026-03-04 or 2026-04-03"),
+        (PLAIN + "a,13/04/2026\nb,04/13/2026\nc,03/04/2026\n", 6, "`03/04/2026` can mean"),
+        (PLAIN + "lee,2026-02-30\n", 4, "`2026-02-30` is not a date"),
+        (PLAIN + "count-zero,soon\n", 4, "`soon` is not a date"),
+        (PLAIN + "lee,\n", 4, "the last day is missing"),
+        (PLAIN + ",2026-02-03\n", 4, "the row has no name"),
+        ('login,date,note\nben,2026-10-31,"open\nkim,2026-02-01,\n', 2, "a quoted value contains further rows"),
+        ("ben,2026-10-31\n", 1, "no row has headers"),
+        ("", 1, "no row has headers"),
+        (b"PK\x03\x04", 1, "the file is a workbook"),
+    ],
+)
+def test_a_row_that_is_not_understood_is_reported(data, line, message):
+    [problem] = read(data)[1]
+    assert (problem[0], problem[1][: len(message)]) == (line, message)

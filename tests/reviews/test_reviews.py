@@ -1,0 +1,113 @@
+"""The control `access.reviewed` and `auditor access --start-review`, with the fake server and a run store."""
+
+import re
+
+import pytest
+
+from auditor.errors import UsageError
+from auditor.runs import store as stores
+from auditor.runs.store import pruning
+from tests.github.world import Key
+from tests.reviews.results import outcome
+
+REVIEW, REMOVAL = "access-review", "access-removal/2026-11-01.yaml/sam"
+FAULTS = [
+    ("sam: {decision: keep, by: maria}", "sam: {decision: keep, by: '@Sam'}", "incomplete: `@Sam` reviewed their own"),
+    ("bo: {decision: keep, by: maria}", "bo: {decision: keep, by: bo-admin}", "reviewed their own access (`bo`)"),
+    ("ci: {decision: keep, by: maria}", "ci: {decision: keep, by: sam}", "reviewed an account that they hold"),
+    ("sam: {decision: keep, by: maria}", "sam: {decision: maybe, by: maria}", "`sam` has no decision"),
+    ("sam: {decision: keep, by: maria}", "sam: {decision: keep, by: TBD}", "`sam` has no reviewer"),
+    ("sam: {decision: keep, by: maria}", "sam: {decision: remove, by: maria, services: [pai]}", "no permission for `pai`"),
+    ("  sam: {decision: keep, by: maria}", "", "`decisions` lacks `sam`"),
+    ("sam: {decision", "sam: {decison", "not accepted: unknown key `decison`"),
+    ("run: 1", "run: 7", "not accepted: the run store has no access list of run 7"),
+    ('access_sha256: "', 'access_sha256: "0', "not accepted: `access_sha256` does not match"),
+    ("reviewed_on: 2026-11-02", "reviewed_on: 2026-12-02", "is in the future"),
+    ("reviewed_on: 2026-11-02", "reviewed_on: 2026-10-02", "but run 1 is from 2026-11-01"),
+]
+
+
+def test_later_runs_prove_an_ordered_removal(organization, monkeypatch):
+    organization.audit("11-01")
+    organization.review("11-02", sam="decision: remove, by: ada, services: [pay]")
+    report = organization.audit("11-16")
+    assert outcome(report, REVIEW) == outcome(report, REMOVAL) == ("pass", "")
+
+    status, text = outcome(organization.audit("11-17"), REMOVAL)
+    assert (status, "within 14 days, but the account `sam` can still change `my-org/pay`" in text) == ("fail", True)
+
+    organization.remove("sam")
+    with monkeypatch.context() as patch:
+        patch.setenv("GITHUB_TOKEN", "limited")
+        assert outcome(organization.audit("11-18"), REMOVAL)[0] == "unknown"
+    organization.audit("11-19")
+    report = organization.audit("11-20")
+    assert outcome(report, REMOVAL) == ("pass", "")
+    assert report.access.removals[f"organization/{REMOVAL}"].gone_at == "2026-11-19T03:00:00Z"
+
+
+def test_a_repeated_order_keeps_its_deadline_and_a_later_review_can_keep_the_access(organization):
+    organization.audit("11-01")
+    organization.review("11-02", sam="decision: remove, by: ada")
+    organization.audit("11-20")
+    second = organization.review("11-21", sam="decision: remove, by: ada")
+    assert outcome(organization.audit("11-22", save=False), REMOVAL)[0] == "fail"
+
+    second.write_text(second.read_text().replace("decision: remove", "decision: keep"))
+
+    assert organization.audit("11-22", save=False).access.removals == {}
+
+
+def test_a_faulty_review_is_a_finding_with_its_line(organization):
+    organization.pay.keys = [Key("ci", 1, read_only=False, added_by="sam")]
+    organization.audit("11-01")
+    path = organization.review("11-02")
+    complete, organization.scope = path.read_text(), {"people": {"Bo Elm": ["bo", "bo-admin"]}}
+    for number, (old, new, _) in enumerate(FAULTS):
+        assert old in complete
+        path.with_name(f"{number}.yaml").write_text(complete.replace(old, new))
+    path.unlink()
+
+    [result] = [it for it in organization.audit("11-03").results if it.control == "access.reviewed"]
+
+    for number, (old, new, message) in enumerate(FAULTS):
+        [finding] = [it for it in result.findings if f"`access-reviews/{number}.yaml`" in it.message]
+        assert message in finding.message
+        assert not new or finding.at.line == complete[: complete.index(old)].count("\n") + 1
+
+
+def test_a_review_expires_and_a_new_date_does_not_renew_it(organization):
+    organization.audit("01-01")
+    path = organization.review("01-02")
+    assert outcome(organization.audit("07-01", save=False), REVIEW) == ("pass", "")
+    assert "is 181 days old" in outcome(organization.audit("07-02", save=False), REVIEW)[1]
+    with pytest.raises(UsageError, match="already exists"):
+        organization.review("07-02")
+
+    path.write_text(re.sub("reviewed_on: 2026-01-02", "reviewed_on: 2026-11-01", path.read_text()))
+
+    assert outcome(organization.audit("11-02", save=False), REVIEW)[0] == "fail"
+
+
+def test_a_review_does_not_pass_without_its_run_or_its_file(organization):
+    organization.audit("11-01")
+    path = organization.review("11-02")
+    organization.settings = {}
+    status, text = outcome(organization.audit("11-03"), REVIEW)
+    assert (status, "There is no run store." in text) == ("unknown", True)
+
+    path.unlink()
+    organization.settings = {"controls": {"select": ["access.*"], "parameters": {"access.reviewed": {"max_days": 90}}}}
+
+    assert outcome(organization.audit("11-03"), REVIEW)[0] == "fail"
+
+
+def test_pruning_keeps_a_reviewed_run(organization, monkeypatch):
+    for day in ("01-05", "02-05", "06-05", "06-06"):
+        monkeypatch.setattr(stores, "now", lambda day=day: f"2026-{day}T03:00:00Z")
+        organization.audit(day)
+        if day == "02-05":
+            organization.review("02-06")
+
+    assert [month.month for month in pruning.prune(organization.store, 86400)] == ["2026-01"]
+    assert outcome(organization.audit("06-07", save=False), REVIEW) == ("pass", "")
