@@ -89,7 +89,7 @@ def _document(
         unread_environments=sorted(gathered.unread.environments),
         assumed=list(assumed),
         assessable=group_collectors_by_aspect(tasks),
-        readable=sorted({*readable_kinds(tasks), *derived}),
+        readable=sorted({*readable_kinds(tasks), *derived} - _list_unrecorded(gathered, gaps)),
         containers=dict(sorted(containers.items())),
         sources=sources,
         gaps=sorted(
@@ -99,6 +99,13 @@ def _document(
         live=Facts(**{kind: facts_of_type for kind, facts_of_type in gathered.live.items() if facts_of_type}),
         **facts,  # type: ignore[arg-type]
     )
+
+
+def _list_unrecorded(gathered: EvidenceBuilder, gaps: list[Gap]) -> set[str]:
+    """Return the fact types for which the responses of an earlier version contain nothing."""
+    kind = "two_factor_coverage"
+    is_needed = gathered.facts["service"] or any(gap.kind == "service" for gap in gaps)
+    return {kind} if is_needed and not gathered.facts[kind] and all(gap.kind != kind for gap in gaps) else set()
 
 
 def _gaps_of_named_repositories(
