@@ -25,7 +25,7 @@ _LONGEST = 20_000
 _URL_COLUMNS = ("Page", "Job")
 _ABOUT_FILES = ("Where to look", "Format version", "Register of changes")
 """Rows of the overview that describe the files in the bundle."""
-_ABOUT_CONTROLS = ("Deviations", "Controls", "Populations", "Unknown results", "Not observed")
+_ABOUT_CONTROLS = ("Controls", "Populations", "Unknown results", "Not observed")
 _EVENT = ("Control", "Event", "Result", "Finding, or reason for an unknown result")
 
 
@@ -114,13 +114,14 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
     found = [
         Table(
             "Deviations",
-            "Each finding in the period, with its duration, cause and correction. To see the findings for a criterion, search for its ID.",
+            "Each finding of a control and of the register of changes, with its duration, cause and correction. To see the findings for a criterion, search for its ID."
+            if assessment.controls
+            else "Each deviation in the register of changes. The bundle contains no results of controls.",
             ["Criteria", *_headings("Findings")],
             partial(_deviation_rows, assessment),
             ("Finding no.", "Control", "Aspect", "Resource", "Finding", "Dates"),
             takes_conclusions=True,
         ),
-        changes.get("Deviations"),
         changes.get("Sample"),
         events if has_sample else None,
         changes.get("Register"),
@@ -131,6 +132,15 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
             partial(tables.control_rows, assessment, {}),
             ("Control", "Requirement", "Criteria", "Result", "Resources"),
         ),
+        Table(
+            "Services",
+            "How many people it took to change each service, and what this number does not cover.",
+            _headings("Services"),
+            partial(tables.service_rows, assessment),
+            ("Service", "People needed", "Cheapest path", "Not evaluated", "Not modeled", "Administrators"),
+        )
+        if assessment.services
+        else None,
         populations,
         Table(
             "Unknown results",
@@ -155,7 +165,7 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
         ),
     ]
     # without evaluated controls, an empty table would look like a result without deviations
-    omitted = () if assessment.controls else _ABOUT_CONTROLS
+    omitted = () if assessment.controls else (*_ABOUT_CONTROLS, *([] if register else ["Deviations"]))
     return [table for table in found if table is not None and table.title not in omitted]
 
 
@@ -166,7 +176,9 @@ def _headings(sheet: str) -> list[str]:
 def _deviation_rows(assessment: Assessment) -> Iterator[Sequence[Cell]]:
     control = _headings("Findings").index("Control")
     for row in tables.finding_rows(assessment, each_resource=False):
-        yield (", ".join(assessment.controls[str(row[control])].clauses), *row)
+        # the tests of the register are relevant to the same criteria as the review of changes
+        evidence = assessment.controls.get(str(row[control]) or "duties.changes_reviewed")
+        yield (", ".join(evidence.clauses) if evidence else "", *row)
 
 
 def _population_rows(assessment: Assessment) -> Iterator[Sequence[Cell]]:
@@ -180,17 +192,15 @@ def _register_tables(register: Register) -> dict[str, Table]:
     tests = [test.heading for test in wording.TESTS.values()]
     population = f"{summary.describe_population(register)} {summary.describe_completeness(register)} Times are in UTC."
     found = {
-        "Register": ("Register of changes", population, ("Change", "Title", "Merged at", "Result", "Approved by")),
-        "Deviations": (
-            "Deviations of changes",
-            "Each test that a change in the register failed.",
-            ("Change", "Test", "Result", "What was found"),
+        "Register": (
+            "Register of changes",
+            population,
+            ("Change", "Title", "Merged at", "Result", "Approved by", "Marked as"),
         ),
         "Unknown and mismatches": ("Unknown in the register", "What could not be read or does not match.", ()),
     }
     result = {
-        name: _from_sheet(sheets[name], title, description, main, takes_conclusions=name == "Deviations")
-        for name, (title, description, main) in found.items()
+        name: _from_sheet(sheets[name], title, description, main) for name, (title, description, main) in found.items()
     }
     if register.sample is not None:
         changes = result["Register"]
@@ -216,11 +226,9 @@ def _sample_rows(changes: Table, sample: Table, tests: Sequence[str]) -> Iterato
         ]
 
 
-def _from_sheet(
-    sheet: Sheet, title: str, description: str, main: Sequence[str], *, takes_conclusions: bool = False
-) -> Table:
+def _from_sheet(sheet: Sheet, title: str, description: str, main: Sequence[str]) -> Table:
     headings = [heading for heading, _ in sheet.columns if heading not in wording.ASSESSOR_COLUMNS]
-    return Table(title, description, headings, lambda: sheet.rows, main, takes_conclusions=takes_conclusions)
+    return Table(title, description, headings, lambda: sheet.rows, main)
 
 
 def _cell_text(cell: Cell) -> str:

@@ -241,10 +241,13 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
 
 
 def _check_changes(changes: ChangeSettings, node: Node) -> None:
-    """Raise Mismatch for an unusable ticket pattern or account name."""
+    """Raise Mismatch for an unusable pattern or account name."""
     if changes.ticket and (error := find_pattern_error(changes.ticket)):
         hint = r"Write a regular expression for one ticket in single quotes, such as 'PAY-\d+' or '(PAY|OPS)-\d+'."
         raise Mismatch(f"changes.ticket {error}", node.get("changes", "ticket") or node, hint)
+    if changes.emergency and (error := find_pattern_error(changes.emergency)):
+        hint = r"Write a regular expression in single quotes, such as '^hotfix/' or 'INC-\d+'."
+        raise Mismatch(f"changes.emergency {error}", node.get("changes", "emergency") or node, hint)
     for number, account in enumerate(changes.standard):
         if not _ACCOUNT_NAME.fullmatch(account):
             raise Mismatch(

@@ -8,6 +8,7 @@ from typing import Any, Literal, get_args
 
 from auditor.model.cause import Cause
 from auditor.model.control import Aspect, Severity, Status
+from auditor.model.facts.services import Administrators
 from auditor.model.framework import Relationship
 from auditor.model.history import Days, Irregular, Redefined, Seen
 from auditor.model.record import Record
@@ -73,6 +74,8 @@ class Item(Record, frozen=True, kw_only=True):
     """Numbers of its deviations, the oldest first. They are counted from 1 over all controls."""
     sampled: bool = False
     """Whether the item is part of the sample."""
+    limits: str = ""
+    """What the outcome does not cover, as sentences."""
 
 
 class ResourceLocation(Record, frozen=True, kw_only=True):
@@ -217,6 +220,58 @@ class Deviation(Record, frozen=True, kw_only=True):
     """Management's responses."""
 
 
+class ChangeDeviation(Record, frozen=True, kw_only=True):
+    """A deviation that only the register of changes contains."""
+
+    number: int
+    """Number, counted on after the deviations of the controls."""
+    test: str
+    """Letter and title of the test, such as `D Tested`, or `Contradiction`."""
+    failure: str
+    """Name of the deviation, such as `Not tested`."""
+    changes: dict[str, str]
+    """ID of each change -> its URL. One deployment can contain several changes."""
+    when: str
+    """Date of the first merge, or the date on which a contradiction was found."""
+    found: str
+    """What was found, as sentences."""
+    origin: str = ""
+    """How it is known, such as `observed on 2026-11-24`."""
+    waiver: str = ""
+    """Waiver that covers it. Empty if there is none."""
+    deployed: dict[str, DeployedState] = {}
+    """ID of each change -> whether it was deployed to production."""
+
+
+class ServiceState(Record, frozen=True, kw_only=True):
+    """What it took to change a service in consecutive runs."""
+
+    service: str
+    """Current ID of the repository."""
+    status: Status | None
+    """Result of the control that counts the people. null if it was not evaluated."""
+    number: str = "unknown"
+    """Number of people as text, such as `1 or 2 people`."""
+    least: int = 0
+    """Number of people that all evaluated paths need at least. 0 if it is unknown."""
+    most: int = 0
+    """Number of people that is proven to be enough. 0 if no path is proven."""
+    is_open: bool = False
+    """Whether a person without write access can change the service."""
+    path: str = ""
+    """The path that needs the fewest people, as sentences."""
+    not_evaluated: list[str] = []
+    """Paths that no configured source covers."""
+    unread: list[str] = []
+    """Why the result is unknown."""
+    administrators: list[Administrators] = []
+    """People who can change the rules, for each system."""
+    first: Seen
+    """First run with this state."""
+    last: Seen
+    """Last run with this state."""
+
+
 class UndeterminedPart(Record, frozen=True, kw_only=True):
     """A part of the population that could not be evaluated, or not even listed."""
 
@@ -287,8 +342,12 @@ class ControlEvidence(Record, frozen=True, kw_only=True):
 
     title: str
     """What is true if the control passes."""
+    risk: str = ""
+    """What can happen if the control fails."""
     description: str
     """How the control is evaluated."""
+    limits: str = ""
+    """What the results do not cover, as sentences."""
     severity: Severity
     """Severity of a finding."""
     enforced: bool
@@ -381,6 +440,14 @@ class Assessment(Record, frozen=True, kw_only=True):
     """Whether the names of people are replaced."""
     register: list[tuple[str, str]] = []
     """Statements about the register of changes, each with its label. Empty if the bundle contains no register."""
+    register_limits: list[str] = []
+    """What the register could not read or confirm, as short statements."""
+    change_deviations: list[ChangeDeviation] = []
+    """Deviations of the register that no control reports."""
+    later_reviews: dict[str, str] = {}
+    """ID of each change with a bypass and of each emergency change -> why it is marked, and its later review."""
+    services: list[ServiceState] = []
+    """States of each service, the oldest first. The services that needed the fewest people are first."""
     register_omitted: bool = False
     """Whether the store has a register that the bundle does not contain, because names are replaced."""
     criteria: dict[str, Criterion] = {}

@@ -213,12 +213,15 @@ class StoreSettings(Record, frozen=True, kw_only=True):
 
 
 class ChangeSettings(Record, frozen=True, kw_only=True):
-    """How the register of changes recognizes tickets and standard changes."""
+    """How the register of changes recognizes tickets, standard changes and emergency changes."""
 
     ticket: str = ""
     """Regular expression for a ticket in the title, description or branch name of a change, such as `PAY-[0-9]+`."""
     standard: list[str] = []
     """Accounts or globs, such as `renovate[bot]`. A change needs no ticket if all its contributors are listed."""
+    emergency: str = ""
+    """Regular expression for the title or branch name of an emergency change, such as `INC-[0-9]+`. By default, they
+    begin with a prefix such as `hotfix/`, `[hotfix]` or `emergency:`."""
 
 
 class WaiverSpec(DeclaredWaiver, frozen=True, kw_only=True):

@@ -12,6 +12,9 @@ TestName = Literal["requested", "approved", "approved_as_merged", "tested", "und
 TestStatus = Literal["pass", "fail", "waived", "unknown", "pending", "not_applicable"]
 """`fail`: a deviation; `pending`: the change is not deployed yet."""
 RowStatus = Literal["fail", "waived", "unknown", "pass"]
+LaterReview = Literal["none", "unknown", "waiver", "approved", "approved before"]
+"""`approved`: another person approved the change afterwards; `waiver`: only a waiver covers it; `approved before`: an
+emergency change without a bypass, whose merged version another person had approved."""
 
 
 class RegisterSettings(Record, frozen=True, kw_only=True):
@@ -21,6 +24,8 @@ class RegisterSettings(Record, frozen=True, kw_only=True):
     """`changes.ticket`."""
     standard: list[str] = []
     """`changes.standard`."""
+    emergency: str = ""
+    """`changes.emergency`."""
     waivers: list[WaiverSpec] = []
     waiver_days: int = 365
     """Maximum number of days until a waiver expires."""
@@ -114,6 +119,20 @@ class Row(Record, frozen=True, kw_only=True):
     sampled: bool = False
 
 
+class MarkedChange(Record, frozen=True, kw_only=True):
+    """A change with a bypass, or an emergency change. A mark does not change the result of a test."""
+
+    row: str
+    """ID of the change."""
+    bypass: str = ""
+    """Which rules or approval gates it bypassed, as sentences. Empty if no bypass is known."""
+    emergency: str = ""
+    """What shows that it is an emergency change, as a sentence. Empty if nothing does."""
+    review: LaterReview
+    review_detail: str
+    """Who reviewed it later and when, as sentences."""
+
+
 class Contradiction(Record, frozen=True, kw_only=True):
     """A stored value for which the source later returned another one. The register keeps the first."""
 
@@ -168,8 +187,13 @@ class Register(Record, frozen=True, kw_only=True):
     last_read_on: str
     ticket_pattern: str = ""
     standard_authors: list[str] = []
+    emergency_pattern: str = ""
+    """`changes.emergency`. Empty for the default prefixes."""
     rows: list[Row]
     """Oldest first."""
+    marked: list[MarkedChange] | None = None
+    """Changes with a bypass and emergency changes, oldest first. `null` if the release that wrote the register did not
+    look for them."""
     completeness: list[Completeness]
     sources: list[SourceReach]
     contradictions: list[Contradiction] = []

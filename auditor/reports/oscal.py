@@ -4,6 +4,8 @@ Each result is an observation. There is one finding for each control and aspect:
 `not-satisfied` if one failed. OSCAL has no third state: a control with unknown results and without failed ones has no
 finding, and the remarks name it. A waived finding is `not-satisfied` and has a risk with the status
 `deviation-approved`. The IDs are the same in every run, so that two documents can be compared.
+
+The observation of a service states its number of people, cheapest path, limits and administrators as properties.
 """
 
 from __future__ import annotations
@@ -16,10 +18,11 @@ from itertools import chain
 from typing import Any
 from urllib.parse import quote
 
-from auditor.model.control import Aspect
+from auditor.model.control import PEOPLE_CONTROL, Aspect
+from auditor.model.facts.services import Service
 from auditor.model.record import ORGANIZATION, group_by
 from auditor.model.report import Finding, Report, Result
-from auditor.reports.common import view
+from auditor.reports.common import services, view
 from auditor.reports.common.shared import (
     control_headline,
     coverage,
@@ -46,14 +49,14 @@ _FAILED = frozenset({"fail", KNOWN, "waived"})
 _OPEN = frozenset({"unknown", "error"})
 
 
-def render(report: Report) -> str:
-    """Return the document."""
-    return "".join(pieces(report))
+def render(report: Report, remark: str = "") -> str:
+    """Return the document. `remark` is the first of the remarks about the run."""
+    return "".join(pieces(report, remark))
 
 
-def pieces(report: Report) -> Iterator[str]:
+def pieces(report: Report, remark: str = "") -> Iterator[str]:
     """Yield the document in pieces, with one list entry in each."""
-    document = _Document(report)
+    document = _Document(report, remark)
     yield from _encode({"assessment-results": document.build()})
     yield "\n"
 
@@ -84,8 +87,8 @@ def _encode(members: Mapping[str, Any]) -> Iterator[str]:
 class _Document:
     """Builds the assessment results from a report."""
 
-    def __init__(self, report: Report) -> None:
-        self.report = report
+    def __init__(self, report: Report, remark: str) -> None:
+        self.report, self.remark = report, remark
         self.cited_sources: set[str] = set()
         """IDs of the sources that observations refer to. It is complete only after all observations were written."""
 
@@ -151,7 +154,7 @@ class _Document:
                 for name, results in groups.items()
                 if _state(results) not in {"unknown", ""}
             ),
-            "remarks": "\n".join(remarks),
+            "remarks": "\n".join(filter(None, [self.remark, *remarks])),
         }
         return {key: value for key, value in document.items() if value}
 
@@ -187,6 +190,9 @@ class _Document:
                 enforced="yes" if result.enforced else "no",
             ),
         }
+        if (service := services.service_of(report, result)) is not None:
+            observation["props"] += _service_props(service)
+            observation["remarks"] = services.describe_limits(service.not_evaluated)
         evidence = [self.evidence(finding) for finding in result.findings]
         if result.page:
             evidence.append({"href": _href(result.page), "description": _line(result.about or result.subject)})
@@ -230,6 +236,9 @@ class _Document:
             if failed
             else f"{plural(len(results), 'resource')} passed"
         )
+        if control == PEOPLE_CONTROL:
+            limits = (text for service in self.report.services.values() for text in service.not_evaluated)
+            description += f" on the evaluated paths. {services.describe_limits(limits)}"
         clauses = [f"{key} {clause}" for key, clauses in definition.frameworks.items() for clause in clauses]
         related = [{"observation-uuid": self.id("observation", result.identity)} for result in results]
         risks = [{"risk-uuid": self.id("risk", result.identity)} for result in results if result.status == "waived"]
@@ -266,6 +275,19 @@ def _state(results: Iterable[Result]) -> str:
     if statuses & _OPEN and not statuses & {"fail", KNOWN}:
         return "unknown"
     return next((status for status in ("fail", KNOWN, "waived", "pass") if status in statuses), "")
+
+
+def _service_props(service: Service) -> list[dict[str, str]]:
+    """Return the number of people, the cheapest path, the limits and the administrators of a service."""
+    values = [
+        ("people-at-least", str(service.least)),
+        ("people-enough", str(service.most or "unknown")),
+        ("cheapest-path", services.describe_cheapest(service)),
+        *(("not-evaluated", text) for text in service.not_evaluated),
+        ("not-modeled", services.RULE_CHANGES),
+        *(("administrators", text) for text in services.list_administrators(service.administrators)),
+    ]
+    return [{"name": name, "ns": NAMESPACE, "value": _line(value)} for name, value in values]
 
 
 def _props(**values: str) -> list[dict[str, str]]:

@@ -3,22 +3,22 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterable
 
 from msgspec import Struct
 
 from auditor.model.comparison import FewerPeople
 from auditor.model.control import PEOPLE_CONTROL
-from auditor.model.facts.services import MOST_PEOPLE, UNREAD_FILES, ProductionPath, ProvenFix, Service
+from auditor.model.facts.services import MOST_PEOPLE, UNREAD_FILES, Administrators, ProductionPath, ProvenFix, Service
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.reports.common.shared import FAILED, Cause, evidence_location
-from auditor.reports.common.words import one_line
+from auditor.reports.common.words import one_line, sentences
 from auditor.words import inflect, plural, shorten_list
 
 TITLE = "People needed to change production"
-NOT_MODELED = (
-    "Not modeled: changes of the rules themselves, by administrators of GitHub, the CI server or the identity provider."
-)
+RULE_CHANGES = "changes of the rules themselves, by administrators of GitHub, the CI server or the identity provider"
+NOT_MODELED = f"Not modeled: {RULE_CHANGES}."
 NO_PATH = (
     f"No group of up to {MOST_PEOPLE} people can change this service on an evaluated path. Check that the branch rules "
     "and each approval gate have enough approvers."
@@ -27,6 +27,8 @@ MOST_GROUPS = 5
 """Maximum number of groups in the overview of a text or Markdown report."""
 MOST_ADMINISTRATORS = 20
 """Maximum number of administrators of one system that are named."""
+MOST_LIMITS = 12
+"""Maximum number of paths that a sentence names as not evaluated."""
 _PATH_TYPES = {
     "job": "Through `{}`",
     "job file": "Through the pipeline file of `{}`",
@@ -138,6 +140,24 @@ def describe_path(path: ProductionPath) -> str:
     parts = [_PATH_TYPES[path.type].format(one_line(path.name)), _ENTRIES[path.entry]]
     parts += ["by a person without write access"] if path.actor == "outsider" else []
     return ", ".join(filter(None, parts)) + ("" if path.most else " (not proven)")
+
+
+def describe_cheapest(service: Service) -> str:
+    """Return the path that needs the fewest people, as sentences."""
+    return (
+        sentences([describe_path(service.paths[0]), one_line(service.paths[0].summary)]) if service.paths else NO_PATH
+    )
+
+
+def describe_limits(not_evaluated: Iterable[str]) -> str:
+    """Return the paths that a number does not cover, as sentences."""
+    texts = shorten_list(list(dict.fromkeys(map(one_line, not_evaluated))), MOST_LIMITS, "; ")
+    return f"Not evaluated: {texts}. {NOT_MODELED}" if texts else NOT_MODELED
+
+
+def list_administrators(administrators: Iterable[Administrators]) -> list[str]:
+    """Return a line for each system, such as `GitHub: ada, bo`."""
+    return [one_line(f"{entry.system}: {', '.join(entry.people) or 'not read'}") for entry in administrators]
 
 
 def describe_fixes(service: Service) -> list[tuple[ProvenFix, str]]:

@@ -1,9 +1,9 @@
 """Create the files for an assessor, which `auditor export` adds to the evidence bundle.
 
-    index.html        scope, period, method, limits, criteria, controls, and how to verify the evidence
+    index.html        one screen with period, scope, answer, deviations and what was not observed; folded details
     evidence.xlsx     the same as tables, with the population of each control
     csv/CONTROL.csv   population of one control
-    tables/*.csv      deviations, times that were not observed, and runs
+    tables/*.csv      deviations, services, times that were not observed, and runs
     oscal.json        the last run as OSCAL assessment results
 
 `assessing` creates the record (auditor/model/assessment.py) that all files are generated from.
@@ -53,7 +53,7 @@ def files(
 
     In a bundle, each option comes from `ExportInputs`, so that `auditor verify` can derive the files again.
     """
-    from auditor.runs.assessment import page, tables
+    from auditor.runs.assessment import deviation_text, page, tables
     from auditor.runs.assessment.assessing import Options, assess
     from auditor.runs.assessment.responses import unmatched
 
@@ -81,5 +81,9 @@ def files(
         from auditor.reports.common import baseline
         from auditor.runs.assessment.details import load_report
 
-        contents["oscal.json"] = oscal.render(baseline.mark_existing(load_report(store, last).report)).encode()
+        remark = (
+            "This document contains only the last run. tables/deviations.csv lists the deviations of the whole period, "
+            f"also those of the register of changes. {deviation_text.summarize(assessment)}."
+        )
+        contents["oscal.json"] = oscal.render(baseline.mark_existing(load_report(store, last).report), remark).encode()
     return contents

@@ -14,7 +14,7 @@ from msgspec.structs import replace
 from auditor import __version__
 from auditor.model.assessment import AspectTest, Assessment, ControlEvidence, Criterion, Deployed, Deviation, Sample
 from auditor.model.configuration import ManagementResponse
-from auditor.model.control import Aspect, Key, family_order
+from auditor.model.control import PEOPLE_CONTROL, Aspect, Key, family_order
 from auditor.model.framework import Framework
 from auditor.model.history import Redefined
 from auditor.model.record import ORGANIZATION
@@ -25,9 +25,9 @@ from auditor.model.run import Run
 from auditor.policy.frameworks import frameworks
 from auditor.readers.text.times import parse_time
 from auditor.reports.common import view
-from auditor.reports.common.register import summary as register_summary
+from auditor.reports.common.shared import control_headline
 from auditor.runs import provenance
-from auditor.runs.assessment import sampling
+from auditor.runs.assessment import changes, sampling, services
 from auditor.runs.assessment.causes import StoredCauses
 from auditor.runs.assessment.deployments import DeploymentLog
 from auditor.runs.assessment.details import LoadedReport, load_details, load_report
@@ -61,6 +61,11 @@ class Options(Struct, frozen=True, kw_only=True):
 
 def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
     """Return the evidence from the runs of the period. Raises StoreError."""
+    assessment = _assess_runs(store, runs, options)
+    return assessment if options.register is None else changes.add_register(assessment, options.register)
+
+
+def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
     entries = load_runs(store, runs)
     summary = _summarize_runs(store, entries, options)
     if len(summary.bare) == len(entries):
@@ -80,8 +85,12 @@ def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
     )
     order = sorted(relevant.items(), key=lambda entry: (family_order(entry[1].family), entry[0]))
     evidence = {name: builder.control_evidence(name, control) for name, control in order}
+    states = services.find_states(timeline, reader)
+    if PEOPLE_CONTROL in evidence:
+        evidence[PEOPLE_CONTROL] = services.add_limits(evidence[PEOPLE_CONTROL], states)
     return replace(
         summary,
+        services=states,
         redefined=[change for change in timeline.redefined if not _concerns_only(change, timeline.controls)],
         criteria=_criteria(frameworks()[options.framework], evidence, relevant),
         controls=evidence,
@@ -120,16 +129,9 @@ def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options)
         irregular=days.run_problems(entries, parse_time(runs[-1].as_of)) if entries else [],
         renamed={**options.names.renamed, **options.names.controls()},
         pseudonyms=options.pseudonyms,
-        register=_describe_register(options.register) if options.register is not None else [],
         register_omitted=options.register_omitted,
         criteria={name: Criterion(text=clause.text) for name, clause in framework.clauses.items()},
     )
-
-
-def _describe_register(register: Register) -> list[tuple[str, str]]:
-    """Return the statements about the register, except for the organization."""
-    sample = [("Sample", register_summary.describe_sample(register))] if register.sample is not None else []
-    return [*register_summary.facts(register)[1:], *sample]
 
 
 def _describe_scope(report: Report) -> dict[str, Any]:
@@ -184,6 +186,7 @@ class _EvidenceBuilder:
         return ControlEvidence(
             covered=covered if covered and covered != covered_periods(runs) else [],
             title=control.title,
+            risk=control_headline(control, "fail"),
             description=control.summary or control.description,
             severity=control.severity,
             enforced=control.enforced,
@@ -221,8 +224,8 @@ class _EvidenceBuilder:
         sample = self.options.sample
         if sample is None:
             return result
-        changes = any(item.event is not None and item.event.change for item in items)
-        if self.sampled_changes and changes and not _evaluates_bypasses(control):
+        has_changes = any(item.event is not None and item.event.change for item in items)
+        if self.sampled_changes and has_changes and not _evaluates_bypasses(control):
             return sampling.mark_register_sample(result, sample, self.sampled_changes)
         return sampling.draw_sample(result, name, sample)
 
@@ -264,9 +267,9 @@ def _group_results(
 ) -> dict[tuple[str, Aspect], dict[Key, list[Span]]]:
     """Return the results by control and aspect, each as spans of runs with the same result."""
     groups: dict[tuple[str, Aspect], dict[Key, list[Span]]] = defaultdict(dict)
-    for key, changes in timeline.results.items():
+    for key, results in timeline.results.items():
         if key[0] in controls:
-            groups[key[:2]][key] = find_spans(changes, len(timeline.runs))
+            groups[key[:2]][key] = find_spans(results, len(timeline.runs))
     return groups
 
 

@@ -12,7 +12,7 @@ from auditor.model.assessment import CorrectionKind, DeployedState
 from auditor.model.control import SEVERITIES, Aspect
 from auditor.model.run import Timing
 from auditor.runs.assessment.observation import REASONS
-from auditor.runs.assessment.wording import RESULT_NAMES
+from auditor.runs.assessment.wording import RESULT_NAMES, STATUS_NAMES
 
 TABLES_VERSION = "1"
 Kind = Literal["text", "number", "time", "date"]
@@ -38,7 +38,9 @@ class Column(NamedTuple):
 _RESULTS = tuple(RESULT_NAMES.values())
 _YES_NO = ("yes", "no")
 _VERSION = Column("Format version", 9, "Version of this format.", (TABLES_VERSION,))
-_NUMBER = Column("Finding no.", 10, "Number of the deviation, counted from 1 over all controls.", "number")
+_NUMBER = Column(
+    "Finding no.", 10, "Number of the deviation, counted from 1 over all controls and the register.", "number"
+)
 _CONTROL = Column("Control", 34, "ID of the control.")
 _REQUIREMENT = Column("Requirement", 50, "What is true if the control passes.")
 _ASPECT = Column("Aspect", 15, "Evidence that was evaluated.", get_args(Aspect))
@@ -95,13 +97,14 @@ POPULATION = (
     Column("Correction", 60, "Correction of each deviation, in the same form."),
     Column("Deployments", 60, "Deployments during each deviation, in the same form."),
     Column("Management's response", 60, "Responses to each deviation, in the same form."),
+    Column("Limits", 60, "What the result does not cover."),
 )  # fmt: skip
 REQUIRED_COLUMNS = 3
 """Number of columns that the sheet of a population contains even if they are empty."""
 DEVIATIONS = (
     _NUMBER,
-    _CONTROL,
-    _REQUIREMENT._replace(width=44),
+    _CONTROL._replace(description="ID of the control. Empty for a deviation from the register of changes."),
+    _REQUIREMENT._replace(width=44, description="What is true if the control passes, or the test of the register."),
     _ASPECT,
     _RESOURCE._replace(description="ID of the resource. In the workbook, all resources, one in each line."),
     Column("Finding", 50, "Messages, one in each line."),
@@ -111,7 +114,27 @@ DEVIATIONS = (
     Column("Waivers", 60, "Waivers that covered it, one in each line."),
     *_FOUND,
     *_LAPSE,
+    Column(
+        "Source", 10, "What found it. A deviation that both found is listed under its control.", ("control", "register")
+    ),
+    Column("Bypass or emergency", 60, "Why the register marks the change, and its later review."),
 )
+SERVICES = (
+    Column("Service", 30, "Repository that changes production. It has a new row whenever one of its values changes."),
+    Column("People needed", 18, "People who must act on a change after its last edit, on the evaluated paths."),
+    Column("Result", 12, "Result of `duties.two_people_at_least` in these runs.", tuple(dict.fromkeys(STATUS_NAMES.values()))),
+    Column("Cheapest path", 70, "The evaluated path that needs the fewest people."),
+    Column("Not evaluated", 50, "Paths that no configured source covers, one in each line."),
+    Column("Not modeled", 50, "Paths that the number never covers."),
+    Column("Administrators", 40, "People who can change the rules, with one line for each system."),
+    Column("Reason if unknown", 50, "Why the result is unknown, one reason in each line."),
+    Column("At least", 9, "Number of people that all evaluated paths need. Empty if it is unknown.", "number"),
+    Column("Enough", 9, "Number of people that is proven to be enough. Empty if no path is proven.", "number"),
+    Column("First run", 9, "First run with these values.", "number"),
+    Column("First run at", 20, "Time of this run.", "time"),
+    Column("Last run", 9, "Last run with these values.", "number"),
+    Column("Last run at", 20, "Time of this run.", "time"),
+)  # fmt: skip
 RUNS = (
     Column("Run", 7, "Number of the run.", "number"),
     Column("Date", 21, "Time of the audit.", "time"),
@@ -177,16 +200,18 @@ SHEETS: dict[str, Sequence[Column]] = {
     ),
     "Not observed": UNOBSERVED,
     "Runs": RUNS,
+    "Services": SERVICES,
 }
 """Sheets with a fixed name. The populations follow `Unknown`."""
 POPULATION_PATH = "csv/CONTROL.csv"
 FILES: dict[str, Sequence[Column]] = {
-    POPULATION_PATH: (*POPULATION, _VERSION),
-    "tables/deviations.csv": (*DEVIATIONS, _VERSION),
+    POPULATION_PATH: (*POPULATION[:-1], _VERSION, POPULATION[-1]),
+    "tables/deviations.csv": (*DEVIATIONS[:-2], _VERSION, *DEVIATIONS[-2:]),
+    "tables/services.csv": (*SERVICES, _VERSION),
     "tables/not-observed.csv": (*UNOBSERVED, _VERSION),
     "tables/runs.csv": (*RUNS, _VERSION),
 }
-"""Path in the bundle -> columns."""
+"""Path in the bundle -> columns. Columns that were added later follow the version, so that no position changes."""
 _PATTERNS = {"number": r"\d+", "date": r"\d{4}-\d\d-\d\d", "time": r"\d{4}-\d\d-\d\dT.+"}
 
 

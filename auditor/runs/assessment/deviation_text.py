@@ -54,7 +54,11 @@ def summarize(assessment: Assessment) -> str:
         for deviation in test.deviations
     )
     parts = [plural(endings[kind], *names) for kind, names in _ENDINGS.items() if endings[kind]]
-    return f"{endings.total():,} found: {', '.join(parts)}" if parts else "None found in the available evidence"
+    changes = len(assessment.change_deviations)
+    parts += [f"{changes:,} from the register of changes"] if changes else []
+    return (
+        f"{endings.total() + changes:,} found: {', '.join(parts)}" if parts else "None found in the available evidence"
+    )
 
 
 def shortest_hours(deviation: Deviation) -> int | None:
@@ -241,6 +245,11 @@ def describe_responses(deviation: Deviation) -> Iterator[str]:
         yield about + format_response(response)
 
 
+def later_review(assessment: Assessment, deviation: Deviation) -> str:
+    """Return why the change of a deviation is marked, and its later review. Empty for other deviations."""
+    return one_line(assessment.later_reviews.get(deviation.event.change, "")) if deviation.event is not None else ""
+
+
 def format_response(response: Response) -> str:
     """Return a response with its author and date."""
     if not response.text:
@@ -255,6 +264,8 @@ def explain(assessment: Assessment, deviation: Deviation) -> Iterator[tuple[str,
         yield "Duration", describe_duration(assessment, deviation), []
         yield "Cause", describe_cause(assessment, deviation), _links(deviation.causes)
     yield "Correction", describe_correction(assessment, deviation), _links(deviation.correction.causes)
+    if review := later_review(assessment, deviation):
+        yield "Bypass or emergency", review, []
     for deployed in deviation.deployed:
         links = [(format_time(event.when), event.page) for event in deployed.deployments[:10] if event.page]
         yield "Deployed to production", describe_deployed(deployed), links

@@ -81,13 +81,13 @@ def _other_unknown_dates(control: ControlEvidence) -> Iterator[tuple[str, str]]:
     listed = [
         (days.first, days.last) for days in control.days if days.state in _BY_STATE or days.state == "not observed"
     ]
-    remaining = sorted(_day_numbers(dates) - _day_numbers(listed))
+    remaining = sorted(day_numbers(dates) - day_numbers(listed))
     for _, group in groupby(enumerate(remaining), key=lambda entry: entry[1] - entry[0]):
         days = [date.fromordinal(number).isoformat() for _, number in group]
         yield days[0], days[-1]
 
 
-def _day_numbers(dates: Iterable[tuple[str, str]]) -> set[int]:
+def day_numbers(dates: Iterable[tuple[str, str]]) -> set[int]:
     """Return the ordinals of all days from each first to each last day."""
     return {
         number

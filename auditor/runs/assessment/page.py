@@ -1,4 +1,7 @@
-"""Generate `index.html`, the page for the assessor. It requires no scripts and no network, and can be printed."""
+"""Generate `index.html`, the page for the assessor. It requires no scripts and no network, and can be printed.
+
+It begins with one screen. All other sections are folded on a screen, and open in print.
+"""
 
 from __future__ import annotations
 
@@ -14,18 +17,21 @@ from msgspec import Struct
 from auditor.model.assessment import AspectTest, Assessment, Item
 from auditor.model.control import Aspect
 from auditor.model.history import IN_FORCE, State
+from auditor.reports.common import services
 from auditor.reports.common.register.wording import ORIGIN_MEANINGS
 from auditor.reports.common.shared import web_url
 from auditor.reports.common.words import ORIGIN_SIGNS, format_time, one_line
 from auditor.reports.html import templates
 from auditor.reports.html.pages import mark_code
-from auditor.runs.assessment import deviation_text, observation, tables, wording
-from auditor.words import plural
+from auditor.runs.assessment import deviation_text, observation, opening, tables, wording
+from auditor.words import plural, shorten_list
 
 MAX_EVENTS = 25
 """Maximum number of events of a control on the page, if there is no sample. The table of the control contains all."""
 MAX_CONTAINERS = 30
 """Maximum number of repositories and clusters on the page. The workbook contains all."""
+MAX_SERVICES = 200
+"""Maximum number of rows in the table of services. The workbook contains all."""
 COLUMNS = wording.RESULT_NAMES
 """Result -> heading of its column in the summary."""
 _CSS_CLASSES: dict[State, str] = {
@@ -126,6 +132,9 @@ def _environment() -> Any:
         wording=wording,
         deviation_text=deviation_text,
         observation=observation,
+        opening=opening,
+        services=services,
+        MAX_SERVICES=MAX_SERVICES,
         COLUMNS=COLUMNS,
         IN_FORCE=IN_FORCE,
         ORIGIN_MEANINGS=ORIGIN_MEANINGS,
@@ -140,6 +149,7 @@ def _environment() -> Any:
         plural=plural,
         web_url=web_url,
         one_line=one_line,
+        shorten=shorten_list,
         names=wording.format_names,
         code=mark_code,
     )

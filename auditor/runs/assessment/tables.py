@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from auditor.model.assessment import (
     AspectTest,
     Assessment,
+    ChangeDeviation,
     ControlEvidence,
     Deviation,
     Item,
@@ -16,17 +17,20 @@ from auditor.model.assessment import (
     UndeterminedPart,
 )
 from auditor.reports import csv, xlsx
-from auditor.reports.common.words import format_time, one_line
-from auditor.runs.assessment import columns, deviation_text, observation, wording
+from auditor.reports.common.services import RULE_CHANGES, list_administrators
+from auditor.reports.common.words import format_time, one_line, sentences
+from auditor.runs.assessment import columns, deviation_text, observation, opening, wording
+from auditor.words import capitalize
 
 Row = Sequence[str | int]
 
 _MAX_DEPLOYMENTS = 200
 """Maximum number of deployments that a cell lists."""
 _GUIDE = (
-    "The sheet Findings lists each deviation. Its duration, cause, correction, deployments and management's response "
-    "start in column O. The last two sheets, Not observed and Runs, list the times without reliable evidence and the "
-    "origin of each run."
+    "The sheet Findings lists each deviation, also those of the register of changes. Its duration, cause, correction, "
+    "deployments and management's response start in column O. After the populations, the sheets Not observed and Runs "
+    "list the times without reliable evidence and the origin of each run. The sheet Services lists how many people it "
+    "took to change each service, and the limits of this number."
 )
 _FORBIDDEN = str.maketrans("[]:*?/\\'", "--------")
 
@@ -37,10 +41,11 @@ def csv_path(control: str) -> str:
 
 
 def csv_files(assessment: Assessment) -> dict[str, bytes]:
-    """Return the CSV files, path -> content: the population of each evaluated control, deviations, unobserved times
-    and runs."""
+    """Return the CSV files, path -> content: the population of each evaluated control, deviations, services,
+    unobserved times and runs."""
     summaries = {
         "tables/deviations.csv": finding_rows(assessment, each_resource=True),
+        "tables/services.csv": service_rows(assessment),
         "tables/not-observed.csv": unobserved_rows(assessment),
         "tables/runs.csv": _run_rows(assessment),
     }
@@ -53,7 +58,9 @@ def csv_files(assessment: Assessment) -> dict[str, bytes]:
 
 def _csv_file(path: str, rows: Iterable[Row]) -> bytes:
     head = [column.name for column in columns.FILES[path]]
-    return csv.table([head, *([*map(str, row), columns.TABLES_VERSION] for row in rows)]).encode("utf-8", "replace")
+    at = head.index("Format version")
+    lines = ([*map(str, row[:at]), columns.TABLES_VERSION, *map(str, row[at:])] for row in rows)
+    return csv.table([head, *lines]).encode("utf-8", "replace")
 
 
 def workbook(assessment: Assessment) -> bytes:
@@ -69,6 +76,7 @@ def workbook(assessment: Assessment) -> bytes:
         *(_population_sheet(assessment, name, names[name]) for name in evaluated),
         _sheet("Not observed", unobserved_rows(assessment)),
         _sheet("Runs", _run_rows(assessment), frozen_columns=2),
+        _sheet("Services", service_rows(assessment), frozen_columns=1),
     ]
     created = assessment.runs[-1].as_of if assessment.runs else f"{assessment.last or '1980-01-01'}T00:00:00Z"
     return xlsx.workbook(
@@ -124,6 +132,8 @@ def _intro_lines(assessment: Assessment, name: str) -> list[str]:
             if test.asked
         ),
     ]
+    if control.limits:
+        lines.append(control.limits)
     if control.redefined:
         lines.append(f"Changes of this control in the period: {wording.format_changes(control.redefined)}.")
     if any(test.register_sample for test in control.tests):
@@ -143,8 +153,10 @@ def overview_rows(assessment: Assessment) -> Iterator[Row]:
     yield "Period", f"{assessment.first} to {assessment.last}"
     yield "Runs", str(len(assessment.runs))
     yield from observation.summarize_runs(assessment) if assessment.runs else ()
-    if assessment.controls:
+    yield from (("Answer", statement) for statement in opening.answer(assessment))
+    if assessment.controls or assessment.register:
         yield "Deviations", deviation_text.summarize(assessment)
+    yield "Not observed", opening.describe_unobserved(assessment)
     for note in wording.limits(assessment):
         yield "Limit", note
     yield "Terms", wording.explain_aspects(assessment)
@@ -215,6 +227,51 @@ def finding_rows(assessment: Assessment, *, each_resource: bool) -> Iterator[Row
             parts = [_for_resource(deviation, where) for where in deviation.subjects] if each_resource else [deviation]
             for part in parts:
                 yield (part.number, name, one_line(part.requirement), test.aspect, *_finding_cells(assessment, part))
+    for entry in assessment.change_deviations:
+        for names in [[name] for name in entry.changes] if each_resource else [list(entry.changes)]:
+            yield _change_row(assessment, entry, names)
+
+
+def _change_row(assessment: Assessment, entry: ChangeDeviation, names: Sequence[str]) -> Row:
+    """Return the row of a deviation from the register, for these changes."""
+    cells: dict[str, str | int] = {
+        "Finding no.": entry.number,
+        "Requirement": entry.test,
+        "Aspect": "operation",
+        "Resource": "\n".join(names),
+        "Finding": one_line(f"{entry.failure}: {entry.found}"),
+        "Page": "\n".join(entry.changes[name] for name in names),
+        "History": sentences([capitalize(entry.origin)]),
+        "Waivers": one_line(entry.waiver) or "There is no waiver.",
+        "Dates": entry.when,
+        "Duration": "one event",
+        "Ending": "past event",
+        "Deployed": "yes" if any(entry.deployed.get(name) == "yes" for name in names) else "unknown",
+        "Source": "register",
+        "Bypass or emergency": "\n".join(one_line(assessment.later_reviews.get(name, "")) for name in names).strip(),
+    }
+    return [cells.get(column.name, "") for column in columns.DEVIATIONS]
+
+
+def service_rows(assessment: Assessment) -> Iterator[Row]:
+    """Yield a row for each state of each service."""
+    for state in assessment.services:
+        yield (
+            state.service,
+            state.number,
+            wording.STATUS_NAMES[state.status],
+            state.path,
+            "\n".join(map(one_line, state.not_evaluated)),
+            RULE_CHANGES,
+            "\n".join(list_administrators(state.administrators)) or "not read",
+            "\n".join(map(one_line, state.unread)),
+            state.least or "",
+            state.most or "",
+            state.first.run,
+            state.first.as_of,
+            state.last.run,
+            state.last.as_of,
+        )
 
 
 def _for_resource(deviation: Deviation, where: ResourceLocation) -> Deviation:
@@ -255,6 +312,8 @@ def _finding_cells(assessment: Assessment, finding: Deviation) -> Row:
         deviation_text.deployed_state(finding.deployed),
         "\n".join(deviation_text.describe_deployed(entry, _MAX_DEPLOYMENTS) for entry in finding.deployed),
         "\n".join(deviation_text.describe_responses(finding)),
+        "control",
+        deviation_text.later_review(assessment, finding),
     )
 
 
@@ -305,10 +364,10 @@ def population_rows(assessment: Assessment, control: ControlEvidence) -> Iterato
         locations = {(part.number, where.subject): where for part in test.deviations for where in part.subjects}
         for item in test.items:
             own = [_for_resource(deviations[number], locations[number, item.subject]) for number in item.deviations]
-            yield (*_item_row(test, item, own[-1] if own else None), *_lapse_cells(assessment, own))
+            yield (*_item_row(test, item, own[-1] if own else None), *_lapse_cells(assessment, own), item.limits)
         for deviation in test.undetermined:
             if not deviation.listed:
-                yield (*_unlisted_row(test, deviation), *_lapse_cells(assessment, []))
+                yield (*_unlisted_row(test, deviation), *_lapse_cells(assessment, []), "")
 
 
 def _lapse_cells(assessment: Assessment, deviations: Sequence[Deviation]) -> Row:

@@ -24,11 +24,11 @@ from auditor.model.assessment import (
     Outcome,
     RuleChange,
 )
-from auditor.model.control import Aspect
+from auditor.model.control import Aspect, Status
 from auditor.model.history import IN_FORCE, Days, Irregular, Redefined, Seen, State
 from auditor.reports.common import causes
 from auditor.reports.common.words import format_time, one_line
-from auditor.runs.assessment import observation
+from auditor.runs.assessment import observation, services
 from auditor.runs.history.wording import describe_change, describe_problem, format_run
 from auditor.words import capitalize, inflect, plural, shorten_list
 
@@ -69,6 +69,25 @@ DAY_NAMES: dict[State, str] = {
     "no longer kept": "evidence deleted",
     "not observed": "no run",
 }
+_SOC2_CATEGORIES = {
+    "CC2": "Communication and information",
+    "CC4": "Monitoring activities",
+    "CC5": "Control activities",
+    "CC6": "Logical and physical access controls",
+    "CC7": "System operations",
+    "CC8": "Change management",
+    "A1": "Availability",
+    "PI1": "Processing integrity",
+}
+STATUS_NAMES: dict[Status | None, str] = {
+    "pass": "passed",
+    "fail": "failed",
+    "waived": "waived",
+    "unknown": "unknown",
+    "error": "unknown",
+    None: "not evaluated",
+}
+"""Status of a service -> its name."""
 _SOURCES = {
     "github": "GitHub",
     "github_actions": "GitHub Actions workflows",
@@ -87,6 +106,12 @@ _SOURCE = re.compile(r"\bsources\.(\w+(?:\.\w+)*)")
 def is_soc2(assessment: Assessment) -> bool:
     """Return whether the texts use the terms of SOC 2, such as criterion and operating effectiveness."""
     return assessment.framework.startswith("soc2-")
+
+
+def name_criterion(assessment: Assessment, clause: str) -> str:
+    """Return the ID of a clause with its category, such as `CC8.1 Change management`. Only SOC 2 has categories."""
+    category = _SOC2_CATEGORIES.get(clause.partition(".")[0], "") if is_soc2(assessment) else ""
+    return f"{clause} {category}".strip()
 
 
 def explain_aspects(assessment: Assessment) -> str:
@@ -133,6 +158,8 @@ def describe_result(control: ControlEvidence) -> str:
         parts.append(f"{counts['not determined']:,} of {total:,} unknown")
     elif unknown_days:
         parts.append(f"partly unknown on {shorten_list(unknown_days, most=3)}")
+    if parts and control.limits:
+        parts.append("some paths are not covered (see the services)")
     text = "; ".join(parts) or "no resource to evaluate in the available evidence"
     dates = dict.fromkeys(change.run.as_of[:10] for change in control.redefined if change.what == "parameter")
     return f"{text}; parameters changed on {shorten_list(list(dates), most=3)}" if dates else text
@@ -158,6 +185,7 @@ def describe_completeness(assessment: Assessment, control: ControlEvidence) -> s
         f" in {max(control.runs - incomplete_runs, 0)} of them" if incomplete_runs else ""
     )
     limit = f", only for {format_covered_periods(control)}" if control.covered else ""
+    limit += ", but not on every path to production" if control.limits else ""
     return f"evaluated in {plural(control.runs, 'run')}, {completeness}{limit}"
 
 
@@ -301,6 +329,8 @@ def limits(assessment: Assessment) -> Iterator[str]:
         yield late
     yield from _rule_limits(assessment)
     yield from _run_limits(assessment)
+    if assessment.services:
+        yield f"The number of people covers only the evaluated paths. {services.describe_limits(assessment.services)}"
     if assessment.register_omitted:
         yield REGISTER_OMITTED
 

@@ -110,16 +110,22 @@ def check(
     if (inputs.start, inputs.end, inputs.sample, inputs.build) != expected:
         raise InvalidBundle(f"The period, sample or build in {INPUTS} is not that of the bundle.")
     identical = formats.render(derived, "json") == formats.render(packed, "json")
-    if not identical and (inputs.build == package_data.build_hash() or _results(derived) != _results(packed)):
+    comparable = derived if packed.marked is not None else replace(derived, marked=None)
+    if not identical and (inputs.build == package_data.build_hash() or _results(comparable) != _results(packed)):
         raise InvalidBundle(f"{PATHS['json']} does not match the readings.", _differences(derived, packed))
     said = (
         f"The register with {plural(len(packed.rows), 'change')} was derived again from "
         f"{plural(len(readings), 'reading')}. No reading is missing between the first and the last."
     )
     details = [
-        f"The signer declares the waivers and the ticket pattern in {INPUTS}.",
+        f"The signer declares the waivers and the patterns for tickets and emergency changes in {INPUTS}.",
         "The readings are not compared with their API responses.",
         "The bundle cannot show whether there were later readings.",
+        *(
+            []
+            if packed.marked is not None
+            else ["The register in the bundle does not mark bypasses and emergency changes."]
+        ),
         *(
             []
             if identical
@@ -148,7 +154,9 @@ def _results(register: Register) -> object:
     completeness = [replace(branch, unread=[""] * len(branch.unread)) for branch in register.completeness]
     contradictions = [replace(entry, message="") for entry in register.contradictions]
     rows = [_row_results(row) for row in register.rows]
-    return replace(register, rows=rows, completeness=completeness, contradictions=contradictions, sources=[])
+    marks = [(mark.row, bool(mark.bypass), bool(mark.emergency), mark.review) for mark in register.marked or ()]
+    rest = replace(register, rows=rows, completeness=completeness, contradictions=contradictions, sources=[], marked=[])
+    return rest, marks
 
 
 def _row_results(row: Row) -> Row:

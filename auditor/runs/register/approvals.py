@@ -32,7 +32,7 @@ def evaluate_approvals(change: Change, people: People) -> tuple[TestResult, Test
         return result, result
     origin, contributors = change.origin("approvals"), record.approvals.contributors
     reviews = [review for review in record.approvals.reviews if review.when <= record.merged_at]
-    objections = [(review, _objection(review, contributors, people)) for review in reviews]
+    objections = [(review, find_objection(review, contributors, people)) for review in reviews]
     candidates = [review for review, objection in objections if not objection]
     if not candidates:
         return TestResult(status="fail", detail=_describe_failure(record, objections), origin=origin), _NO_APPROVAL
@@ -45,7 +45,7 @@ def evaluate_approvals(change: Change, people: People) -> tuple[TestResult, Test
     return TestResult(status="pass", detail=detail, origin=origin), _as_merged(candidates, origin)
 
 
-def _objection(review: Review, contributors: list[Contributor], people: People) -> str:
+def find_objection(review: Review, contributors: list[Contributor], people: People) -> str:
     """Return why an approval does not count, as a predicate. "" if no reason is known."""
     if review.machine or people.is_machine(review.by):
         return "is a bot"

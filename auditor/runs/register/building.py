@@ -14,6 +14,7 @@ from auditor.model.readings import ChangeRecord, Reading
 from auditor.model.register import (
     Completeness,
     Contradiction,
+    MarkedChange,
     Register,
     RegisterSettings,
     Row,
@@ -29,6 +30,7 @@ from auditor.runs.register.checks import evaluate_checks, required_results
 from auditor.runs.register.completeness import compare_sources, find_reach
 from auditor.runs.register.deployments import DeploymentTest
 from auditor.runs.register.facts import Branch, Change, Repository, change_key, combine
+from auditor.runs.register.marks import Marker
 from auditor.runs.register.people import People
 from auditor.runs.register.requests import Tickets
 from auditor.runs.register.rules import RuleHistory, describe_rules
@@ -50,7 +52,7 @@ def build_register(
     notices: Sequence[str] = (),
 ) -> Register:
     """Return the register from the date `start` to the date `end`. An empty date stands for the first or the last one
-    that was read. Raises ConfigurationError if the ticket pattern cannot be searched."""
+    that was read. Raises ConfigurationError if a pattern cannot be searched."""
     times = [reading.read_at for reading in readings]
     last_read_at = max(times, default="")
     starts = [span.start for reading in readings for span in reading.spans]
@@ -60,7 +62,9 @@ def build_register(
     tickets, people = Tickets(settings, readings), People(settings)
     waivers = Waivers(settings, last_read_at[:10] or end)
     repositories = combine(readings, settings.renamed, tickets.search, people)
+    marker = Marker(settings.emergency, repositories, people, waivers)
     rows: list[Row] = []
+    marked: dict[str, MarkedChange] = {}
     completeness: list[Completeness] = []
     contradictions: list[Contradiction] = []
     for repository in repositories:
@@ -68,13 +72,17 @@ def build_register(
         for name, branch in sorted(repository.branches.items()) or [("", Branch())]:
             builder = _RowBuilder(repository, name, branch, tickets, people, waivers)
             indexes = [i for i, change in enumerate(builder.line) if period[0] <= change.record.merged_at < period[1]]
-            own |= {(name, change_key(builder.line[index].record)): builder.build(index) for index in indexes}
+            for index in indexes:
+                row = own[name, change_key(builder.line[index].record)] = builder.build(index)
+                if mark := builder.mark(index, row, marker):
+                    marked[row.id] = mark
             records = [builder.line[index].record for index in indexes]
             completeness.append(compare_sources(repository.name, name, branch, records, period, last_read_at))
         contradictions += _assign_conflicts(repository, own, period)
         rows += own.values()
     contradicted = {contradiction.row for contradiction in contradictions}
     sampled = _draw_sample(rows, sample) if sample is not None else set()
+    rows.sort(key=lambda row: row.merged_at)
     return Register(
         organization=organization,
         start=start,
@@ -83,10 +91,12 @@ def build_register(
         last_read_on=last_read_at[:10],
         ticket_pattern=settings.ticket,
         standard_authors=settings.standard,
+        emergency_pattern=settings.emergency,
         rows=[
             replace(row, status="fail" if row.id in contradicted else row.status, sampled=row.id in sampled)
-            for row in sorted(rows, key=lambda row: row.merged_at)
+            for row in rows
         ],
+        marked=[marked[row.id] for row in rows if row.id in marked],
         completeness=completeness,
         sources=[reach for repository in repositories for reach in find_reach(repository, period)],
         contradictions=contradictions,
@@ -180,6 +190,13 @@ class _RowBuilder:
             status=next((status for status in get_args(RowStatus) if status in statuses), "pass"),
             origin=change.origin(),
         )
+
+    def mark(self, index: int, row: Row, marker: Marker) -> MarkedChange | None:
+        """Return the mark of the change with this index in `line`. None for an ordinary change."""
+        record = self.line[index].record
+        deployments = [route.first.record for route in self._shipping.deployments(index) if route.first is not None]
+        rules, recorded = self._rules.at(record.merged_at), self._branch.bypasses.get(record.commit)
+        return marker.mark(row, record, self._subject(record), rules, recorded, deployments)
 
     def _row_id(self, record: ChangeRecord) -> str:
         """Return the ID of a row. A force push can return to the commit of another row, so its ID contains the time."""

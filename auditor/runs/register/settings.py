@@ -17,6 +17,7 @@ def register_settings(configuration: Configuration | None) -> RegisterSettings:
     return RegisterSettings(
         ticket=changes.ticket,
         standard=changes.standard,
+        emergency=changes.emergency,
         waivers=configuration.resolved.waivers,
         waiver_days=days if isinstance(days, int) else DEFAULT_MAXIMUM_DAYS,
         people=configuration.scope.people,

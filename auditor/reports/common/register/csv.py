@@ -5,8 +5,8 @@ The file contains only the changes that have been read. The other formats also s
 
 from __future__ import annotations
 
-from auditor.model.register import Origin, Register, Row
-from auditor.reports.common.register import wording
+from auditor.model.register import MarkedChange, Origin, Register, Row
+from auditor.reports.common.register import marks, wording
 from auditor.reports.common.register.values import Values, values_of
 from auditor.reports.common.words import encode_text
 from auditor.reports.csv import table
@@ -15,14 +15,18 @@ COLUMNS = (
     "id", "repository", "branch", "commit", "page", "merged_at", "status", "sampled", "origin",
     *(f"{name}{suffix}" for name in Values._fields for suffix in ("", "_origin")),
     *(f"{name}{suffix}" for name in wording.TESTS for suffix in ("", "_detail", "_origin")),
-    "contradictions",
+    "contradictions", "bypass", "emergency", "later_review", "later_review_detail",
 )  # fmt: skip
 
 
 def render(register: Register) -> bytes:
     """Return the table with a header row, in UTF-8."""
     contradictions = wording.contradictions_by_row(register)
-    rows = ([*_cells(row), " ".join(contradictions.get(row.id, []))] for row in register.rows)
+    marked = marks.by_row(register)
+    rows = (
+        [*_cells(row), " ".join(contradictions.get(row.id, [])), *_mark_cells(marked.get(row.id))]
+        for row in register.rows
+    )
     return encode_text(table([COLUMNS, *rows]))
 
 
@@ -35,6 +39,10 @@ def _cells(row: Row) -> list[str]:
         result = wording.result_of(row, name)
         cells += [result.status, wording.explain_result(result), _origin(result.origin)]
     return cells
+
+
+def _mark_cells(mark: MarkedChange | None) -> list[str]:
+    return [mark.bypass, mark.emergency, mark.review, mark.review_detail] if mark is not None else [""] * 4
 
 
 def _origin(origin: Origin | None) -> str:

@@ -10,8 +10,8 @@ from typing import NamedTuple
 
 from markupsafe import Markup
 
-from auditor.model.register import Origin, Register, Row
-from auditor.reports.common.register import summary, wording
+from auditor.model.register import MarkedChange, Origin, Register, Row
+from auditor.reports.common.register import marks, summary, wording
 from auditor.reports.common.register.values import Values, minute, values_by_origin, values_of
 from auditor.reports.common.shared import web_url
 from auditor.reports.common.words import ORIGIN_SIGNS, encode_text, one_line
@@ -33,13 +33,15 @@ class Entry(NamedTuple):
     origins: dict[Origin, list[str]]
     filters: list[str]
     """The filters that match the change."""
+    mark: MarkedChange | None
 
 
 def render(register: Register) -> bytes:
     """Return the page in UTF-8."""
     style, script = (files(__package__).joinpath(name).read_text(encoding="utf-8") for name in ("page.css", "page.js"))
     style = style.replace('"RUNNING"', templates.css_string(one_line(wording.heading(register))))
-    entries = [_entry(row) for row in register.rows]
+    marked = marks.by_row(register)
+    entries = [_entry(row, marked.get(row.id)) for row in register.rows]
     sources = sorted({origin.source for entry in entries for origin in entry.origins if origin.how == "reconstructed"})
     environment = templates.environment(__package__)
     environment.filters.update(code=mark_code, minute=minute, plural=plural, url=web_url)
@@ -49,6 +51,7 @@ def render(register: Register) -> bytes:
         script=Markup(script),  # noqa: S704 - ours
         policy=templates.content_security_policy(style, script),
         summary=summary,
+        marks=marks,
         wording=wording,
         entries=entries,
         anchors={row.id: f"change-{number}" for number, row in enumerate(register.rows, 1)},
@@ -65,7 +68,7 @@ def render(register: Register) -> bytes:
     return encode_text(page)
 
 
-def _entry(row: Row) -> Entry:
+def _entry(row: Row, mark: MarkedChange | None) -> Entry:
     values = values_of(row)
     statuses = {test.letter: wording.result_of(row, name).status for name, test in wording.TESTS.items()}
     conditions = {
@@ -73,11 +76,14 @@ def _entry(row: Row) -> Entry:
         "unknown": any(summary.unknown_values(row)),
         "passed": row.status == "pass",
         "sample": row.sampled,
+        "bypass": mark is not None and bool(mark.bypass),
+        "emergency": mark is not None and bool(mark.emergency),
         row.origin.how: True,
         **{f"{letter}-deviation": status in wording.DEVIATIONS for letter, status in statuses.items()},
         **{f"{letter}-{status}": True for letter, status in statuses.items()},
     }
-    return Entry(row, values, values_by_origin(row, values), [name for name, applies in conditions.items() if applies])
+    filters = [name for name, applies in conditions.items() if applies]
+    return Entry(row, values, values_by_origin(row, values), filters, mark)
 
 
 def _filters() -> Iterator[tuple[str, str]]:
@@ -86,6 +92,8 @@ def _filters() -> Iterator[tuple[str, str]]:
     yield from ((f"{test.letter}-deviation", f"{test.failure} ({test.letter})") for test in wording.TESTS.values())
     yield "unknown", "With an unknown result"
     yield from ((f"{test.letter}-unknown", test.question) for test in wording.TESTS.values())
+    yield "bypass", "With a bypass"
+    yield "emergency", "Emergency changes"
     yield "F-pending", "Not deployed yet"
     yield "passed", "Passed"
     yield "sample", "In the sample"

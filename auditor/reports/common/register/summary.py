@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from auditor.model.register import Completeness, Register, Row, TestName, TestResult, TestStatus
+from auditor.reports.common.register import marks
 from auditor.reports.common.register.wording import (
     DEVIATIONS,
     STATUS_NAMES,
@@ -47,6 +48,7 @@ def facts(register: Register) -> list[tuple[str, str]]:
         ("Period", f"{register.start} to {register.end}, times in UTC"),
         ("Changes", describe_population(register)),
         ("Results", describe_results(register)),
+        ("Marked changes", marks.summarize(register)),
         ("How it is known", describe_origins(register)),
         ("Completeness", describe_completeness(register)),
         *([("Not read yet", " ".join(missing))] if (missing := list(not_read(register))) else []),

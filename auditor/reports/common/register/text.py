@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from rich.text import Text
 
 from auditor.model.register import Register
-from auditor.reports.common.register import summary, wording
+from auditor.reports.common.register import marks, summary, wording
 from auditor.reports.common.words import ORIGIN_SIGNS, encode_text, one_line
 from auditor.reports.text.lines import EMPTY, Line, lay_out
 from auditor.words import more_lines, plural, shorten_list
@@ -39,6 +39,9 @@ def _lines(register: Register) -> Iterator[Line]:
     yield from _section(
         "Contradictions",
         [f"{wording.STATUS_SIGNS['fail']} {entry.row} {entry.message}" for entry in register.contradictions],
+    )
+    yield from _section(
+        marks.TITLE, [f"{mark.row} ({marks.label(mark)}): {marks.describe(mark)}" for mark in register.marked or ()]
     )
     yield from _section("Sources that do not match or could not be compared", list(_mismatches(register)))
     yield from _section("Unknown", list(_unknowns(register)))

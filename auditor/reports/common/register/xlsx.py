@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import date, datetime
 
-from auditor.model.register import Register, Row, TestResult
-from auditor.reports.common.register import summary, wording
+from auditor.model.register import MarkedChange, Register, Row, TestResult
+from auditor.reports.common.register import marks, summary, wording
 from auditor.reports.common.register.values import Value, values_by_origin, values_of
 from auditor.reports.common.words import ORIGIN_SIGNS
 from auditor.reports.xlsx import BLANK, Cell, Link, Sheet, workbook
@@ -21,7 +21,8 @@ _REGISTER = (
     ("Branch rule at the merge", 44), ("Release", 16), ("Image digest", 38), ("Deployment", 30), ("First deployed at", 17),
     ("Deployment approved by", 48), *((test.heading, 15) for test in wording.TESTS.values()),
     ("Deviations and unknown results", 130), ("Observed or reconstructed", 16), ("How each value is known", 110),
-    ("In the sample", 10), ("Commit", 43), *_ASSESSOR,
+    ("In the sample", 10), ("Commit", 43), ("Marked as", 18), ("Later review", 22), ("Reason and review", 90),
+    *_ASSESSOR,
 )  # fmt: skip
 _SAMPLE = (*_CHANGE, *((test.heading, 34) for test in wording.TESTS.values()), *_ASSESSOR)
 _DEVIATIONS = (
@@ -32,6 +33,7 @@ _UNKNOWN = (("Date", 17), ("Topic", 46), ("Reason", 100))
 _GUIDE = (
     ("Who approved a change", "See the column Approved by in the sheet Register."),
     ("Which changes failed a test", "Filter the column Test in the sheet Deviations, for example by D Tested."),
+    (marks.TITLE, "Filter the columns Marked as and Later review in the sheet Register."),
     ("What is unknown, and why", "See the sheet Unknown and mismatches. An unknown result is not in Deviations."),
     ("For the assessor", "The yellow columns are for your conclusions."),
     ("To print the register", "Use the HTML version of the register, because the sheet Register is too wide."),
@@ -46,6 +48,7 @@ def render(register: Register) -> bytes:
 def sheets(register: Register) -> Sequence[Sheet]:
     """Return the sheets. The rows of each can be read once."""
     contradictions = wording.contradictions_by_row(register)
+    marked = marks.by_row(register)
     width = max([26, *(len(row.id) for row in register.rows)]) + 2  # LibreOffice does not wrap links
     change = ("Change", width)
     return (
@@ -53,7 +56,7 @@ def sheets(register: Register) -> Sequence[Sheet]:
         Sheet(
             name="Register",
             columns=(change, *_REGISTER),
-            rows=(_register_row(row, contradictions.get(row.id, [])) for row in register.rows),
+            rows=(_register_row(row, contradictions.get(row.id, []), marked.get(row.id)) for row in register.rows),
             frozen_columns=1,
         ),
         Sheet(
@@ -81,6 +84,7 @@ def _read_first(register: Register) -> Iterator[Sequence[Cell]]:
     for name, test in wording.TESTS.items():
         yield test.heading, f"Passes if: {test.condition}\nChanges by result: {summary.describe_test(register, name)}"
     yield "Settings", summary.describe_settings(register)
+    yield "What is marked", marks.describe_method(register)
     yield "", ""
     yield from (
         (f"{ORIGIN_SIGNS[how]} {how}", f"The value was {text}.") for how, text in wording.ORIGIN_MEANINGS.items()
@@ -113,7 +117,7 @@ def _first_time(times: Sequence[str], value: Value) -> Cell:
     return _time(min(times)) if times else value.text if value.lines else "unknown"
 
 
-def _register_row(row: Row, contradictions: Sequence[str]) -> Sequence[Cell]:
+def _register_row(row: Row, contradictions: Sequence[str], mark: MarkedChange | None) -> Sequence[Cell]:
     values = values_of(row)
     notes = [
         f"{wording.STATUS_SIGNS[status]} {topic}: {text}" for status, topic, text in summary.notes(row, contradictions)
@@ -142,6 +146,7 @@ def _register_row(row: Row, contradictions: Sequence[str]) -> Sequence[Cell]:
         "\n".join(f"{wording.describe_origin(origin)}: {', '.join(names)}" for origin, names in origins.items()),
         "yes" if row.sampled else "no",
         row.commit,
+        *((marks.label(mark), marks.REVIEW_NAMES[mark.review], marks.describe(mark)) if mark else ("", "", "")),
         *_BLANKS,
     )
 

@@ -1,0 +1,111 @@
+"""Add what the register of changes found to an assessment, so that one list contains all deviations."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from msgspec.structs import replace
+
+from auditor.model.assessment import Assessment, ChangeDeviation, DeployedState
+from auditor.model.register import Register, Row, TestName
+from auditor.reports.common.register import marks, summary, wording
+from auditor.reports.common.shared import web_url
+from auditor.words import plural
+
+_SAME_REQUIREMENT: Mapping[TestName, tuple[str, ...]] = {
+    "approved": ("duties.changes_reviewed", "duties.no_direct_pushes"),
+    "approved_as_merged": ("duties.changes_reviewed",),
+    "deployed_with_approval": (
+        "duties.deployments_approved",
+        "duties.author_exclusion_in_force",
+        "duties.no_gate_bypass",
+    ),
+}
+"""Test of the register -> controls that report the same deviation."""
+
+
+def add_register(assessment: Assessment, register: Register) -> Assessment:
+    """Return the assessment with the statements, limits and deviations of the register."""
+    count = sum(len(test.deviations) for control in assessment.controls.values() for test in control.tests)
+    sample = [("Sample", summary.describe_sample(register))] if register.sample is not None else []
+    found = [*_failed_tests(register, _reported_events(assessment)), *_contradictions(register)]
+    return replace(
+        assessment,
+        register=[*summary.facts(register)[1:], *sample],
+        register_limits=list(_limits(register)),
+        change_deviations=[replace(entry, number=number) for number, entry in enumerate(found, count + 1)],
+        later_reviews={mark.row: marks.describe(mark) for mark in register.marked or ()},
+    )
+
+
+def _reported_events(assessment: Assessment) -> set[tuple[str, str, bool]]:
+    """Return the control and the event of each deviation, and whether it is waived. An event is the ID of a change, or
+    the repository and the time of a deployment."""
+    return {
+        (name, event.change or f"{where.container} {event.when}", not deviation.unwaived)
+        for name, control in assessment.controls.items()
+        for test in control.tests
+        for deviation in test.deviations
+        if (event := deviation.event) is not None
+        for where in deviation.subjects
+    }
+
+
+def _failed_tests(register: Register, reported: set[tuple[str, str, bool]]) -> list[ChangeDeviation]:
+    """Return the failed tests that no control reports. The changes of one deployment share its deviation."""
+    found: dict[tuple[str, ...], ChangeDeviation] = {}
+    for row in register.rows:
+        for name, test in wording.TESTS.items():
+            result = wording.result_of(row, name)
+            if result.status not in wording.DEVIATIONS:
+                continue
+            event, key = row.id, (name, row.id, "")
+            if name == "deployed_with_approval":  # with several deployments, the row does not show which one failed
+                event = f"{row.repository} {row.deployments[0].when}" if len(row.deployments) == 1 else ""
+                key = (name, row.repository, wording.explain_result(result))
+            if any((control, event, bool(result.waiver)) in reported for control in _SAME_REQUIREMENT.get(name, ())):
+                continue
+            if key not in found:
+                found[key] = ChangeDeviation(
+                    number=0,
+                    test=test.heading,
+                    failure=test.failure,
+                    changes={},
+                    when=row.merged_at[:10],
+                    found=result.detail,
+                    origin=str(result.origin or row.origin),
+                    waiver=result.waiver,
+                )
+            found[key].changes[row.id] = web_url(row.page)
+            found[key].deployed[row.id] = _deployed(row)
+    return list(found.values())
+
+
+def _deployed(row: Row) -> DeployedState:
+    """Return whether a change was deployed. The register lists only successful deployments, so it cannot prove `no`."""
+    return "yes" if row.deployments else "unknown"
+
+
+def _contradictions(register: Register) -> Iterator[ChangeDeviation]:
+    rows = {row.id: row for row in register.rows}
+    for entry in register.contradictions:
+        row = rows.get(entry.row)
+        yield ChangeDeviation(
+            number=0,
+            test="Contradiction",
+            failure="A source later returned another value",
+            changes={row.id: web_url(row.page)} if row else {register.organization: ""},
+            when=entry.found_on,
+            found=entry.message,
+            deployed={row.id: _deployed(row)} if row else {},
+        )
+
+
+def _limits(register: Register) -> Iterator[str]:
+    if unknown := sum(any(summary.unknown_values(row)) for row in register.rows):
+        yield f"{unknown:,} of {plural(len(register.rows), 'change')} with unknown results"
+    branches = register.completeness
+    if not branches or register.notices or any(branch.not_read for branch in branches):
+        yield "the register does not cover the whole period"
+    elif not all(map(summary.sources_agree, branches)):
+        yield "the number of changes is not confirmed"

@@ -1,0 +1,133 @@
+"""Mark the changes with a bypass and the emergency changes, and find their later review."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from auditor.errors import ConfigurationError
+from auditor.model.readings import BypassRecord, ChangeRecord, DeploymentRecord
+from auditor.model.register import LaterReview, MarkedChange, Row, TestResult
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.regular_expressions import SearchError, search_all
+from auditor.reports.common.words import format_time, sentences
+from auditor.runs.register.approvals import find_objection
+from auditor.runs.register.checks import required_results
+from auditor.runs.register.facts import Repository
+from auditor.runs.register.people import People
+from auditor.runs.register.rules import RulesAt
+from auditor.runs.register.waivers import Waivers
+from auditor.runs.register.words import explain, join_code, join_names
+from auditor.words import plural
+
+_PREFIX = compile_lazily(r"(?i)\[(hot-?fix|emergency)\]|hot-?fix(?![a-z])|emergency(?=[:/(!])")
+"""Beginning of the title or branch name of an emergency change. "Emergency contacts" is an ordinary title."""
+_DEVIATING = ("fail", "waived")
+
+
+class Marker:
+    """Marks changes. Raises ConfigurationError if the pattern for emergency changes cannot be searched."""
+
+    def __init__(self, pattern: str, repositories: Sequence[Repository], people: People, waivers: Waivers) -> None:
+        self._people, self._waivers = people, waivers
+        branches = (branch for repository in repositories for branch in repository.branches.values())
+        texts = [
+            text for branch in branches for change in branch.changes.values() for text in _names(change.record).values()
+        ]
+        try:
+            self._found = (
+                search_all(pattern, texts)
+                if pattern
+                else {text: [match[0]] for text in texts if (match := _PREFIX.match(text))}
+            )
+        except SearchError as error:
+            hint = "Use a simpler regular expression in auditor.yaml, such as '^hotfix/'."
+            raise ConfigurationError(f"changes.emergency {error}", hint) from None
+
+    def mark(
+        self,
+        row: Row,
+        record: ChangeRecord,
+        subject: str,
+        rules: RulesAt,
+        recorded: BypassRecord | None,
+        deployments: Sequence[DeploymentRecord],
+    ) -> MarkedChange | None:
+        """Return the mark of a change, or None for an ordinary change. `subject` is its ID in waivers."""
+        bypasses = list(_find_bypasses(row, record, rules, recorded))
+        ungated = [deployment for deployment in deployments if deployment.bypass]
+        emergency = self._describe_emergency(record)
+        if not (bypasses or ungated or emergency):
+            return None
+        waivers = [self._find_waiver("duties.no_gate_bypass", entry.id, entry.when) for entry in ungated]
+        if bypasses or not ungated:
+            approvals = row.tests["approved"].waiver or row.tests["approved_as_merged"].waiver
+            waivers.append(self._find_waiver("duties.bypasses_explained", subject, record.merged_at) or approvals)
+        bypasses += [
+            f"The deployment to `{entry.environment}` on {format_time(entry.when)} {entry.bypass}" for entry in ungated
+        ]
+        since = max([record.merged_at, *(entry.when for entry in ungated)])
+        review, detail = self._find_review(row, record, since, waivers, has_bypass=bool(bypasses))
+        return MarkedChange(
+            row=row.id, bypass=sentences(bypasses), emergency=emergency, review=review, review_detail=detail
+        )
+
+    def _describe_emergency(self, record: ChangeRecord) -> str:
+        for place, text in _names(record).items():
+            if found := self._found.get(text):
+                return f"The {place} contains {join_code(found)}."
+        return ""
+
+    def _find_waiver(self, control: str, subject: str, when: str) -> str:
+        return self._waivers.apply(TestResult(status="fail", detail=""), [control], subject, when).waiver
+
+    def _find_review(
+        self, row: Row, record: ChangeRecord, since: str, waivers: Sequence[str], *, has_bypass: bool
+    ) -> tuple[LaterReview, str]:
+        """Return the review after `since`. `waivers` contains the waiver of each bypass, or "" if it has none."""
+        later = [
+            review
+            for review in row.reviews or ()
+            if review.when > since
+            and review.current
+            and not find_objection(review, row.contributors or [], self._people)
+        ]
+        waived = [f"Waiver: {waiver}" for waiver in dict.fromkeys(waivers) if waiver]
+        if names := join_names(f"{review.by} on {format_time(review.when)}" for review in later if review.authorized):
+            return "approved", sentences([f"Approved by {names}", *waived])
+        if all(waivers):
+            return "waiver", sentences(["No later approval is recorded", *waived])
+        if not has_bypass and row.tests["approved_as_merged"].status == "pass":
+            return "approved before", row.tests["approved_as_merged"].detail
+        if later:
+            names = join_names(review.by for review in later)
+            return "unknown", f"Approved afterwards by {names}, but nothing proves their write access."
+        if row.reviews is None and record.entered not in {"push", "force push"}:
+            return "unknown", explain(record.unread.get("approvals"))
+        return "none", sentences(["No later approval by another person is recorded", *waived])
+
+
+def _names(record: ChangeRecord) -> dict[str, str]:
+    """Return the texts that can mark an emergency change. Descriptions often contain the word in a template."""
+    request = record.request
+    return {"title": request.title, "branch name": request.head_branch} if request is not None else {}
+
+
+def _find_bypasses(row: Row, record: ChangeRecord, rules: RulesAt, recorded: BypassRecord | None) -> Iterator[str]:
+    """Yield the bypasses of branch rules. GitHub keeps its records for one month, so the rules of that time count too."""
+    if recorded is not None:
+        yield f"GitHub recorded a bypass by {recorded.actor} on {format_time(recorded.when)}"
+    requires_pull_request = any(known.rule.pull_request for known in rules.active)
+    if record.entered in {"push", "force push"} and requires_pull_request:
+        yield "The change was pushed although a rule required a pull request"
+    required = max((known.rule.approvals for known in rules.active if known.rule.pull_request), default=0)
+    if record.number and record.approvals is not None:
+        given = len({review.by for review in record.approvals.reviews if review.when <= record.merged_at})
+        if given < required:
+            yield f"The change was merged with {plural(given, 'approval')} although a rule required {required}"
+    if record.number and rules.required and row.tests["tested"].status in _DEVIATING:
+        checks = required_results(record.checks, rules._replace(assumed=[])) or ()
+        if names := join_code(check.name for check in checks if check.state in {"failed", "pending"}):
+            yield f"The change was merged although {names} had not passed"
+    is_suspended = requires_pull_request or any(known.switched_off for known in rules.known)
+    if is_suspended and row.tests["under_rule"].status == "fail":
+        yield "The change reached the branch while its rule was switched off or weakened"
