@@ -220,6 +220,19 @@ class Deviation(Record, frozen=True, kw_only=True):
     """Management's responses."""
 
 
+class DeviatingChange(Record, frozen=True, kw_only=True):
+    """A change in a deviation of the register."""
+
+    id: str
+    """ID of the change. The name of the organization for a contradiction that concerns no change."""
+    date: str
+    """Date of the merge, or the date on which a contradiction was found (YYYY-MM-DD)."""
+    page: str = ""
+    """URL of the change."""
+    is_deployed: bool = False
+    """Whether the register has a successful deployment of the change. Otherwise, it is unknown."""
+
+
 class ChangeDeviation(Record, frozen=True, kw_only=True):
     """A deviation that only the register of changes contains."""
 
@@ -228,19 +241,17 @@ class ChangeDeviation(Record, frozen=True, kw_only=True):
     test: str
     """Letter and title of the test, such as `D Tested`, or `Contradiction`."""
     failure: str
-    """Name of the deviation, such as `Not tested`."""
-    changes: dict[str, str]
-    """ID of each change -> its URL. One deployment can contain several changes."""
-    when: str
-    """Date of the first merge, or the date on which a contradiction was found."""
+    """Name of the deviation, such as `A change was not tested`."""
+    changes: list[DeviatingChange]
+    """The changes, oldest first. One deployment can contain several."""
     found: str
     """What was found, as sentences."""
     origin: str = ""
     """How it is known, such as `observed on 2026-11-24`."""
     waiver: str = ""
     """Waiver that covers it. Empty if there is none."""
-    deployed: dict[str, DeployedState] = {}
-    """ID of each change -> whether it was deployed to production."""
+    responses: list[Response] = []
+    """Management's responses."""
 
 
 class ServiceState(Record, frozen=True, kw_only=True):

@@ -174,7 +174,7 @@ class DeclaredResponse(Record, frozen=True, kw_only=True):
     """Management's response to a deviation. It appears in the evidence bundle, and changes no result."""
 
     control: str
-    """ID of the control."""
+    """ID of the control, or `register` for a deviation that only the register of changes contains."""
     subject: str = ""
     """Resource exactly as the report prints it."""
     subjects: list[str] = []

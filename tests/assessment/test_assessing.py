@@ -173,7 +173,7 @@ def test_names_are_escaped(kept):
     page_ = _Tags()
     page_.feed(made["index.html"].decode())
     assert not page_.seen & {"script", "img", "iframe", "b onclick"}
-    assert all(link.startswith(("#", "csv/", "https://")) for link in page_.links)
+    assert all(link.startswith(("#", "csv/", "tables/", "https://")) for link in page_.links)
     cells = [
         cell
         for name, data in made.items()

@@ -52,7 +52,8 @@ def test_the_register_and_its_sample(run, tmp_path):  # noqa: F811
     sampled = [row["id"] for row in changes if row["sampled"]]
     for reading in read(tmp_path / "evidence.zip"):
         titles = [table["title"] for table in reading.list_tables()]
-        assert "Deviations" not in titles  # there is no run
+        assert "Controls" not in titles  # there is no run
+        assert reading.read_rows(titles.index("Deviations"), "switched off", 0)["matches"] == 1
         totals = {title: reading.read_rows(index, "", 0)["total"] for index, title in enumerate(titles)}
         assert (totals["Register of changes"], totals["Sampled changes"]) == (len(changes), 5)
         sample = titles.index("Sampled changes")

@@ -97,6 +97,8 @@ def test_verify_finds_a_changed_register(run, tmp_path):
         "deviations removed": edit_json(files, REGISTER, remove_deviations),
         "text": edit_json(files, REGISTER, reword),
         "approver": edit_json(other_build, REGISTER, lambda found: found["rows"][0]["reviews"][0].update(by="eve")),
+        "marks removed": edit_json(other_build, REGISTER, lambda found: found.update(marked=[])),
+        "review": edit_json(other_build, REGISTER, lambda found: found["marked"][0].update(review="approved")),
         "first reading": without(readings[0]),
         "last reading": without(readings[-1]),
         "all readings": without("store/register/"),
@@ -127,6 +129,9 @@ def test_a_store_with_a_run(run, tmp_path):
         assert marked == sampled & {item["Page"] for item in items}
         assert len(marked) >= 28
     assert verify(run, tmp_path)["state"] == "proven"
+    deviations = list(csv.DictReader(io.StringIO(files["tables/deviations.csv"].decode())))
+    only_register = [row["Requirement"][0] for row in deviations if row["Source"] == "register"]
+    assert only_register == ["A", "E", "D", "D"]  # controls report the failed tests B, C and F
 
     files = export(run, tmp_path, "--sample", "1")
     bypasses = csv.DictReader(io.StringIO(files["csv/duties.bypasses_explained.csv"].decode()))

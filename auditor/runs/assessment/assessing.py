@@ -62,7 +62,11 @@ class Options(Struct, frozen=True, kw_only=True):
 def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
     """Return the evidence from the runs of the period. Raises StoreError."""
     assessment = _assess_runs(store, runs, options)
-    return assessment if options.register is None else changes.add_register(assessment, options.register)
+    return (
+        assessment
+        if options.register is None
+        else changes.add_register(assessment, options.register, options.responses)
+    )
 
 
 def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessment:

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 
 from msgspec.structs import replace
 
-from auditor.model.assessment import Assessment, ChangeDeviation, DeployedState
+from auditor.model.assessment import Assessment, ChangeDeviation, DeviatingChange
+from auditor.model.configuration import ManagementResponse
 from auditor.model.register import Register, Row, TestName
 from auditor.reports.common.register import marks, summary, wording
 from auditor.reports.common.shared import web_url
+from auditor.runs.assessment.responses import find_change_responses
 from auditor.words import plural
 
 _SAME_REQUIREMENT: Mapping[TestName, tuple[str, ...]] = {
@@ -24,7 +26,7 @@ _SAME_REQUIREMENT: Mapping[TestName, tuple[str, ...]] = {
 """Test of the register -> controls that report the same deviation."""
 
 
-def add_register(assessment: Assessment, register: Register) -> Assessment:
+def add_register(assessment: Assessment, register: Register, responses: Sequence[ManagementResponse]) -> Assessment:
     """Return the assessment with the statements, limits and deviations of the register."""
     count = sum(len(test.deviations) for control in assessment.controls.values() for test in control.tests)
     sample = [("Sample", summary.describe_sample(register))] if register.sample is not None else []
@@ -33,7 +35,10 @@ def add_register(assessment: Assessment, register: Register) -> Assessment:
         assessment,
         register=[*summary.facts(register)[1:], *sample],
         register_limits=list(_limits(register)),
-        change_deviations=[replace(entry, number=number) for number, entry in enumerate(found, count + 1)],
+        change_deviations=[
+            replace(entry, number=number, responses=list(find_change_responses(entry, responses)))
+            for number, entry in enumerate(found, count + 1)
+        ],
         later_reviews={mark.row: marks.describe(mark) for mark in register.marked or ()},
     )
 
@@ -69,35 +74,30 @@ def _failed_tests(register: Register, reported: set[tuple[str, str, bool]]) -> l
                 found[key] = ChangeDeviation(
                     number=0,
                     test=test.heading,
-                    failure=test.failure,
-                    changes={},
-                    when=row.merged_at[:10],
+                    failure=f"A change was {test.failure.lower()}",
+                    changes=[],
                     found=result.detail,
                     origin=str(result.origin or row.origin),
                     waiver=result.waiver,
                 )
-            found[key].changes[row.id] = web_url(row.page)
-            found[key].deployed[row.id] = _deployed(row)
+            found[key].changes.append(_describe_change(row, row.merged_at[:10]))
     return list(found.values())
 
 
-def _deployed(row: Row) -> DeployedState:
-    """Return whether a change was deployed. The register lists only successful deployments, so it cannot prove `no`."""
-    return "yes" if row.deployments else "unknown"
+def _describe_change(row: Row, date: str) -> DeviatingChange:
+    return DeviatingChange(id=row.id, date=date, page=web_url(row.page), is_deployed=bool(row.deployments))
 
 
 def _contradictions(register: Register) -> Iterator[ChangeDeviation]:
     rows = {row.id: row for row in register.rows}
     for entry in register.contradictions:
-        row = rows.get(entry.row)
+        change = DeviatingChange(id=register.organization, date=entry.found_on)
         yield ChangeDeviation(
             number=0,
             test="Contradiction",
             failure="A source later returned another value",
-            changes={row.id: web_url(row.page)} if row else {register.organization: ""},
-            when=entry.found_on,
+            changes=[_describe_change(rows[entry.row], entry.found_on) if entry.row in rows else change],
             found=entry.message,
-            deployed={row.id: _deployed(row)} if row else {},
         )
 
 

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from auditor.model.assessment import (
     Assessment,
+    ChangeDeviation,
     CorrectionKind,
     Deployed,
     DeployedState,
@@ -237,10 +238,11 @@ def _format_deployment(event: DeploymentEvent) -> str:
     return one_line(f"{event.repository}{commit} {target}{_OUTCOMES[event.outcome]}{doubt}")
 
 
-def describe_responses(deviation: Deviation) -> Iterator[str]:
+def describe_responses(deviation: Deviation | ChangeDeviation) -> Iterator[str]:
     """Yield management's responses, each with its resources unless it is about all of them."""
+    resources = deviation.subjects if isinstance(deviation, Deviation) else deviation.changes
     for response in deviation.responses:
-        is_partial = len(response.subjects) < len(deviation.subjects)
+        is_partial = len(response.subjects) < len(resources)
         about = f"For {shorten_list([one_line(name) for name in response.subjects])}: " if is_partial else ""
         yield about + format_response(response)
 

@@ -6,17 +6,18 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from auditor.model.assessment import Assessment
+from auditor.model.assessment import Assessment, ServiceState
 from auditor.model.control import SEVERITIES
 from auditor.model.record import group_by
-from auditor.reports.common.words import one_line
+from auditor.reports.common.words import one_line, sentences
 from auditor.runs.assessment import deviation_text, observation, services, wording
-from auditor.words import capitalize, plural, shorten_list
+from auditor.words import capitalize, plural, shorten, shorten_list
 
 MAX_HEADLINES = 4
 """Maximum number of deviations on the first screen."""
 _MAX_NUMBERS = 3
 """Maximum number of different numbers of people in the answer."""
+_MAX_NAME = 44
 _DAYS: dict[observation.Reason, str] = {
     "no run": "without a run",
     "run not written at its date": "with a run that was not written at its date",
@@ -37,15 +38,7 @@ class Headline(NamedTuple):
 
 def answer(assessment: Assessment) -> Iterator[str]:
     """Yield how many people it took to change production, and the results of the controls and of the changes."""
-    if assessment.services:
-        groups = group_by(services.lowest_states(assessment.services), lambda state: state.number)
-        numbers = [
-            f"{number} ({one_line(states[0].service) if len(states) == 1 else plural(len(states), 'service')})"
-            for number, states in groups.items()
-        ]
-        yield f"Fewest people needed to change production, on the evaluated paths: {shorten_list(numbers, _MAX_NUMBERS, '; ')}."
-    elif assessment.controls:
-        yield "No run recorded how many people it takes to change production."
+    yield from _describe_numbers(assessment)
     if counts := Counter(map(wording.result, assessment.controls.values())):
         results = ", ".join(
             f"{counts[result]:,} {name}" for result, name in wording.RESULT_NAMES.items() if counts[result]
@@ -53,6 +46,28 @@ def answer(assessment: Assessment) -> Iterator[str]:
         yield f"{plural(counts.total(), 'control')}: {results}."
     if register := dict(assessment.register):
         yield f"Changes: {register['Results']}."
+
+
+def _describe_numbers(assessment: Assessment) -> Iterator[str]:
+    """Yield the smallest number of people that each service needed in the period, as one statement."""
+    lowest = services.lowest_states(assessment.services)
+    outsiders, numbers = (
+        [
+            f"{number} ({_name_services(states)})"
+            for number, states in group_by(part, lambda state: state.number).items()
+        ]
+        for part in ([state for state in lowest if state.is_open], [state for state in lowest if not state.is_open])
+    )
+    label = "Fewest people needed to change production, on the evaluated paths"
+    counted = f"{label}: {shorten_list(numbers, _MAX_NUMBERS, '; ')}" if numbers else ""
+    if lowest:
+        yield sentences([*outsiders, counted])
+    elif assessment.controls:
+        yield "No run recorded how many people it takes to change production."
+
+
+def _name_services(states: list[ServiceState]) -> str:
+    return one_line(states[0].service) if len(states) == 1 else plural(len(states), "service")
 
 
 def headlines(assessment: Assessment) -> list[Headline]:
@@ -68,16 +83,14 @@ def headlines(assessment: Assessment) -> list[Headline]:
     )
     controls: dict[str, Headline] = {}
     for _, _, number, risk, deviation in ranked:
-        resources = shorten_list([where.subject for where in deviation.subjects], 1)
+        resources = shorten_list([shorten(where.subject, _MAX_NAME) for where in deviation.subjects], 1)
         controls.setdefault(risk, Headline(number, risk, resources, deviation_text.format_dates(deviation)))
-    changes = [
-        Headline(entry.number, entry.failure, shorten_list(list(entry.changes), 1), entry.when)
-        for entry in sorted(
-            assessment.change_deviations, key=lambda entry: (not entry.waiver, entry.when), reverse=True
-        )
-    ]
+    changes: dict[str, Headline] = {}
+    for entry in sorted(assessment.change_deviations[::-1], key=lambda entry: bool(entry.waiver)):
+        resources = shorten_list([change.id for change in entry.changes], 1)
+        changes.setdefault(entry.failure, Headline(entry.number, entry.failure, resources, entry.changes[0].date))
     first = list(controls.values())[: MAX_HEADLINES - min(len(changes), MAX_HEADLINES // 2)]
-    return [*first, *changes][:MAX_HEADLINES]
+    return [*first, *changes.values()][:MAX_HEADLINES]
 
 
 def describe_unobserved(assessment: Assessment) -> str:

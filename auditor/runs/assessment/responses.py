@@ -6,12 +6,15 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from msgspec.structs import replace
 
-from auditor.model.assessment import Assessment, Deviation, Item, Response
+from auditor.model.assessment import Assessment, ChangeDeviation, Deviation, Item, Response
 from auditor.model.configuration import ManagementResponse
 from auditor.policy.waivers import matches_any
 from auditor.reports.common.words import one_line
 from auditor.runs.anonymize import anonymize_subject
 from auditor.runs.assessment.period import Period
+
+REGISTER = "register"
+"""The name that a response to a deviation of the register has in place of a control."""
 
 
 def find_responses(
@@ -36,11 +39,24 @@ def find_responses(
         for deviation, names, matching in zip(deviations, subjects, found, strict=True):
             covered = names if _was_found_on(deviation, day) else [name for name in names if name not in taken]
             if covered and _may_include(deviation, day):
-                entry = Response(
-                    text=response.response, by=response.by, date=response.date, line=response.line, subjects=covered
-                )
-                matching.append(entry)
+                matching.append(_create_response(response, covered))
     return found
+
+
+def find_change_responses(deviation: ChangeDeviation, responses: Sequence[ManagementResponse]) -> Iterator[Response]:
+    """Yield the responses to a deviation of the register."""
+    for response in (response for response in responses if response.control == REGISTER):
+        if covered := [
+            change.id
+            for change in deviation.changes
+            if change.date == response.deviation
+            and (change.id == response.subject or matches_any(response.subjects, change.id))
+        ]:
+            yield _create_response(response, covered)
+
+
+def _create_response(response: ManagementResponse, subjects: list[str]) -> Response:
+    return Response(text=response.response, by=response.by, date=response.date, line=response.line, subjects=subjects)
 
 
 def _matching_subjects(
@@ -94,7 +110,7 @@ def unmatched(assessment: Assessment, responses: Sequence[ManagementResponse]) -
         for test in control.tests
         for deviation in test.deviations
         for response in deviation.responses
-    }
+    } | {response.line for deviation in assessment.change_deviations for response in deviation.responses}
     return (
         response for response in responses if response.line not in lines and response.control not in assessment.others
     )

@@ -228,27 +228,30 @@ def finding_rows(assessment: Assessment, *, each_resource: bool) -> Iterator[Row
             for part in parts:
                 yield (part.number, name, one_line(part.requirement), test.aspect, *_finding_cells(assessment, part))
     for entry in assessment.change_deviations:
-        for names in [[name] for name in entry.changes] if each_resource else [list(entry.changes)]:
-            yield _change_row(assessment, entry, names)
+        for changes in [[change] for change in entry.changes] if each_resource else [entry.changes]:
+            responses = [found for found in entry.responses if any(change.id in found.subjects for change in changes)]
+            yield _change_row(assessment, replace(entry, changes=changes, responses=responses))
 
 
-def _change_row(assessment: Assessment, entry: ChangeDeviation, names: Sequence[str]) -> Row:
-    """Return the row of a deviation from the register, for these changes."""
+def _change_row(assessment: Assessment, entry: ChangeDeviation) -> Row:
+    """Return the row of a deviation from the register."""
+    reviews = (assessment.later_reviews.get(change.id, "") for change in entry.changes)
     cells: dict[str, str | int] = {
         "Finding no.": entry.number,
         "Requirement": entry.test,
         "Aspect": "operation",
-        "Resource": "\n".join(names),
-        "Finding": one_line(f"{entry.failure}: {entry.found}"),
-        "Page": "\n".join(entry.changes[name] for name in names),
+        "Resource": "\n".join(change.id for change in entry.changes),
+        "Finding": one_line(sentences([entry.failure, entry.found])),
+        "Page": "\n".join(change.page for change in entry.changes),
         "History": sentences([capitalize(entry.origin)]),
         "Waivers": one_line(entry.waiver) or "There is no waiver.",
-        "Dates": entry.when,
+        "Dates": "\n".join(dict.fromkeys(change.date for change in entry.changes)),
         "Duration": "one event",
         "Ending": "past event",
-        "Deployed": "yes" if any(entry.deployed.get(name) == "yes" for name in names) else "unknown",
+        "Deployed": "yes" if any(change.is_deployed for change in entry.changes) else "unknown",
+        "Management's response": "\n".join(deviation_text.describe_responses(entry)),
         "Source": "register",
-        "Bypass or emergency": "\n".join(one_line(assessment.later_reviews.get(name, "")) for name in names).strip(),
+        "Bypass or emergency": "\n".join(map(one_line, filter(None, reviews))),
     }
     return [cells.get(column.name, "") for column in columns.DEVIATIONS]
 

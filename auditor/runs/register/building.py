@@ -73,8 +73,9 @@ def build_register(
             builder = _RowBuilder(repository, name, branch, tickets, people, waivers)
             indexes = [i for i, change in enumerate(builder.line) if period[0] <= change.record.merged_at < period[1]]
             for index in indexes:
-                row = own[name, change_key(builder.line[index].record)] = builder.build(index)
-                if mark := builder.mark(index, row, marker):
+                row, mark = builder.build(index, marker)
+                own[name, change_key(builder.line[index].record)] = row
+                if mark is not None:
                     marked[row.id] = mark
             records = [builder.line[index].record for index in indexes]
             completeness.append(compare_sources(repository.name, name, branch, records, period, last_read_at))
@@ -141,8 +142,8 @@ class _RowBuilder:
             Listing(repository, "deployments"), people, waivers, has_deployments=bool(repository.deployments)
         )
 
-    def build(self, index: int) -> Row:
-        """Return the row of the change with this index in `line`."""
+    def build(self, index: int, marker: Marker) -> tuple[Row, MarkedChange | None]:
+        """Return the row of the change with this index in `line`, and its mark if it has one."""
         change = self.line[index]
         record, approvals = change.record, change.record.approvals
         rules = self._rules.at(record.merged_at)
@@ -165,9 +166,10 @@ class _RowBuilder:
             )
         release, digest, release_doubt = self._find_release(index, change)
         doubts: dict[Literal["release", "deployment"], str] = {"release": release_doubt, "deployment": deployed.unknown}
-        digests = [route.first.record.digest for route in routes if route.first is not None]
+        deployments = [route.first.record for route in routes if route.first is not None]
+        digests = [deployment.digest for deployment in deployments]
         statuses = {result.status for result in tests.values()}
-        return Row(
+        row = Row(
             id=self._row_id(record),
             repository=self._repository,
             branch=self._name,
@@ -190,13 +192,7 @@ class _RowBuilder:
             status=next((status for status in get_args(RowStatus) if status in statuses), "pass"),
             origin=change.origin(),
         )
-
-    def mark(self, index: int, row: Row, marker: Marker) -> MarkedChange | None:
-        """Return the mark of the change with this index in `line`. None for an ordinary change."""
-        record = self.line[index].record
-        deployments = [route.first.record for route in self._shipping.deployments(index) if route.first is not None]
-        rules, recorded = self._rules.at(record.merged_at), self._branch.bypasses.get(record.commit)
-        return marker.mark(row, record, self._subject(record), rules, recorded, deployments)
+        return row, marker.mark(row, record, self._subject(record), rules, bypass, deployments)
 
     def _row_id(self, record: ChangeRecord) -> str:
         """Return the ID of a row. A force push can return to the commit of another row, so its ID contains the time."""

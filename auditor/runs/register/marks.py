@@ -60,8 +60,8 @@ class Marker:
             return None
         waivers = [self._find_waiver("duties.no_gate_bypass", entry.id, entry.when) for entry in ungated]
         if bypasses or not ungated:
-            approvals = row.tests["approved"].waiver or row.tests["approved_as_merged"].waiver
-            waivers.append(self._find_waiver("duties.bypasses_explained", subject, record.merged_at) or approvals)
+            explained = self._find_waiver("duties.bypasses_explained", subject, record.merged_at) if bypasses else ""
+            waivers.append(explained or _find_approval_waiver(row))
         bypasses += [
             f"The deployment to `{entry.environment}` on {format_time(entry.when)} {entry.bypass}" for entry in ungated
         ]
@@ -104,6 +104,13 @@ class Marker:
         if row.reviews is None and record.entered not in {"push", "force push"}:
             return "unknown", explain(record.unread.get("approvals"))
         return "none", sentences(["No later approval by another person is recorded", *waived])
+
+
+def _find_approval_waiver(row: Row) -> str:
+    """Return the waiver for the missing approval of a change, unless it also skipped its checks or its rule."""
+    if "fail" in {row.tests["tested"].status, row.tests["under_rule"].status}:
+        return ""
+    return row.tests["approved"].waiver or row.tests["approved_as_merged"].waiver
 
 
 def _names(record: ChangeRecord) -> dict[str, str]:

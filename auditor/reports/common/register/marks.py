@@ -60,5 +60,6 @@ def describe_method(register: Register) -> str:
     return (
         "A bypass is marked if GitHub recorded it, if the known rules of that time did not allow the change or were "
         f"switched off, or if a deployment skipped its approval gate. The title or branch name of an emergency change {name}. "
-        "A later review is an approval of the pull request by another person. Reviews in other systems are not read."
+        "A later review is an approval of the pull request by another person. Approvals more than 14 days after the "
+        "merge can be missing, and reviews in other systems are not read."
     )
