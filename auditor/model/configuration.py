@@ -189,7 +189,7 @@ class DeclaredResponse(Record, frozen=True, kw_only=True):
     """Management's response to a deviation. It appears in the evidence bundle, and changes no result."""
 
     control: str
-    """ID of the control."""
+    """ID of the control, or `register` for a deviation that only the register of changes contains."""
     subject: str = ""
     """Resource exactly as the report prints it."""
     subjects: list[str] = []
@@ -228,12 +228,15 @@ class StoreSettings(Record, frozen=True, kw_only=True):
 
 
 class ChangeSettings(Record, frozen=True, kw_only=True):
-    """How the register of changes recognizes tickets and standard changes."""
+    """How the register of changes recognizes tickets, standard changes and emergency changes."""
 
     ticket: str = ""
     """Regular expression for a ticket in the title, description or branch name of a change, such as `PAY-[0-9]+`."""
     standard: list[str] = []
     """Accounts or globs, such as `renovate[bot]`. A change needs no ticket if all its contributors are listed."""
+    emergency: str = ""
+    """Regular expression for the title or branch name of an emergency change, such as `INC-[0-9]+`. By default, they
+    begin with a prefix such as `hotfix/`, `[hotfix]` or `emergency:`."""
 
 
 class WaiverSpec(DeclaredWaiver, frozen=True, kw_only=True):
