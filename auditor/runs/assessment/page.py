@@ -24,8 +24,8 @@ from auditor.reports.common.words import ORIGIN_SIGNS, format_time, one_line
 from auditor.reports.html import templates
 from auditor.reports.html.pages import mark_code
 from auditor.runs.assessment import deviation_text, observation, opening, tables, wording
-from auditor.words import plural, shorten_list
 from auditor.runs.assessment.access.tables import excerpts
+from auditor.words import plural, shorten_list
 
 MAX_EVENTS = 25
 """Maximum number of events of a control on the page, if there is no sample. The table of the control contains all."""

@@ -20,8 +20,8 @@ from auditor.reports import csv, xlsx
 from auditor.reports.common.services import RULE_CHANGES, list_administrators
 from auditor.reports.common.words import format_time, one_line, sentences
 from auditor.runs.assessment import columns, deviation_text, observation, opening, wording
-from auditor.words import capitalize
 from auditor.runs.assessment.access import tables as access
+from auditor.words import capitalize
 
 Row = Sequence[str | int]
 
