@@ -110,7 +110,8 @@ def test_review_and_leaver_name_the_run_that_proves_the_removal(contents):
 
 
 @pytest.mark.parametrize(
-    ("state", "expected"), [({"remaining": STILL}, "still has access"), ({"complete": None}, "unknown")]
+    ("state", "expected"),
+    [({"remaining": STILL}, ("still has access", "")), ({"complete": None}, ("unknown", "2026-11-05"))],
 )
 def test_a_later_run_can_undo_the_proof(tmp_path, state, expected):
     records = {
@@ -119,7 +120,7 @@ def test_a_later_run_can_undo_the_proof(tmp_path, state, expected):
     }
     files = tell(tmp_path, records).files()
     for table in ("review-decisions", "leavers"):
-        assert select(files, table, "Removal", "Proven on") == [(expected, "")]
+        assert select(files, table, "Removal", "Proven on") == [expected]
 
 
 def test_editing_a_review_does_not_hide_an_ordered_removal(tmp_path):

@@ -34,7 +34,12 @@ _ACCOUNTS = Column("Accounts", 28, "IDs of the accounts, separated by commas.")
 _REVIEW = Column("Review", 32, "Path of the file, relative to `auditor.yaml`.")
 _REVIEWED_ON = Column("Reviewed on", 12, "Date in the file. Empty for a draft.", "date")
 _REMOVAL = (
-    Column("Removal", 16, "Whether the access is gone in `Last run`.", ("proven", "still has access", "unknown")),
+    Column(
+        "Removal",
+        16,
+        "Whether the access is gone in `Last run`. `secrets not changed`: a leaver could read secrets that are still in use.",
+        ("proven", "still has access", "secrets not changed", "unknown"),
+    ),
     Column("Proven on", 12, "Day of the first run that proves the removal.", "date"),
     Column("Proven in run", 9, "Number of this run. Empty if the bundle lacks its record.", "number"),
 )

@@ -13,7 +13,7 @@ from auditor.model.record import Remark
 from auditor.model.run import Run
 from auditor.runs.assessment.access.columns import DECISIONS, LEAVERS, REVIEWS
 from auditor.runs.assessment.access.periods import create_row, to_day
-from auditor.words import shorten_lines
+from auditor.words import sentence, shorten_lines
 
 _MAX_REMARKS = 10
 _WITHDRAWN = "A later version of the file no longer orders this removal."
@@ -82,32 +82,45 @@ class ReviewLog:
                 if decision.decision == "remove":
                     cells["Removal"] = "unknown"
                     if found := self._removals.get((name, decision.name.lower())):
-                        notes = [_join_remarks(found[1].remaining), _WITHDRAWN * (decision in withdrawn)]
-                        cells |= self._describe_removal(*found[:2]) | {"Details": "\n".join(filter(None, notes))}
+                        cells |= self._describe_removal(*found[:2])
+                    if decision in withdrawn:
+                        cells["Details"] = f"{_WITHDRAWN}\n{cells['Details']}".rstrip()
                 yield create_row(DECISIONS, cells)
 
     def _leaver_rows(self) -> Iterator[AccessRow]:
         for _, (run, leaver) in sorted(self._leavers.items()):
-            unmatched = "" if leaver.accounts else "No account of this person was found in a stored run."
             cells = {
                 "Name": leaver.name,
                 "Left on": to_day(leaver.left_on),
                 "Last seen": to_day(leaver.last_seen),
-                "Details": _join_remarks([*leaver.remaining, *leaver.secrets]) or unmatched,
                 "Accounts": ", ".join(held.account for held in leaver.accounts),
             }
             yield create_row(LEAVERS, {**cells, **self._describe_removal(run, leaver)})
 
     def _describe_removal(self, run: Run, fact: AccessRemoval | Leaver) -> dict[str, str | int | date]:
-        if fact.remaining or not (fact.complete and fact.gone_at):
-            return {"Removal": "still has access" if fact.remaining else "unknown", "Last run": run.number}
+        state = "still has access" if fact.remaining else "proven" if fact.complete and fact.gone_at else "unknown"
+        if isinstance(fact, Leaver) and fact.secrets and not fact.remaining:
+            state = "secrets not changed"
+        gone_at = "" if fact.remaining else fact.gone_at
         return {
-            "Removal": "proven",
-            "Proven on": to_day(fact.gone_at),
-            "Proven in run": self._numbers.get(fact.gone_at, ""),
+            "Removal": state,
+            "Proven on": to_day(gone_at),
+            "Proven in run": self._numbers.get(gone_at, ""),
+            "Details": "\n".join(_explain(fact)),
             "Last run": run.number,
         }
 
 
+def _explain(fact: AccessRemoval | Leaver) -> Iterator[str]:
+    """Yield what is left of the access, or why this is unknown."""
+    remarks = [*fact.remaining, *(fact.secrets if isinstance(fact, Leaver) else ())]
+    if remarks:
+        yield _join_remarks(remarks)
+    elif not fact.accounts:
+        yield "No account of this person was found in a stored run."
+    elif not fact.complete:
+        yield "The last run could not read all evidence, so some access can remain."
+
+
 def _join_remarks(remarks: Iterable[Remark]) -> str:
-    return "\n".join(shorten_lines([*dict.fromkeys(remark.message for remark in remarks)], _MAX_REMARKS))
+    return "\n".join(shorten_lines([*dict.fromkeys(sentence(remark.message) for remark in remarks)], _MAX_REMARKS))
