@@ -22,12 +22,14 @@ from auditor.evidence.compressed import PackedRecords, encode
 from auditor.model.cause import Cause
 from auditor.model.configuration import Scope, WaiverSpec
 from auditor.model.evidence import KINDS, Evidence, Facts
+from auditor.model.facts.reviews import REVIEW_KINDS
 from auditor.model.facts.services import Service
 from auditor.model.gap import Gap
 from auditor.model.place import Source, source_id
 from auditor.model.run import Provenance
 from auditor.policy import waivers
-from auditor.runs.anonymize_access import ACCESS_KINDS, anonymize_access
+from auditor.runs import anonymize_reviews
+from auditor.runs.anonymize_access import ACCESS_KINDS, anonymize_access, anonymize_key
 from auditor.runs.anonymize_services import anonymize_service
 
 NAME_FIELDS = frozenset(
@@ -141,7 +143,7 @@ def anonymize_run(
 def anonymize_subject(subject: str, people: Mapping[str, str]) -> str:
     """Replace the name in the ID of a resource with its pseudonym in `people`, as `anonymize_run` fills it."""
     pseudonyms = {**people, "*": "*"}
-    for pattern in (_BYPASS_USER, _CLUSTER_USER):
+    for pattern in (_BYPASS_USER, _CLUSTER_USER, anonymize_reviews.NAMED_RESOURCE):
         subject = pattern.sub(lambda match: match[1] + pseudonyms.get(match[2].lower(), "person"), subject)
     return subject
 
@@ -223,8 +225,11 @@ class _Anonymizer:
         return self.pseudonyms.get(name.lower(), "a person")
 
     def _replace_user(self, text: str) -> str:
-        """Replace the name in the ID of a bypass or of a user of a cluster, whatever text contains it."""
+        """Replace the name in the ID of a bypass, cluster user, leaver or removal, whatever text contains it."""
         text = _CLUSTER_USER.sub(lambda match: match[1] + self._replace_account(match[2]), text)
+        text = anonymize_reviews.NAMED_RESOURCE.sub(
+            lambda match: match[0] if match[2] == "*" else match[1] + self.pseudonym(match[2]), text
+        )
         return _BYPASS_USER.sub(lambda match: match[1] + self.replace_actor(match[2]), text)
 
     def _replace_account(self, name: str) -> str:
@@ -233,6 +238,13 @@ class _Anonymizer:
             return name
         is_url = "/" in name and ":" in name and not name.startswith(_DEPLOY_KEY)
         return self.pseudonym(name) if is_url else self.replace_actor(name)
+
+    def _replace_account_id(self, identity: str) -> str:
+        """Replace the name in the ID of an `access_account`."""
+        system, _, name = identity.partition(":")
+        return (
+            f"{system}:{anonymize_key(name, self._replace_account) if system == 'key' else self._replace_account(name)}"
+        )
 
     def pseudonym(self, name: str) -> str:
         """Return the pseudonym of a person."""
@@ -321,6 +333,10 @@ class _Anonymizer:
     def _anonymize_facts(self, kind: str, originals: Mapping[str, Any]) -> PackedRecords[Any]:
         facts: PackedRecords[Any] = PackedRecords(KINDS[kind])
         for identity, fact in originals.items():
+            if kind in REVIEW_KINDS:
+                public = anonymize_reviews.anonymize_review(fact, self._replace_person, self._replace_account_id)
+                facts.add(self._replace_user(identity), self._update_source_ids(public))
+                continue
             changed = msgspec.convert(self._replace_values(msgspec.to_builtins(fact), kind), KINDS[kind])
             if isinstance(changed, Service):
                 changed = anonymize_service(changed, self._replace_person, self.replace_names)
@@ -337,6 +353,8 @@ class _Anonymizer:
         return f"{start}{separator}{self.replace_actor(actor)}" if separator else identity
 
     def _anonymize_gap(self, gap: Gap) -> Gap:
+        if gap.kind.partition(".")[0] in REVIEW_KINDS:
+            gap = replace(gap, path=self._replace_user(gap.path), reason=anonymize_reviews.OMITTED, hint="")
         path = self._replace_in_id(gap.kind.partition(".")[0], gap.path)
         pointed: Gap = self._update_source_ids(gap)
         reason = _RBAC_NAME.sub(r"\1", gap.reason)

@@ -26,10 +26,7 @@ def anonymize_access(
     replace_text = cache(lambda text: anonymize_sentence(text, names, replace_person, replace_names))
     for identity, account in evidence.access_account.items():
         if account.type == "deploy key":
-            owner, repository, title = (
-                account.name.split("/", 2) if account.name.count("/") > 1 else ("", "", account.name)
-            )
-            name = f"{owner}/{repository}/{replace_account(DEPLOY_KEY + title).removeprefix(DEPLOY_KEY)}"
+            name = anonymize_key(account.name, replace_account)
         else:
             name = account.name if account.type == "group" else replace_account(account.name)
         ids[identity] = identity if name == account.name else f"{account.system}:{name}"
@@ -57,3 +54,9 @@ def anonymize_access(
             identity,
             replace(service, grants=grants, alone=alone, possibly_alone=possibly, unread=[*unread]),
         )
+
+
+def anonymize_key(name: str, replace_account: _Replace) -> str:
+    """Return the name of a deploy key, `OWNER/REPOSITORY/TITLE`, without its title."""
+    owner, repository, title = name.split("/", 2) if name.count("/") > 1 else ("", "", name)
+    return f"{owner}/{repository}/{replace_account(DEPLOY_KEY + title).removeprefix(DEPLOY_KEY)}"

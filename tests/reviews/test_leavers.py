@@ -8,7 +8,7 @@ from auditor.errors import ConfigurationError
 from auditor.policy import evaluation
 from auditor.runs.anonymize import anonymize
 from tests import auditing
-from tests.github import history, settings
+from tests.github import compliant, history, settings
 from tests.github.world import Key
 from tests.reviews.results import outcome
 
@@ -116,3 +116,19 @@ def test_invalid_leavers_are_an_error_with_the_line(tmp_path, value, hint):
         config.load(tmp_path / "auditor.yaml")
 
     assert hint in error.value.hint
+
+
+def test_a_secret_that_can_no_longer_be_read_is_not_rotated(organization, monkeypatch):
+    organization.pay.stored = {("secrets", "organization"): {"PROD_KUBECONFIG": ""}}
+    organization.audit("11-20")
+    organization.remove("sam")
+    organization.scope = {"leavers": {"sam": "2026-11-20"}}
+    assert "the secret `PROD_KUBECONFIG` of the organization" in outcome(organization.audit("11-21"), SAM)[1]
+
+    organization.world.tokens["limited"].permissions = dict(compliant.READS)
+    with monkeypatch.context() as patch:
+        patch.setenv("GITHUB_TOKEN", "limited")
+        status, text = outcome(organization.audit("11-22"), SAM)
+
+    assert (status, "`Secrets: read`" in text) == ("unknown", True)
+    assert outcome(organization.audit("11-23"), SAM)[0] == "fail"

@@ -17,7 +17,11 @@ FAULTS = [
     ("ci: {decision: keep, by: maria}", "ci: {decision: keep, by: sam}", "reviewed an account that they hold"),
     ("sam: {decision: keep, by: maria}", "sam: {decision: maybe, by: maria}", "`sam` has no decision"),
     ("sam: {decision: keep, by: maria}", "sam: {decision: keep, by: TBD}", "`sam` has no reviewer"),
-    ("sam: {decision: keep, by: maria}", "sam: {decision: remove, by: maria, services: [pai]}", "no permission for `pai`"),
+    (
+        "sam: {decision: keep, by: maria}",
+        "sam: {decision: remove, by: maria, services: [pai]}",
+        "no permission for `pai`",
+    ),
     ("  sam: {decision: keep, by: maria}", "", "`decisions` lacks `sam`"),
     ("sam: {decision", "sam: {decison", "not accepted: unknown key `decison`"),
     ("run: 1", "run: 7", "not accepted: the run store has no access list of run 7"),

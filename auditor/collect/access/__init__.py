@@ -40,7 +40,7 @@ def add_facts(
             yield from (*reviews.items(), *gaps)
             yield from describe_removals(reviews, current, runs, configuration.resolved.renamed or {})
         if configuration.leavers is not None:
-            yield from describe_leavers(configuration, context, facts, current, runs)
+            yield from describe_leavers(configuration, context, gathered, current, runs)
 
     gathered.replace_facts(
         [without_secrets(item) if isinstance(item, Gap) else (item[0], without_secrets(item[1])) for item in describe()]

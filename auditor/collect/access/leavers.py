@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
-from typing import Any
 
 from msgspec.structs import replace
 
@@ -12,6 +11,7 @@ from auditor.collect.access.removals import UNREAD_HINT
 from auditor.collect.access.reviews import STORE_HINT
 from auditor.collect.access.secrets import ProductionSecrets, follow_secret_access
 from auditor.collect.access.snapshots import Snapshot, StoredRuns, count_days, list_systems
+from auditor.collect.runner import EvidenceBuilder
 from auditor.config import Configuration
 from auditor.errors import StoreError
 from auditor.evidence.context import CollectContext
@@ -35,7 +35,7 @@ _ALWAYS = frozenset({"github", "key"})
 def describe_leavers(
     configuration: Configuration,
     context: CollectContext,
-    facts: Mapping[str, Mapping[str, Any]],
+    gathered: EvidenceBuilder,
     current: Snapshot,
     runs: StoredRuns,
 ) -> Iterator[tuple[str, Leaver] | Gap]:
@@ -61,7 +61,8 @@ def describe_leavers(
             leavers = _follow_stored_runs(leavers, runs, renamed)
     except StoreError as error:
         trouble = str(error)
-    secrets, similar = ProductionSecrets(facts, context.scope), _index_undeclared(current, names)
+    secrets = ProductionSecrets(gathered.facts, context.scope, gathered.gaps)
+    similar = _index_undeclared(current, names)
     for identity, earlier in leavers.items():
         leaver, unread = _observe(earlier, current, renamed)
         leaver, unread_secrets = secrets.check(leaver)
@@ -149,11 +150,11 @@ def _observe(leaver: Leaver, run: Snapshot, renamed: Mapping[str, str]) -> tuple
     services = {*run.record.services, *run.unlisted, *(name for one in accounts.values() for name in one.services)}
     doubt = run.find_doubt(held, _ALWAYS | list_systems(accounts.values()), services)
     doubt = doubt or ("" if services else "No service was read.")
-    remaining = run.describe(held)
+    remaining, secrets = run.describe(held), follow_secret_access(leaver.secret_access, held, run, renamed)
     return replace(
         leaver,
         accounts=[accounts[key] for key in sorted(accounts)],
-        secret_access=follow_secret_access(leaver.secret_access, held, run, renamed),
+        secret_access=[one for one in secrets if days_left < RETIRED_DAYS or one.service in run.record.services],
         remaining=remaining,
         last_seen=run.as_of if remaining else leaver.last_seen,
         gone_at="" if remaining else leaver.gone_at or ("" if doubt else run.as_of),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from datetime import UTC
 from functools import cache
 from typing import Any, Literal, NamedTuple, get_args
@@ -14,6 +14,7 @@ from auditor.collect.access.snapshots import Held, Snapshot
 from auditor.model.configuration import Scope
 from auditor.model.facts.reviews import Leaver, SecretAccess
 from auditor.model.facts.settings import StoredNames, StoreLevel, names_id
+from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import Remark, group_by, prefixes
 from auditor.readers.text.times import format_time, parse_time
@@ -63,10 +64,13 @@ def follow_secret_access(
 class ProductionSecrets:
     """The secrets with which jobs change production, and those that `scope` declares."""
 
-    def __init__(self, facts: Mapping[str, Mapping[str, Any]], scope: Scope) -> None:
+    def __init__(self, facts: Mapping[str, Mapping[str, Any]], scope: Scope, gaps: Iterable[Gap]) -> None:
         self._facts, self._scope = facts, scope
+        unread = (gap.path for gap in gaps if gap.kind == "stored_names" and "#variables" not in gap.path)
+        self._unread = {path.partition("#")[0].lower() for path in unread}
         self._jobs = group_by(facts["job"], lambda identity: identity.partition("#")[0])
         self._lists = group_by(facts["stored_names"], lambda identity: identity.partition("#")[0].lower())
+        self._is_read = cache(self._check_sources)
         self._list = cache(lambda service: list(dict.fromkeys(self._find_secrets(service))))
 
     def check(self, leaver: Leaver) -> tuple[Leaver, tuple[str, str]]:
@@ -78,7 +82,9 @@ class ProductionSecrets:
             earliest = min(leaver.left_on, access.gone_at[:10] or leaver.left_on)
             secrets = [one for one in self._list(access.service) if one.level == access.level]
             secrets = [one for one in secrets if one.written <= access.last_seen or one.written < earliest]
-            is_read = access.service in self._facts["service_access"]
+            is_read = self._is_read(access.service)
+            if not is_read:
+                doubt = f"The secrets of `{access.service}` were not read.", _GITHUB_HINT
             kept += [access] if secrets or not (is_read and access.gone_at) else []
             for name, owner, _, written, at, hint in secrets:
                 if written and at is not None:
@@ -91,6 +97,12 @@ class ProductionSecrets:
             message = f"{plural(len(found) - MOST_SECRETS + 1, 'more secret')} were not changed since"
             found[MOST_SECRETS - 1 :] = [Remark(message=message, at=leaver.at)]
         return replace(leaver, secret_access=kept, secrets=found), doubt
+
+    def _check_sources(self, service: str) -> bool:
+        """Return whether the jobs of a service and its lists of secrets were read."""
+        access = self._facts["service_access"].get(service)
+        is_listed = access is not None and "github" not in access.unread_systems
+        return is_listed and self._unread.isdisjoint(prefixes(service.lower()))
 
     def _find_secrets(self, service: str) -> Iterator[_Secret]:
         repository = next((name for name in prefixes(service.lower()) if name in self._lists), "")

@@ -104,7 +104,7 @@ class Snapshot:
         """Return why it is unknown whether accounts of these systems have a permission for a service, or ""."""
         access = self.record.services.get(service)
         if access is None:
-            return f"`{service}` is no longer among the services that were read."
+            return f"`{service}` is not among the services that were read."
         if unread := sorted(set(systems).intersection(access.unread_systems)):
             groups = (self.record.groups.get(grant.group) for grant in access.grants)
             reasons = [group.incomplete for group in groups if group and group.incomplete] or access.unread

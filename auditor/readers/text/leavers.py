@@ -30,7 +30,8 @@ _MONTHS = "january february march april may june july august september october n
 _TIME = re.compile(r"(?:t|,? +)\d{1,2}:\d\d.*")
 _WEEKDAY = re.compile(r"^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? +")
 _SUMMARY = re.compile(
-    r"#|(?:grand |sub)?(?:total|sum|count|generated|exported|end of report)(?:[ :]|$)|\(?\d+ (?:rows|records)", re.IGNORECASE
+    r"#|(?:grand |sub)?(?:total|sum|count|generated|exported|end of report)(?:[ :]|$)|\(?\d+ (?:rows|records)",
+    re.IGNORECASE,
 )
 _ORDER_HINT = "Set `date_order: DMY` or `MDY` in `scope.leavers_file`, or save the dates as YYYY-MM-DD."
 
@@ -122,7 +123,7 @@ def _find_table(
 
 def _clean(cell: str) -> str:
     """Return a value without invisible characters, and without the marks that make a spreadsheet keep it as text."""
-    text = "".join(letter for letter in unicodedata.normalize("NFKC", cell) if unicodedata.category(letter) != "Cf")
+    text = "".join(letter for letter in unicodedata.normalize("NFKC", cell) if letter.isprintable() or letter.isspace())
     return re.sub(r'^="(.*)"$', r"\1", " ".join(text.split())).strip("'\"‘’“”")
 
 

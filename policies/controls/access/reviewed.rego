@@ -5,7 +5,7 @@
 #     control is not applicable, unless one of its parameters is set.
 #   - A review is complete if it has a date, and a decision for each entry of the list. No one can review
 #     their own access, a second account from `scope.people`, or a key that they hold.
-#   - A review is not accepted if its run is not stored, its hash does not match, or its date is in the future.
+#   - A review is not accepted if its run is not stored, its hash differs, or its date is in the future.
 #   - A faulty review is a finding until a later one is complete. A draft without a date is no finding while
 #     an earlier review is recent enough.
 #   - Each ordered removal has its own result. It is unknown if a list that can contain the account was not
@@ -45,7 +45,7 @@
 #         cleo: {decision: keep, by: ada}
 #     fails: |
 #       decisions:
-#         ada: {decision: keep, by: ada}    # a review of the own access
+#         ada: {decision: keep, by: ada}    # ada reviews her own access
 #         cleo: {decision: keep, by: ada}
 #   added_in: "0.1.0"
 package controls.access.reviewed
@@ -69,7 +69,7 @@ failures contains {"subject": _all, "message": message, "at": review.at, "absent
 	some review in _complete
 	review.age_days == min({other.age_days | some other in _complete})
 	message := sprintf("The latest complete review (%v, of run %v) is %v old, and the limit is %v.", [
-		review.reviewed_on, review.run, _days(review.age_days), _days(_limits.max_days),
+		review.reviewed_on, review.run, _days(review.age_days), _days(_max_days),
 	])
 }
 
@@ -82,12 +82,10 @@ failures contains {"subject": _all, "message": message, "at": review.at, "absent
 
 failures contains {"subject": id, "message": message, "at": remark.at, "risk": _overdue, "fix": fix} if {
 	some id, removal in input.access_removal
-	removal.age_days > _limits.removal_days
+	removal.age_days > _removal_days
 	some remark in removal.remaining
 	message := sprintf("%v, but %v.", [_order(removal), remark.message])
-	fix := sprintf("Remove this access. To see the settings that grant it, run `auditor access %v`.", [
-		json.marshal(removal.name),
-	])
+	fix := "Remove this access. To see the settings that grant it, run `auditor access NAME`."
 }
 
 failures contains {
@@ -95,7 +93,7 @@ failures contains {
 	"at": removal.at, "risk": _overdue, "absent": ["access_removal.complete"],
 } if {
 	some id, removal in input.access_removal
-	removal.age_days > _limits.removal_days
+	removal.age_days > _removal_days
 	removal.complete == null
 }
 
@@ -103,13 +101,15 @@ _all := "organization/access-review"
 
 _overdue := "Access that a review has removed can still be used"
 
-_limits := data.parameters["access.reviewed"]
+_max_days := data.parameters["access.reviewed"].max_days
+
+_removal_days := data.parameters["access.reviewed"].removal_days
 
 _complete := [review | some review in input.access_review; review.state == "complete"]
 
 _is_recent if {
 	some review in _complete
-	review.age_days <= _limits.max_days
+	review.age_days <= _max_days
 }
 
 _is_reported(review) if {
@@ -140,11 +140,11 @@ _is_early_draft(review) if {
 	review.reviewed_on == ""
 	some other in input.access_review
 	other.state in {"complete", null}
-	other.age_days <= _limits.max_days
+	other.age_days <= _max_days
 }
 
 _order(removal) := sprintf("The review of %v ordered the removal of `%v` within %v", [
-	removal.ordered_on, removal.name, _days(_limits.removal_days),
+	removal.ordered_on, removal.name, _days(_removal_days),
 ])
 
 _days(number) := data.lib.words.counted(number, "day")

@@ -1,1 +1,0 @@
-"""Access reviews and leavers."""
