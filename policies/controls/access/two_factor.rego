@@ -45,7 +45,7 @@ failures contains {"subject": id, "message": message, "at": coverage.at} if {
 	some id, coverage in input.two_factor_coverage
 	is_number(coverage.without)
 	coverage.without > 0
-	message := sprintf(_message(coverage.without), [coverage.without, coverage.organization])
+	message := _message(coverage)
 }
 
 # No source reads "other accounts", so this failure always gives an unknown result.
@@ -58,6 +58,12 @@ failures contains {
 	coverage.complete == null
 }
 
-_message(number) := "%v account that can change production in `%v` has no second factor." if {
-	number == 1
-} else := "%v accounts that can change production in `%v` have no second factor."
+_message(coverage) := message if {
+	coverage.without == 1
+	message := sprintf("1 account that can change production in `%v` has no second factor.", [
+		coverage.organization,
+	])
+} else := sprintf("%v accounts that can change production in `%v` have no second factor.", [
+	coverage.without,
+	coverage.organization,
+])
