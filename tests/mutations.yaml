@@ -396,6 +396,9 @@ tag_rule.repository:
   fails: [branches.tags_restricted]
 tag_rule.tags:
   fails: [branches.tags_restricted]
+two_factor_coverage.complete: {survives: it only explains an unknown result, silent: a finding stays with an incomplete list}
+two_factor_coverage.organization: {survives: 'it is told beside a finding, and decides nothing'}
+two_factor_coverage.without: {survives: the demo already has an account without a second factor; traps show it}
 verify_rule.entries:
   fails: [signatures.required_and_pinned]
 verify_rule.reaches_production: {survives: 'it decides who is asked: without it nobody is, with it the same'}

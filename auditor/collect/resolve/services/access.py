@@ -173,7 +173,11 @@ def _list_holdings(job: Job) -> Iterator[Holding]:
     for branch, owners in ((job.source, job.owners), (job.definition, job.definition_owners)):
         if branch is not None:
             found += [Holding("write", branch.writers), *([Holding("merge", branch.pushers)] if branch.pushers else ())]
-            found += [Holding("code owner", group) for group in owners if group and branch.code_owner_review]
+            found += [
+                Holding("code owner", _select_writers(group, branch.writers))
+                for group in owners
+                if group and branch.code_owner_review
+            ]
             found += [
                 Holding("bypass rules", bypass.group, "possible" if bypass.unread else "granted", at=bypass.at)
                 for bypass in branch.bypasses
@@ -188,6 +192,11 @@ def _list_holdings(job: Job) -> Iterator[Holding]:
         holders = replace(machine.holders, name=f"{machine.holders.name} who {machine.action}")
         found += [Holding(each, holders, state, machine.account, machine.at) for each in sorted(permissions)]
     return (each._replace(state="possible") if job.unread else each for each in found)
+
+
+def _select_writers(owners: Group, writers: Group) -> Group:
+    """Return the code owners without those that GitHub ignores, because they have no write access."""
+    return owners if writers.unread else replace(owners, accounts=owners.accounts & writers.accounts)
 
 
 def _list_direct(paths: ServicePaths) -> Iterator[Holding]:
