@@ -35,7 +35,8 @@ def test_later_runs_prove_an_ordered_removal(organization, monkeypatch):
     organization.audit("11-01")
     organization.review("11-02", sam="decision: remove, by: ada, services: [pay]")
     report = organization.audit("11-16")
-    assert outcome(report, REVIEW) == outcome(report, REMOVAL) == ("pass", "")
+    assert outcome(report, REVIEW) == ("pass", "")
+    assert f"organization/{REMOVAL}" not in {result.subject for result in report.results}
 
     status, text = outcome(organization.audit("11-17"), REMOVAL)
     assert (status, "within 14 days, but the account `sam` can still change `my-org/pay`" in text) == ("fail", True)

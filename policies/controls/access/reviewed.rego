@@ -8,8 +8,8 @@
 #   - A review is not accepted if its run is not stored, its hash differs, or its date is in the future.
 #   - A faulty review is a finding until a later one is complete. A draft without a date is no finding while
 #     an earlier review is recent enough.
-#   - Each ordered removal has its own result. It is unknown if a list that can contain the account was not
-#     read.
+#   - Each ordered removal has its own result as soon as it is proven or overdue. It is unknown if a list
+#     that can contain the account was not read.
 # custom:
 #   risk: People can keep access to production that they no longer need
 #   summary: >-
@@ -54,7 +54,15 @@ import future.keywords.not
 
 subjects contains _all if count(input.access_review) > 0
 
-subjects contains id if some id, _ in input.access_removal
+subjects contains id if {
+	some id, removal in input.access_removal
+	removal.age_days > _removal_days
+}
+
+subjects contains id if {
+	some id, removal in input.access_removal
+	removal.gone_at != ""
+}
 
 failures contains {"subject": _all, "message": message, "at": problem.at, "fix": fix} if {
 	some review in input.access_review

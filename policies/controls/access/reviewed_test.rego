@@ -18,7 +18,10 @@ _faulty(changes) := _review(object.union(
 ))
 
 _removal(changes) := {"organization/access-removal/b.yaml/sam": object.union(
-	{"at": _at, "name": "sam", "ordered_on": "2026-08-20", "age_days": 15, "remaining": [], "complete": true},
+	{
+		"at": _at, "name": "sam", "ordered_on": "2026-08-20", "age_days": 15,
+		"remaining": [], "complete": true, "gone_at": "",
+	},
 	changes,
 )}
 
@@ -28,17 +31,24 @@ _failures(reviews, removals) := failures if {
 	failures := data.controls.access.reviewed.failures with input as doc with data.parameters as parameters
 }
 
+_subjects(removals) := subjects if {
+	doc := {"access_review": {"b": _review({})}, "access_removal": removals}
+	parameters := _parameters
+	subjects := data.controls.access.reviewed.subjects with input as doc with data.parameters as parameters
+}
+
 _messages(reviews, removals) := {failure.message | some failure in _failures(reviews, removals)}
 
 _remaining := [{"message": "a key can push", "at": _at}]
 
 test_pass_recent_review_and_removal if {
-	doc := {"access_review": {"b": _review({})}, "access_removal": _removal({})}
-	count(data.controls.access.reviewed.subjects) == 2 with input as doc
+	count(_subjects(_removal({}))) == 2
+	count(_subjects(_removal({"age_days": 1, "gone_at": "2026-08-21T03:00:00Z"}))) == 2
 	_messages([_review({})], _removal({})) == set()
 }
 
 test_pass_removal_not_due if {
+	count(_subjects(_removal({"age_days": 14}))) == 1
 	_messages([_review({})], _removal({"age_days": 14, "remaining": _remaining, "complete": null})) == set()
 }
 
