@@ -33,6 +33,7 @@ def create_world(folder):
     orders.keys.append(Key("Build server", 62, read_only=False, added_by="ben"))
     mail.protections[0].enforce_admins, mail.environments[0].administrators_bypass = False, True
     mail.rulesets[0].bypass_actors = [{"actor_id": 5, "actor_type": "RepositoryRole", "bypass_mode": "always"}]
+    world.tokens[compliant.AUDITOR].permissions["administration"] = "write"  # shows the bypass lists
     return world
 
 
@@ -64,7 +65,6 @@ def test_quarter(auditor, receiver, tmp_path, monkeypatch):
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     monkeypatch.setenv("GITHUB_TOKEN", compliant.AUDITOR)
     permissions = world.tokens[compliant.AUDITOR].permissions
-    permissions["administration"] = "write"  # shows the bypass lists
 
     def audit(day):
         world.now = f"{day}T02:00:00Z"
@@ -105,8 +105,7 @@ def test_quarter(auditor, receiver, tmp_path, monkeypatch):
     assert changes(outcome) == expected
     document = json.loads(outcome.out)
     _, administrator, leaver = document["changes"]
-    assert {"alone", "change the rules"} <= set(administrator["permissions"])
-    assert "write" not in administrator["permissions"]
+    assert administrator["permissions"] == ["alone", "bypass rules", "change the rules"]
     assert leaver["still_holds"] == ["key:my-org/orders/build server"]
     missing, token = document["change_limits"]
     assert missing == "2 scheduled runs are missing between 2027-01-06 (run 6) and 2027-02-17 (run 7)."
