@@ -123,7 +123,7 @@ def _summarize(
     unknown = [status for status in ("incomplete", "not recorded", "no run") if status in cells(ACCESS, "Status")]
     limits = [f"Accounts can be missing on some days ({', '.join(unknown)})."] * bool(unknown)
     if texts := [f"{label}: {text}" for label, text in wording.limits(latest)]:
-        limits.append(f"In the last list: {sentence(shorten_list(texts, _MAX_LIMITS, ' '))}")
+        limits.append(f"The last list has these limits. {sentence(shorten_list(texts, _MAX_LIMITS, ' '))}")
     yield "Limits of the access list", " ".join([wording.CLOUD, *limits])
     unchanged = "No change was seen between the runs." if runs > 1 else "Unknown, because only one run recorded access."
     caveat = (

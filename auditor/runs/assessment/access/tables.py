@@ -58,4 +58,6 @@ def _main_cells(table: AccessTable, row: AccessRow) -> list[str]:
     cells = dict(zip(table.headings, map(str, row), strict=True))
     if cells.get("Type", "") not in {"", "person"}:
         cells["Name"] += f" ({cells['Type']})"
+    if cells.get("Can also use"):
+        cells["Name"] += f"\n{'also' if cells['Accounts'] else 'only'} through {cells['Can also use']}"
     return [cells[heading] for heading in table.main]
