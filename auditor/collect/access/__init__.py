@@ -37,7 +37,8 @@ def add_facts(
     def describe() -> Iterator[tuple[str, Fact] | Gap]:
         if configuration.has_reviews():
             reviews, gaps = read_reviews(context, runs)
-            yield from (*reviews.items(), *gaps)
+            yield from reviews.items()
+            yield from gaps
             yield from describe_removals(reviews, current, runs, configuration.resolved.renamed or {})
         if configuration.leavers is not None:
             yield from describe_leavers(configuration, context, gathered, current, runs)

@@ -179,7 +179,7 @@ def _list_dates(written: str) -> dict[str, str]:
     else:
         orders = {"DMY": (third, second, first), "MDY": (third, first, second)}
         orders |= {"YMD": (first, second, third)} if len(third) == 2 and "-" in text else {}
-    days = {}
+    days: dict[str, str] = {}
     for order, (year, month, day) in orders.items():
         named = [number for number, name in enumerate(_MONTHS, 1) if len(month) > 2 and name.startswith(month)]
         try:
