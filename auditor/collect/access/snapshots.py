@@ -71,6 +71,14 @@ class Snapshot:
                 by_group.setdefault(grant.group, []).append((name, grant))
         return by_group
 
+    @cached_property
+    def _unread_services(self) -> dict[str, set[str]]:
+        by_system: dict[str, set[str]] = {}
+        for name, service in self.record.services.items():
+            for system in service.unread_systems:
+                by_system.setdefault(system, set()).add(name)
+        return by_system
+
     def is_member(self, account: str, group: str) -> bool:
         """Return whether a group is known to contain an account."""
         members = self.record.groups[group].accounts if group in self.record.groups else []
@@ -112,12 +120,14 @@ class Snapshot:
             return " ".join([f"The {what} that can change `{service}` were not read completely.", *reasons[:1]])
         return ""
 
-    def find_doubt(self, held: Held, systems: Collection[str], services: Iterable[str]) -> str:
+    def find_doubt(self, held: Held, systems: Collection[str], services: set[str]) -> str:
         """Return the first reason why a person can have more than the proven permissions in `held`, or ""."""
         for account, pairs in held.items():
             if possible := [service for service, grant in pairs if grant.state == "possible"]:
                 return f"Unread evidence can allow `{self.record.accounts[account].name}` to change `{possible[0]}`."
-        return next(filter(None, (self.explain_unread(name, systems) for name in sorted(services))), "")
+        unread = services - self.record.services.keys()
+        unread = unread.union(*(services & self._unread_services.get(system, set()) for system in systems))
+        return self.explain_unread(min(unread), systems) if unread else ""
 
     def describe(self, held: Held) -> list[Remark]:
         """Return one clause for each account with a proven permission or an invitation."""
