@@ -138,6 +138,15 @@ def test_a_gap_that_can_hide_a_service_is_shown(tmp_path):
     assert ("incomplete", "2026-11-03") in select(story.files(), "access", "Status", "First seen")
 
 
+def test_a_further_service_adds_no_row_for_a_writer_of_many(tmp_path):
+    def writer_of(count):
+        services = {f"my-org/app-{number:02}": service(grant("write", "writers")) for number in range(count)}
+        return replace(access("ada"), services=services)
+
+    [(services,)] = select(tell(tmp_path, {2: writer_of(21), 3: writer_of(22)}).files(), "access", "With others")
+    assert services.endswith("my-org/app-19 and others")
+
+
 def test_runs_of_earlier_releases_are_not_recorded(tmp_path):
     files = tell(tmp_path, {1: None, 2: None}).files()
     assert "Who can change productionNot recorded." in text_of(files["index.html"])

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
 
@@ -19,6 +20,8 @@ from auditor.runs.assessment.observation import REASONS
 from auditor.words import sentence, shorten_lines, shorten_list
 
 _MAX_NAMES = 20
+_MORE = re.compile(r" and [\d,]+ more$", re.MULTILINE)
+"""The number of services after the first names. With it, each new service would add a row for every writer."""
 
 
 class _Span(Struct):
@@ -57,7 +60,7 @@ class AccessPeriods:
         settings = None if isinstance(access, str) else Settings(access)
         for key, cells, entry in _describe_list(access):
             own = self._spans.setdefault(key, [])
-            if not (own and own[-1].last is before and (own[-1].cells, own[-1].entry) == (cells, entry)):
+            if not (own and own[-1].last is before and own[-1].cells == cells):
                 own.append(
                     _Span(cells, entry, settings.describe(entry) if settings and entry else "", before, run, run)
                 )
@@ -143,11 +146,12 @@ def _describe_list(access: AccessList | str) -> Iterator[tuple[tuple[str, ...], 
         cells = {"Name": who, "Type": "outsider", "Status": "active", "Alone": shorten_list(services, _MAX_NAMES)}
         yield ("1", who), cells, None
     for entry in access.entries:
+        reach = (_MORE.sub(" and others", text) for text in wording.reach(entry))
         cells = {
             "Name": entry.name,
             "Type": wording.TYPES[entry.type],
             "Status": wording.status(entry),
-            **dict(zip(("Alone", "With others", "Can change the rules"), wording.reach(entry), strict=True)),
+            **dict(zip(("Alone", "With others", "Can change the rules"), reach, strict=True)),
             "Two-factor": entry.two_factor,
             "Permissions": ", ".join(entry.permissions),
             "Accounts": ", ".join(entry.accounts),
