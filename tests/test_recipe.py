@@ -348,8 +348,6 @@ def test_the_nearest_form_that_0_93_honours():
     assert subjects(found, "not_applicable") == {
         control: ["*"]
         for control in [
-            "access.leavers_removed",
-            "access.reviewed",
             "audit.waivers_sound",
             "credentials.no_direct_access",
             "digests.versions_fixed",

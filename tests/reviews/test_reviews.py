@@ -7,9 +7,11 @@ import pytest
 from auditor.errors import UsageError
 from auditor.runs import store as stores
 from auditor.runs.store import pruning
+from tests.cli.conftest import auditor
 from tests.github.world import Key
 from tests.reviews.results import outcome
 
+__all__ = ["auditor"]
 REVIEW, REMOVAL = "access-review", "access-removal/2026-11-01.yaml/sam"
 FAULTS = [
     ("sam: {decision: keep, by: maria}", "sam: {decision: keep, by: '@Sam'}", "incomplete: `@Sam` reviewed their own"),
@@ -116,3 +118,15 @@ def test_pruning_keeps_a_reviewed_run(organization, monkeypatch):
 
     assert [month.month for month in pruning.prune(organization.store, 86400)] == ["2026-01"]
     assert outcome(organization.audit("06-07", save=False), REVIEW) == ("pass", "")
+
+
+def test_the_command_writes_a_draft_beside_the_configuration(organization, auditor):
+    organization.audit("11-01")
+    options = ("access", "--start-review", "-c", organization.folder / "auditor.yaml")
+    assert auditor(*options, "sam").code == 2
+
+    assert auditor(*options).code == 0
+
+    text = (organization.folder / "access-reviews/2026-11-01.yaml").read_text()
+    assert '  # person; with others: my-org/pay\n  sam: {decision: "", by: ""}\n' in text
+    assert "`sam` has no decision" in outcome(organization.audit("11-02"), REVIEW)[1]

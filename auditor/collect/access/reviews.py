@@ -31,7 +31,7 @@ from auditor.words import clip, shorten_list
 FRESH_DAYS = 30
 """Days after the reviewed run from which the age of a review counts at the latest. A new date in an old file therefore
 renews nothing."""
-STORE_HINT = "Run `auditor audit` with the run store: add `store: {place: PLACE}` to auditor.yaml, or use `--store`."
+STORE_HINT = "Run `auditor audit` with a run store (`store` in auditor.yaml, or `--store`)."
 
 
 class _Entry(Record, frozen=True, kw_only=True):
