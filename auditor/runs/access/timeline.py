@@ -110,13 +110,21 @@ class Timeline:
         """Person in lower case -> their deploy keys, Apps and machine accounts in the latest run."""
         self._limits: dict[str, list[tuple[int, int]]] = defaultdict(list)
         self._first = self._number = 0
+        self._inputs: object = None
+        """What the observations of the latest run depend on."""
+        self._repeated: list[str] | None = None
+        """The limits of the latest run, if it has the same inputs as the run before it."""
 
     def add(self, number: int, report: Report) -> None:
         """Add the next run."""
-        if report.access is None:
+        if (record := report.access) is None:
             self.skip(number, "Access was not recorded.")
-        else:
-            self._add_limits(number, self._follow(number, report, report.access))
+            return
+        inputs = (record.accounts, record.groups, record.services, report.scope, report.containers, report.tool)
+        is_same, self._inputs = inputs == self._inputs, inputs
+        limits = self._repeated if is_same and self._repeated is not None else self._follow(number, report, record)
+        self._repeated, self._time = limits if is_same else None, report.as_of
+        self._add_limits(number, limits)
 
     def skip(self, number: int, reason: str) -> None:
         """Add a run that proves nothing."""

@@ -6,35 +6,17 @@ Programs read these tables. Within a version, columns and sheets are only append
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any, Literal, NamedTuple, get_args
+from typing import Any, get_args
 
 from auditor.model.assessment import CorrectionKind, DeployedState
 from auditor.model.control import SEVERITIES, Aspect
 from auditor.model.run import Timing
+from auditor.runs.assessment.access.columns import TABLES
+from auditor.runs.assessment.column import Column
 from auditor.runs.assessment.observation import REASONS
 from auditor.runs.assessment.wording import RESULT_NAMES, STATUS_NAMES
 
 TABLES_VERSION = "1"
-Kind = Literal["text", "number", "time", "date"]
-
-
-class Column(NamedTuple):
-    """A column of a table. Its cells can be empty."""
-
-    name: str
-    width: int
-    description: str
-    kind: Kind | tuple[str, ...] = "text"
-    """Type of the cells, or all their values."""
-    heading: str = ""
-    """Heading in the workbook, if it differs from the name."""
-
-    @property
-    def title(self) -> str:
-        """Return the heading in the workbook."""
-        return self.heading or self.name
-
-
 _RESULTS = tuple(RESULT_NAMES.values())
 _YES_NO = ("yes", "no")
 _VERSION = Column("Format version", 9, "Version of this format.", (TABLES_VERSION,))
@@ -217,8 +199,6 @@ _PATTERNS = {"number": r"\d+", "date": r"\d{4}-\d\d-\d\d", "time": r"\d{4}-\d\d-
 
 def tables_schema() -> dict[str, Any]:
     """Return the JSON Schema of the CSV files."""
-    from auditor.runs.assessment.access.columns import TABLES
-
     files = FILES | {table.path: (*table.columns, _VERSION) for table in TABLES.values()}
     return {
         "description": (
@@ -237,8 +217,6 @@ def tables_schema() -> dict[str, Any]:
 
 def workbook_schema() -> dict[str, Any]:
     """Return the JSON Schema of the workbook."""
-    from auditor.runs.assessment.access.columns import TABLES
-
     sheets = SHEETS | {name: table.columns for name, table in TABLES.items()}
     return {
         "description": (

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from auditor.runs.assessment.columns import Column
+from auditor.runs.assessment.column import Column
 
 
 class AccessTable(NamedTuple):
