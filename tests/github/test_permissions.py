@@ -69,6 +69,7 @@ COSTS = {
     ("organization_administration", "read"): {"branches.no_bypass", "duties.changes_reviewed", PEOPLE},
     ("pull_requests", ""): {"branches.required_checks", "branches.small_changes", "duties.changes_reviewed"},
     ("checks", ""): {"branches.required_checks"},
+    ("members", ""): {"access.two_factor"},
     ("actions", ""): {"duties.environments_guarded", "duties.deployments_approved", "duties.no_gate_bypass"},
     ("deployments", ""): {"duties.deployments_approved", "duties.no_gate_bypass"},
 }
