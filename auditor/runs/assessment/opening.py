@@ -86,7 +86,7 @@ def headlines(assessment: Assessment) -> list[Headline]:
         resources = shorten_list([shorten(where.subject, _MAX_NAME) for where in deviation.subjects], 1)
         controls.setdefault(risk, Headline(number, risk, resources, deviation_text.format_dates(deviation)))
     changes: dict[str, Headline] = {}
-    for entry in sorted(assessment.change_deviations[::-1], key=lambda entry: bool(entry.waiver)):
+    for entry in sorted(assessment.change_deviations, key=lambda entry: (bool(entry.waiver), -entry.number)):
         resources = shorten_list([change.id for change in entry.changes], 1)
         changes.setdefault(entry.failure, Headline(entry.number, entry.failure, resources, entry.changes[0].date))
     first = list(controls.values())[: MAX_HEADLINES - min(len(changes), MAX_HEADLINES // 2)]
