@@ -9,7 +9,17 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.accounts import Actor, system_of
 from auditor.analysis.people.alone import find_alone
-from auditor.analysis.people.permissions import OUTSIDER, Account, Branch, Job, People, Permissions, Right, Unread
+from auditor.analysis.people.permissions import (
+    OUTSIDER,
+    Account,
+    Branch,
+    Group,
+    Job,
+    People,
+    Permissions,
+    Right,
+    Unread,
+)
 from auditor.collect.resolve.services import ci_server, clusters
 from auditor.collect.resolve.services.accounts import CLUSTER, GITHUB, GOCDNEXT
 from auditor.collect.resolve.services.audit import Audit
