@@ -1,7 +1,7 @@
 """The configuration from `auditor.yaml`, as other packages and the evidence use it. `auditor.config` reads the file."""
 
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, Literal
 
 import msgspec
 
@@ -82,6 +82,19 @@ class BuilderSpec(Record, frozen=True, kw_only=True):
     """Accepted build types (`buildType`). Empty for all."""
 
 
+class LeaversFile(Record, frozen=True, kw_only=True):
+    """A CSV file with the people who have left."""
+
+    path: str
+    """Path, relative to `auditor.yaml`."""
+    date_order: Literal["DMY", "MDY", "YMD", ""] = ""
+    """Order of day, month and year in dates such as `01/02/2026`. Empty if the dates in the file show it."""
+    name_column: str = ""
+    """Header of the column with the login, e-mail address or name. Empty for the usual headers."""
+    date_column: str = ""
+    """Header of the column with the last day. Empty for the usual headers."""
+
+
 class CommonScope(Record, frozen=True, kw_only=True):
     """Settings that `scope` in `auditor.yaml` and in the evidence have in common."""
 
@@ -130,6 +143,8 @@ class Scope(CommonScope, frozen=True, kw_only=True):
     """`changes.standard`. Missing if it is empty."""
     built_images: list[str] | msgspec.UnsetType = msgspec.UNSET
     """Images that a folder without `auditor.yaml` builds. `*/NAME` if a variable sets the account."""
+    has_leavers: bool | msgspec.UnsetType = msgspec.UNSET
+    """`true` if `leavers` or `leavers_file` is set. Missing otherwise."""
 
 
 class Selection(Record, frozen=True, kw_only=True):
@@ -174,7 +189,7 @@ class DeclaredResponse(Record, frozen=True, kw_only=True):
     """Management's response to a deviation. It appears in the evidence bundle, and changes no result."""
 
     control: str
-    """ID of the control."""
+    """ID of the control, or `register` for a deviation that only the register of changes contains."""
     subject: str = ""
     """Resource exactly as the report prints it."""
     subjects: list[str] = []
@@ -213,12 +228,15 @@ class StoreSettings(Record, frozen=True, kw_only=True):
 
 
 class ChangeSettings(Record, frozen=True, kw_only=True):
-    """How the register of changes recognizes tickets and standard changes."""
+    """How the register of changes recognizes tickets, standard changes and emergency changes."""
 
     ticket: str = ""
     """Regular expression for a ticket in the title, description or branch name of a change, such as `PAY-[0-9]+`."""
     standard: list[str] = []
     """Accounts or globs, such as `renovate[bot]`. A change needs no ticket if all its contributors are listed."""
+    emergency: str = ""
+    """Regular expression for the title or branch name of an emergency change, such as `INC-[0-9]+`. By default, they
+    begin with a prefix such as `hotfix/`, `[hotfix]` or `emergency:`."""
 
 
 class WaiverSpec(DeclaredWaiver, frozen=True, kw_only=True):

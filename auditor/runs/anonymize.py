@@ -22,11 +22,14 @@ from auditor.evidence.compressed import PackedRecords, encode
 from auditor.model.cause import Cause
 from auditor.model.configuration import Scope, WaiverSpec
 from auditor.model.evidence import KINDS, Evidence, Facts
+from auditor.model.facts.reviews import REVIEW_KINDS
 from auditor.model.facts.services import Service
 from auditor.model.gap import Gap
 from auditor.model.place import Source, source_id
 from auditor.model.run import Provenance
 from auditor.policy import waivers
+from auditor.runs import anonymize_reviews
+from auditor.runs.anonymize_access import ACCESS_KINDS, anonymize_access, anonymize_key
 from auditor.runs.anonymize_services import anonymize_service
 
 NAME_FIELDS = frozenset(
@@ -56,6 +59,8 @@ NAME_FIELDS = frozenset(
         "gate.approving_authors.message",
         "image_attestation.identity",
         "image_signature.identity",
+        "invitations.administrators",
+        "invitations.writers",
         "ref_rules.rules.restrictions.exempt",
         "repository_access.administrators",
         "repository_access.deploy_keys.added_by",
@@ -72,11 +77,15 @@ NAME_FIELDS = frozenset(
         "tag_bypass.actor",
         "tag_bypass.name",
         "team.members",
+        "writing_keys.keys.added_by",
+        "writing_keys.keys.title",
     }
 )
 """Fields with the names of people. The names of teams, apps and roles in them are kept."""
 TEXT_FIELDS = frozenset({"change.keys", "change.title", "cluster_user.grants.message", "job.disclosures.command"})
 """Fields with texts by people. Only whether the text starts like the title of a change is kept."""
+EMPTIED_FIELDS = frozenset({"organization_accounts.numbers", "second_factors.logins"})
+"""Lists of accounts that are removed."""
 MESSAGE_FIELDS = frozenset(
     {"fault", "message", "reason", "hint", "applied.differences.live", "applied.differences.written"}
 )
@@ -134,7 +143,7 @@ def anonymize_run(
 def anonymize_subject(subject: str, people: Mapping[str, str]) -> str:
     """Replace the name in the ID of a resource with its pseudonym in `people`, as `anonymize_run` fills it."""
     pseudonyms = {**people, "*": "*"}
-    for pattern in (_BYPASS_USER, _CLUSTER_USER):
+    for pattern in (_BYPASS_USER, _CLUSTER_USER, anonymize_reviews.NAMED_RESOURCE):
         subject = pattern.sub(lambda match: match[1] + pseudonyms.get(match[2].lower(), "person"), subject)
     return subject
 
@@ -173,9 +182,17 @@ class _Anonymizer:
         for identity, source in self.sources.values():
             sources.add(identity, source)
         resolved, live = evidence.configuration, {kind: getattr(evidence.live, kind) for kind in KINDS}
+        changed: dict[str, Any] = {
+            kind: self._anonymize_facts(kind, {} if kind in ACCESS_KINDS else getattr(evidence, kind)) for kind in KINDS
+        }
+        for kind, identity, fact in anonymize_access(
+            evidence, self._replace_account, self._replace_person, self.replace_names
+        ):
+            if identity not in changed[kind]:
+                changed[kind].add(identity, self._update_source_ids(fact))
         return replace(
             evidence,
-            **{kind: self._anonymize_facts(kind, getattr(evidence, kind)) for kind in KINDS},
+            **changed,
             live=Facts(**{kind: self._anonymize_facts(kind, facts) for kind, facts in live.items() if facts}),
             gaps=[self._anonymize_gap(gap) for gap in evidence.gaps],
             sources=sources,
@@ -208,8 +225,11 @@ class _Anonymizer:
         return self.pseudonyms.get(name.lower(), "a person")
 
     def _replace_user(self, text: str) -> str:
-        """Replace the name in the ID of a bypass or of a user of a cluster, whatever text contains it."""
+        """Replace the name in the ID of a bypass, cluster user, leaver or removal, whatever text contains it."""
         text = _CLUSTER_USER.sub(lambda match: match[1] + self._replace_account(match[2]), text)
+        text = anonymize_reviews.NAMED_RESOURCE.sub(
+            lambda match: match[0] if match[2] == "*" else match[1] + self.pseudonym(match[2]), text
+        )
         return _BYPASS_USER.sub(lambda match: match[1] + self.replace_actor(match[2]), text)
 
     def _replace_account(self, name: str) -> str:
@@ -218,6 +238,13 @@ class _Anonymizer:
             return name
         is_url = "/" in name and ":" in name and not name.startswith(_DEPLOY_KEY)
         return self.pseudonym(name) if is_url else self.replace_actor(name)
+
+    def _replace_account_id(self, identity: str) -> str:
+        """Replace the name in the ID of an `access_account`."""
+        system, _, name = identity.partition(":")
+        return (
+            f"{system}:{anonymize_key(name, self._replace_account) if system == 'key' else self._replace_account(name)}"
+        )
 
     def pseudonym(self, name: str) -> str:
         """Return the pseudonym of a person."""
@@ -280,6 +307,8 @@ class _Anonymizer:
 
     def _replace_values(self, value: Any, path: str, actor: str = "") -> Any:
         """Return the plain data of a fact without names and texts."""
+        if path in EMPTIED_FIELDS:
+            return type(value)()
         if isinstance(value, dict):
             actor = value.get("actor", "") if path in {"bypass", "tag_bypass"} else ""
             return {key: self._replace_values(item, f"{path}.{key}", actor) for key, item in value.items()}
@@ -289,7 +318,7 @@ class _Anonymizer:
             return value
         if path in TEXT_FIELDS:
             return f"change: {OMITTED}" if _TITLE.match(value) else OMITTED
-        if path in {"repository_access.deploy_keys.title", "deploy_keys.keys.title"}:
+        if path in {"repository_access.deploy_keys.title", "deploy_keys.keys.title", "writing_keys.keys.title"}:
             return self.pseudonym(_DEPLOY_KEY + value)
         if path == "cluster_user.account":
             return self._replace_account(value)
@@ -304,6 +333,10 @@ class _Anonymizer:
     def _anonymize_facts(self, kind: str, originals: Mapping[str, Any]) -> PackedRecords[Any]:
         facts: PackedRecords[Any] = PackedRecords(KINDS[kind])
         for identity, fact in originals.items():
+            if kind in REVIEW_KINDS:
+                public = anonymize_reviews.anonymize_review(fact, self._replace_person, self._replace_account_id)
+                facts.add(self._replace_user(identity), self._update_source_ids(public))
+                continue
             changed = msgspec.convert(self._replace_values(msgspec.to_builtins(fact), kind), KINDS[kind])
             if isinstance(changed, Service):
                 changed = anonymize_service(changed, self._replace_person, self.replace_names)
@@ -320,6 +353,8 @@ class _Anonymizer:
         return f"{start}{separator}{self.replace_actor(actor)}" if separator else identity
 
     def _anonymize_gap(self, gap: Gap) -> Gap:
+        if gap.kind.partition(".")[0] in REVIEW_KINDS:
+            gap = replace(gap, path=self._replace_user(gap.path), reason=anonymize_reviews.OMITTED, hint="")
         path = self._replace_in_id(gap.kind.partition(".")[0], gap.path)
         pointed: Gap = self._update_source_ids(gap)
         reason = _RBAC_NAME.sub(r"\1", gap.reason)

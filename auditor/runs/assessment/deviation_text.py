@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from auditor.model.assessment import (
     Assessment,
+    ChangeDeviation,
     CorrectionKind,
     Deployed,
     DeployedState,
@@ -54,7 +55,11 @@ def summarize(assessment: Assessment) -> str:
         for deviation in test.deviations
     )
     parts = [plural(endings[kind], *names) for kind, names in _ENDINGS.items() if endings[kind]]
-    return f"{endings.total():,} found: {', '.join(parts)}" if parts else "None found in the available evidence"
+    changes = len(assessment.change_deviations)
+    parts += [f"{changes:,} from the register of changes"] if changes else []
+    return (
+        f"{endings.total() + changes:,} found: {', '.join(parts)}" if parts else "None found in the available evidence"
+    )
 
 
 def shortest_hours(deviation: Deviation) -> int | None:
@@ -233,12 +238,18 @@ def _format_deployment(event: DeploymentEvent) -> str:
     return one_line(f"{event.repository}{commit} {target}{_OUTCOMES[event.outcome]}{doubt}")
 
 
-def describe_responses(deviation: Deviation) -> Iterator[str]:
+def describe_responses(deviation: Deviation | ChangeDeviation) -> Iterator[str]:
     """Yield management's responses, each with its resources unless it is about all of them."""
+    resources = deviation.subjects if isinstance(deviation, Deviation) else deviation.changes
     for response in deviation.responses:
-        is_partial = len(response.subjects) < len(deviation.subjects)
+        is_partial = len(response.subjects) < len(resources)
         about = f"For {shorten_list([one_line(name) for name in response.subjects])}: " if is_partial else ""
         yield about + format_response(response)
+
+
+def later_review(assessment: Assessment, deviation: Deviation) -> str:
+    """Return why the change of a deviation is marked, and its later review. Empty for other deviations."""
+    return one_line(assessment.later_reviews.get(deviation.event.change, "")) if deviation.event is not None else ""
 
 
 def format_response(response: Response) -> str:
@@ -255,6 +266,8 @@ def explain(assessment: Assessment, deviation: Deviation) -> Iterator[tuple[str,
         yield "Duration", describe_duration(assessment, deviation), []
         yield "Cause", describe_cause(assessment, deviation), _links(deviation.causes)
     yield "Correction", describe_correction(assessment, deviation), _links(deviation.correction.causes)
+    if review := later_review(assessment, deviation):
+        yield "Bypass or emergency", review, []
     for deployed in deviation.deployed:
         links = [(format_time(event.when), event.page) for event in deployed.deployments[:10] if event.page]
         yield "Deployed to production", describe_deployed(deployed), links

@@ -56,7 +56,7 @@ class Accounts:
         systems: dict[str, set[str]] = {}
         for account, people in self._holders.items():
             system, _, name = account.partition(":")
-            if system in {GITHUB, GOCDNEXT} and not self._is_machine(name):
+            if system in {GITHUB, GOCDNEXT} and not self.is_machine(name):
                 for person in people:
                     systems.setdefault(person, set()).add(system)
         only_in = {person: min(own) for person, own in systems.items() if len(own) == 1}
@@ -66,6 +66,12 @@ class Accounts:
         """Add the accounts of the groups that another process has created."""
         self._holders.update({key: own for key, own in people.holders.items() if own or key not in self._holders})
         self._undeclared |= people.undeclared
+
+    def find_key_holders(self, title: str, added_by: str) -> frozenset[str]:
+        """Return the people who list a deploy key, or else the person who added it."""
+        login = added_by.lower()
+        adder = frozenset([login] if login and not self.is_machine(login) else ())
+        return self._declared.get(DEPLOY_KEY + title.lower()) or self._declared.get(login, adder)
 
     def has_unheld_account(self, group: Group) -> bool:
         """Return whether a group contains a machine account or App that no person lists."""
@@ -162,14 +168,15 @@ class Accounts:
         account = f"{system}:{name}"
         if name in self._declared:
             self._holders[account] = self._declared[name]
-        elif self._is_machine(name):
+        elif self.is_machine(name):
             self._holders[account] = frozenset()
             self._unheld.add(account)
         else:
             self._undeclared.add(account)
         return account
 
-    def _is_machine(self, name: str) -> bool:
+    def is_machine(self, name: str) -> bool:
+        """Return whether a name in lower case belongs to an App or a machine account."""
         return name.endswith(("[bot]", SERVICE_ACCOUNT)) or matches_any(self._machines, name)
 
     def _read_roles(self, repository: str) -> dict[str, Group] | None:

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Gate, Job, Unread
 from auditor.collect.resolve.services import ci_server, clusters, packages
-from auditor.collect.resolve.services.accounts import Accounts
+from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.bot_updates import find_bot_updates
 from auditor.collect.resolve.services.gitops import GitOps
@@ -24,7 +24,7 @@ from auditor.collect.resolve.services.production_jobs import SelectedJob, rate_a
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.role_access import RoleAccess
-from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.collect.resolve.services.service_paths import Holding, ServicePaths
 from auditor.collect.resolve.services.stored_secrets import add_shared_secrets
 from auditor.collect.resolve.services.triggers import ON_PUSH
 from auditor.collect.resolve.services.workflow_credentials import Credentials
@@ -92,6 +92,9 @@ class PathFinder:
             paths.not_evaluated.add(_UNHELD)
         admins = self.accounts.role(repository.branches.repository, "admin", repository.at)
         paths.administrators.insert(0, Administrators(system="GitHub", people=self.accounts.list_people(admins)))
+        paths.others.append(Holding("change the rules", admins))
+        if any(job.source.code_owner_review for job in paths.jobs):
+            paths.unread_lists.append((GITHUB, audit.gaps(name, "code_owners")))
         return paths
 
     def _explain_possible(self, name: str, selected: list[SelectedJob], unread: Unread) -> Unread:
@@ -119,8 +122,9 @@ class PathFinder:
             add_input_paths(paths, uses, runs, later)
         if server is None:
             return
-        people = self.accounts.list_people(server.role("admin", repository.at))
-        paths.administrators.append(Administrators(system="gocdnext", people=people))
+        admins = server.role("admin", repository.at)
+        paths.administrators.append(Administrators(system="gocdnext", people=self.accounts.list_people(admins)))
+        paths.others.append(Holding("change the rules", admins))
         if server.is_configured:
             paths.direct += server.list_direct_access()
             paths.gate_limits.update(ci_server.GATE_LIMITS if any(not gate.unread for gate in server.enforced) else ())

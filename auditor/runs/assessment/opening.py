@@ -1,0 +1,119 @@
+"""The statements on the first screen of the page: the answer, the main deviations, and what was not observed."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from auditor.model.assessment import Assessment, ServiceState
+from auditor.model.control import SEVERITIES
+from auditor.model.record import group_by
+from auditor.reports.common.words import one_line, sentences
+from auditor.runs.assessment import deviation_text, observation, services, wording
+from auditor.words import capitalize, plural, shorten, shorten_list
+
+MAX_HEADLINES = 4
+"""Maximum number of deviations on the first screen."""
+_MAX_NUMBERS = 3
+"""Maximum number of different numbers of people in the answer."""
+_MAX_NAME = 44
+_DAYS: dict[observation.Reason, str] = {
+    "no run": "without a run",
+    "run not written at its date": "with a run that was not written at its date",
+    "evidence deleted": "with deleted evidence",
+    "not evaluated": "on which runs skipped controls",
+    "activity not read": "for which no run read merges and deployments",
+}
+
+
+class Headline(NamedTuple):
+    """A deviation in one line."""
+
+    number: int
+    text: str
+    resource: str
+    dates: str
+
+
+def answer(assessment: Assessment) -> Iterator[str]:
+    """Yield how many people it took to change production, and the results of the controls and of the changes."""
+    yield from _describe_numbers(assessment)
+    if counts := Counter(map(wording.result, assessment.controls.values())):
+        results = ", ".join(
+            f"{counts[result]:,} {name}" for result, name in wording.RESULT_NAMES.items() if counts[result]
+        )
+        yield f"{plural(counts.total(), 'control')}: {results}."
+    if register := dict(assessment.register):
+        yield f"Changes: {register['Results']}."
+
+
+def _describe_numbers(assessment: Assessment) -> Iterator[str]:
+    """Yield the smallest number of people that each service needed in the period, as one statement."""
+    lowest = services.lowest_states(assessment.services)
+    outsiders, numbers = (
+        [
+            f"{number} ({_name_services(states)})"
+            for number, states in group_by(part, lambda state: state.number).items()
+        ]
+        for part in ([state for state in lowest if state.is_open], [state for state in lowest if not state.is_open])
+    )
+    label = "Fewest people needed to change production, on the evaluated paths"
+    counted = f"{label}: {shorten_list(numbers, _MAX_NUMBERS, '; ')}" if numbers else ""
+    if lowest:
+        yield sentences([*outsiders, counted])
+    elif assessment.controls:
+        yield "No run recorded how many people it takes to change production."
+
+
+def _name_services(states: list[ServiceState]) -> str:
+    return one_line(states[0].service) if len(states) == 1 else plural(len(states), "service")
+
+
+def headlines(assessment: Assessment) -> list[Headline]:
+    """Return the most severe deviations of different controls, and the latest ones of the register."""
+    ranked = sorted(
+        (
+            (not deviation.unwaived, -SEVERITIES.index(control.severity), deviation.number, control.risk, deviation)
+            for control in assessment.controls.values()
+            for test in control.tests
+            for deviation in test.deviations
+        ),
+        key=lambda entry: entry[:3],
+    )
+    controls: dict[str, Headline] = {}
+    for _, _, number, risk, deviation in ranked:
+        resources = shorten_list([shorten(where.subject, _MAX_NAME) for where in deviation.subjects], 1)
+        controls.setdefault(risk, Headline(number, risk, resources, deviation_text.format_dates(deviation)))
+    changes: dict[str, Headline] = {}
+    for entry in sorted(assessment.change_deviations, key=lambda entry: (bool(entry.waiver), -entry.number)):
+        resources = shorten_list([change.id for change in entry.changes], 1)
+        changes.setdefault(entry.failure, Headline(entry.number, entry.failure, resources, entry.changes[0].date))
+    first = list(controls.values())[: MAX_HEADLINES - min(len(changes), MAX_HEADLINES // 2)]
+    return [*first, *changes.values()][:MAX_HEADLINES]
+
+
+def describe_unobserved(assessment: Assessment) -> str:
+    """Return what the evidence does not cover, in numbers."""
+    parts = []
+    by_reason = group_by(observation.unobserved(assessment), lambda part: part.reason)
+    for reason, text in _DAYS.items():
+        if days := observation.day_numbers((part.first, part.last) for part in by_reason.get(reason, ())):
+            parts.append(f"{plural(len(days), 'day')} {text}")
+    controls = assessment.controls.values()
+    if unknown := sum(any(test.undetermined for test in control.tests) for control in controls):
+        parts.append(f"{plural(unknown, 'control')} with unknown results")
+    if skipped := sum(any(test.why_not for test in control.tests) for control in controls):
+        parts.append(f"{plural(skipped, 'control')} not or only partly evaluated")
+    parts += assessment.register_limits
+    conditions = {
+        "the register of changes is not included": assessment.register_omitted,
+        "files of unsupported products": assessment.unsupported,
+        "parts that were excluded or assumed": assessment.assumed,
+        "paths to production without a configured source": any(state.not_evaluated for state in assessment.services),
+        "what administrators can do by changing the rules": assessment.services,
+        "changes between two runs": len(assessment.runs) > 1,
+        "the state before and after the only run": len(assessment.runs) == 1,
+    }
+    parts += [text for text, applies in conditions.items() if applies]
+    return f"{capitalize('; '.join(parts)) or 'Everything, because there is no run'}."
