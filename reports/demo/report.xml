@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="auditor my-org: Failed: 97 failed, 34 unknown, 1 waived, 492 passed, 7 not applicable. 96 of 107 controls evaluated." tests="643" failures="97" errors="34">
+<testsuites name="auditor my-org: Failed: 98 failed, 34 unknown, 1 waived, 492 passed, 9 not applicable. 99 of 110 controls evaluated." tests="646" failures="98" errors="34">
   <testsuite name="Image signatures" tests="58" failures="8" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
     <testcase classname="signatures.admission_policy" name="production/prod|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
 kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod`.
@@ -1551,6 +1551,14 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
     <testcase classname="credentials.auth_enabled" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
     <testcase classname="credentials.rotated" name="* (implementation)"><skipped message="not evaluated: requires `secrets: true` under sources.kubernetes">not evaluated: requires `secrets: true` under sources.kubernetes</skipped></testcase>
     <testcase classname="credentials.server_secrets_rotated" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
+  </testsuite>
+  <testsuite name="Access" tests="3" failures="1" errors="0" skipped="2" timestamp="2026-11-24T14:30:00">
+    <testcase classname="access.two_factor" name="organization/accounts/my-org (implementation)"><failure message="A stolen password is enough to use an account that can change production. 1 account that can change production in `my-org` has no second factor." type="medium">A stolen password is enough to use an account that can change production
+gh api orgs/my-org: 1 account that can change production in `my-org` has no second factor.
+How to fix it: Run `auditor access` to list the accounts, and ask their holders to add a second factor. Then turn on
+"Require two-factor authentication" under "Authentication security" in the settings of the organization.</failure></testcase>
+    <testcase classname="access.leavers_removed" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
+    <testcase classname="access.reviewed" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
   </testsuite>
   <testsuite name="Audit integrity" tests="12" failures="3" errors="0" skipped="2" timestamp="2026-11-24T14:30:00">
     <testcase classname="audit.cluster_matches_files" name="production/ClusterPolicy/require-cosign-signature (implementation)"><failure message="The cluster has drifted from its manifests. ClusterPolicy `require-cosign-signature` differs from its manifest: `spec.validationFailureActionOverrides[0].namespaces[1]` is prod in the cluster, but not set in signatures.yaml." type="medium">The cluster has drifted from its manifests
