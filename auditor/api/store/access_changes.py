@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from datetime import date, timedelta
 from pathlib import Path
 
@@ -49,7 +50,7 @@ class AccessPeriod:
         if access.service:
             changes = [replace(one, services=[access.service]) for one in changes if access.service in one.services]
         if access.person:
-            changes = _select_person(changes, access)
+            changes = _select_person(changes, access, timeline.held)
         limits = [*describe_unobserved(self._runs, self._since, self._until), *timeline.limits(constant=False)]
         if last.as_of != self.report.as_of:
             limits.insert(0, f"The report is not a stored run. The changes end with run {last.number}.")
@@ -58,11 +59,13 @@ class AccessPeriod:
         return replace(access, since=self._since, changes=changes, change_limits=limits)
 
 
-def _select_person(changes: list[AccessChange], access: AccessList) -> list[AccessChange]:
-    """Return the changes of all accounts of a person, who may no longer have an entry."""
+def _select_person(changes: list[AccessChange], access: AccessList, held: Mapping[str, set[str]]) -> list[AccessChange]:
+    """Return the changes of all accounts of a person, who may no longer have an entry. `held` maps each person to the
+    deploy keys, Apps and machine accounts that they held in a run."""
     wanted = access.person.lower().removeprefix("@")
     accounts = {account for entry in access.entries for account in (*entry.accounts, *entry.holds)}
     names = {wanted} | {one.name.lower() for one in changes if wanted in {one.account, one.account.partition(":")[2]}}
+    accounts.update(*(held.get(name, ()) for name in names))
     return [one for one in changes if one.account in accounts or one.name.lower() in names]
 
 

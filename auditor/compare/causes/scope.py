@@ -72,6 +72,9 @@ def scope_changes(audits: Audits) -> Iterator[RuleChange]:
         added, removed = compare_lists(before[name], new)
         if not added and not removed:
             continue
+        if name == "has_leavers":
+            yield _leavers_change(audits, is_added=bool(added))
+            continue
         if name == "builder_rules" and before["builders"] != after["builders"] and not removed:
             continue
         setting = ["scope", *("builders" if name == "builder_rules" else name).split(".")]
@@ -87,6 +90,14 @@ def scope_changes(audits: Audits) -> Iterator[RuleChange]:
         yield RuleChange(cause, evaluates=readers, collects=True, finds_files=name in _FINDS_FILES)
     yield from _replaced_keys(audits)
     yield from _source_changes(audits)
+
+
+def _leavers_change(audits: Audits, *, is_added: bool) -> RuleChange:
+    """Return the change for the first list of leavers, or for the removal of the last one."""
+    places = (audits.new if is_added else audits.old).scope.places
+    key = "leavers_file" if "leavers_file" in places else "leavers"
+    text = f"`scope.{key}` was {'added' if is_added else 'removed'}"
+    return RuleChange(audits.setting_cause("scope", text, ["scope", key], weakens=not is_added), collects=True)
 
 
 def _is_assumed(report: Report, setting: list[str]) -> bool:

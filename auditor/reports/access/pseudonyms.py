@@ -9,7 +9,7 @@ from functools import cache
 
 from msgspec.structs import replace
 
-from auditor.model.access import AccessEntry, AccessList, AccessRecord
+from auditor.model.access import AccessChange, AccessEntry, AccessList, AccessRecord
 from auditor.model.report import Report
 from auditor.reports.access.listing import order
 
@@ -37,10 +37,15 @@ def replace_names(access: AccessList, report: Report) -> AccessList:
         for change in access.changes
     ]
     changes.sort(key=lambda change: change.name)
+    named: list[AccessEntry | AccessChange] = [
+        *entries,
+        *(change for change in changes if change.type == "person"),
+        *changes,
+    ]
     return replace(
         access,
         pseudonyms=True,
-        person=access.person and (entries[0].name if entries else changes[0].name if changes else "a person"),
+        person=access.person and (named[0].name if named else "a person"),
         entries=entries,
         grants=[
             replace(

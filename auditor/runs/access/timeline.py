@@ -108,6 +108,8 @@ class Timeline:
         self._time = ""
         self._keys: dict[str, list[str]] = {}
         """Person in lower case -> their deploy keys, Apps and machine accounts in the latest run."""
+        self.held: dict[str, set[str]] = defaultdict(set)
+        """The same for all runs."""
         self._limits: dict[str, list[tuple[int, int]]] = defaultdict(list)
         self._first = self._number = 0
         self._inputs: object = None
@@ -157,6 +159,7 @@ class Timeline:
         for account_id, account in sorted(record.accounts.items()):
             for holder in account.holders if account.type != "person" else ():
                 self._keys.setdefault(holder.lower(), []).append(account_id)
+                self.held[holder.lower()].add(account_id)
         return sorted(limits)
 
     def limits(self, *, constant: bool = True) -> list[str]:

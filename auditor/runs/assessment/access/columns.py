@@ -48,8 +48,9 @@ _LAST_RUN = Column("Last run", 9, "Number of the last run in the period that con
 TABLES = {
     ACCESS: AccessTable(
         "tables/access.csv",
-        "Each row shows what a person or an account could change from `First seen` to `Last seen`. Changes are known "
-        f"only between runs. Rows with the name {UNKNOWN_NAME} show when accounts can be missing.",
+        "Each row shows what a person or an account could change from `First seen` to `Last seen`. `Alone` means "
+        "without another person. An account that can change the rules can remove them, and can then act alone. The "
+        f"state between two runs is unknown. Rows with the name {UNKNOWN_NAME} show when accounts can be missing.",
         (
             _NAME,
             _TYPE,
@@ -76,7 +77,8 @@ TABLES = {
     ),
     CHANGES: AccessTable(
         "tables/access-changes.csv",
-        "Permissions that appeared or disappeared between the runs of the period. An unread list is never a removal.",
+        "Permissions that appeared or disappeared between the runs of the period. A person can keep access through a "
+        "deploy key, App or machine account, which has its own row. A list that could not be read proves no removal.",
         (
             _NAME,
             Column("Account", 28, "ID of the account."),
@@ -127,7 +129,8 @@ TABLES = {
     ),
     LEAVERS: AccessTable(
         "tables/leavers.csv",
-        "People who have left according to the organization. They lost their access between `Last seen` and `Proven on`.",
+        "People who have left according to the organization. If the removal is proven, they lost their access between "
+        "`Last seen` and `Proven on`.",
         (
             _NAME,
             Column("Left on", 12, "Last day of the person, according to the organization.", "date"),

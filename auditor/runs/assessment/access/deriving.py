@@ -123,13 +123,16 @@ def _summarize(
     unknown = [status for status in ("incomplete", "not recorded", "no run") if status in cells(ACCESS, "Status")]
     limits = [f"Accounts can be missing on some days ({', '.join(unknown)})."] * bool(unknown)
     if texts := [f"{label}: {text}" for label, text in wording.limits(latest)]:
-        limits.append(f"The last list has these limits. {sentence(shorten_list(texts, _MAX_LIMITS, ' '))}")
+        limits.append(
+            f"The list of {latest.as_of[:10]} has these limits. {sentence(shorten_list(texts, _MAX_LIMITS, ' '))}"
+        )
     yield "Limits of the access list", " ".join([wording.CLOUD, *limits])
     unchanged = "No change was seen between the runs." if runs > 1 else "Unknown, because only one run recorded access."
     caveat = (
         f" Changes can be missing. {sentence(shorten_list(missed, _MAX_LIMITS, ' '))}" if missed and runs > 1 else ""
     )
-    yield CHANGES, sentence(tally(CHANGES, "Change") or unchanged) + caveat
+    counted = f"{plural(len(tables[CHANGES]), 'change')}: {tally(CHANGES, 'Change')}."
+    yield CHANGES, (counted if tables[CHANGES] else unchanged) + caveat
     reviews = [
         f"{day or 'draft'} ({result})"
         for day, result in zip(cells(REVIEWS, "Reviewed on"), cells(REVIEWS, "Result"), strict=True)

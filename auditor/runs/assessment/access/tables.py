@@ -60,4 +60,6 @@ def _main_cells(table: AccessTable, row: AccessRow) -> list[str]:
         cells["Name"] += f" ({cells['Type']})"
     if cells.get("Can also use"):
         cells["Name"] += f"\n{'also' if cells['Accounts'] else 'only'} through {cells['Can also use']}"
+    if cells.get("Still holds"):
+        cells["Name"] += f"\nstill holds {cells['Still holds']}"
     return [cells[heading] for heading in table.main]
