@@ -132,11 +132,18 @@ def anonymize(evidence: Evidence, people: dict[str, str] | None = None) -> Evide
 
 
 def anonymize_run(
-    evidence: Evidence, provenance: Provenance, causes: Sequence[Cause], people: dict[str, str]
+    evidence: Evidence,
+    provenance: Provenance,
+    causes: Sequence[Cause],
+    people: dict[str, str],
+    numbers: dict[int, int] | None = None,
 ) -> tuple[Evidence, Provenance, list[Cause]]:
-    """Return the anonymized evidence, provenance and causes of a run. `people` is the same as for `anonymize`."""
+    """Return the anonymized evidence, provenance and causes of a run. `people` is the same as for `anonymize`.
+
+    `numbers`: numeric ID on GitHub -> serial number. If all runs share it, a renamed login is no change of access.
+    """
     anonymizer = _Anonymizer(evidence, people)
-    anonymized = anonymizer.anonymize()
+    anonymized = anonymizer.anonymize(numbers)
     return anonymized, anonymizer.anonymize_provenance(provenance), [*map(anonymizer.anonymize_cause, causes)]
 
 
@@ -175,8 +182,8 @@ class _Anonymizer:
         self._has_all_names = True
         self.sources = dict(self._anonymize_sources())
 
-    def anonymize(self) -> Evidence:
-        """Return the anonymized evidence."""
+    def anonymize(self, numbers: dict[int, int] | None = None) -> Evidence:
+        """Return the anonymized evidence. `numbers` is the same as for `anonymize_run`."""
         evidence = self.evidence
         sources = PackedRecords(Source)
         for identity, source in self.sources.values():
@@ -186,7 +193,7 @@ class _Anonymizer:
             kind: self._anonymize_facts(kind, {} if kind in ACCESS_KINDS else getattr(evidence, kind)) for kind in KINDS
         }
         for kind, identity, fact in anonymize_access(
-            evidence, self._replace_account, self._replace_person, self.replace_names
+            evidence, self._replace_account, self._replace_person, self.replace_names, numbers
         ):
             if identity not in changed[kind]:
                 changed[kind].add(identity, self._update_source_ids(fact))

@@ -18,10 +18,14 @@ _Replace = Callable[[str], str]
 
 
 def anonymize_access(
-    evidence: Evidence, replace_account: _Replace, replace_person: _Replace, replace_names: _Replace
+    evidence: Evidence,
+    replace_account: _Replace,
+    replace_person: _Replace,
+    replace_names: _Replace,
+    numbers: dict[int, int] | None,
 ) -> Iterator[tuple[str, str, Fact]]:
     """Yield the type, new ID and content of each fact in ACCESS_KINDS. The IDs of groups change too, because they are
-    hashes of names."""
+    hashes of names. Numeric IDs become the serial numbers in `numbers`, or 0 without it."""
     ids, names = {"": ""}, {account.name for account in evidence.access_account.values() if account.type != "group"}
     replace_text = cache(lambda text: anonymize_sentence(text, names, replace_person, replace_names))
     for identity, account in evidence.access_account.items():
@@ -33,7 +37,9 @@ def anonymize_access(
         holders = sorted({name if holder == account.name else replace_person(holder) for holder in account.holders})
         # A name that the scope contains is kept, so it must not show that the account has no second factor.
         factor = "unknown" if name == account.name and account.two_factor else account.two_factor
-        yield "access_account", ids[identity], replace(account, name=name, number=0, holders=holders, two_factor=factor)
+        number = numbers.setdefault(account.number, len(numbers) + 1) if account.number and numbers is not None else 0
+        public = replace(account, name=name, number=number, holders=holders, two_factor=factor)
+        yield "access_account", ids[identity], public
     groups = {"": ""}
     for identity, group in evidence.account_group.items():
         accounts, reason = sorted({ids[each] for each in group.accounts}), replace_text(group.incomplete)

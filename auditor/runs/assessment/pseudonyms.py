@@ -40,7 +40,7 @@ def replace_names(
     pseudonyms are added to `people`.
     """
     people = {} if people is None else people
-    copy = Store(folder)
+    copy, numbers = Store(folder), dict[int, int]()
     for _, group in groupby(runs, key=lambda run: run.policies):
         group_runs = list(group)
         library = policies.load_stored(store.policies(group_runs[0]))
@@ -48,7 +48,7 @@ def replace_names(
             for run in group_runs:
                 progress(f"run {run.number}")
                 evidence, provenance, causes = anonymize_run(
-                    store.evidence(run), run.provenance or Provenance(), store.causes(run), people
+                    store.evidence(run), run.provenance or Provenance(), store.causes(run), people, numbers
                 )
                 report = replace(evaluation.evaluate(evidence, library, loaded=loaded), tool=run.tool)
                 copy.add(

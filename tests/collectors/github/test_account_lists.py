@@ -12,16 +12,18 @@ from auditor.compare.facts import Changes
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.model.report import needs_unconfigured_source
+from auditor.model.run import Provenance
 from auditor.policy import evaluation
 from auditor.readers.http.response_store import ResponseStore
-from auditor.runs.anonymize import anonymize
+from auditor.runs.access import access_changes
+from auditor.runs.anonymize import anonymize, anonymize_run
 from auditor.runs.bundle import replay
 from tests import auditing
 from tests.collectors.github.test_job_settings import PLAIN, github, read
 from tests.github import compliant, history
 from tests.github.wire import Fault
-from tests.github.world import App, Key, Token
-from tests.services.organization import PAY, workflow
+from tests.github.world import App, Key, Organization, Token
+from tests.services.organization import PAY, WITH_ROLE, workflow
 
 __all__ = ["github", "read"]
 CONTROL, ORGANIZATION = "access.two_factor", "organization/accounts/my-org"
@@ -83,6 +85,24 @@ def test_only_accounts_with_a_permission_need_a_second_factor(world, github, rea
     assert evaluate(read(PLAIN))[1].status == status
 
 
+@pytest.mark.parametrize(("is_read", "status"), [(True, "fail"), (False, "unknown")])
+def test_writers_of_an_input_in_another_organization_need_a_second_factor(world, github, read, is_read, status):
+    history.people(world, "zora-q")
+    world.users["zora-q"].two_factor = False
+    world.organizations["my-org"].requires_two_factor = True
+    world.organizations["tools"] = Organization("tools", 501, owners={"ada"}, members={"zora-q"})
+    action = b"runs: {using: composite, steps: [{run: 'true', shell: bash}]}"
+    history.repository(world, "tools/setup", {"action.yml": action}).collaborators["zora-q"] = "write"
+    github.faults += [] if is_read else [Fault("/orgs/tools/outside_collaborators*", status=403)]
+
+    evidence = read(
+        workflow([{"uses": "tools/setup@main"}, *WITH_ROLE], environment="production"), second="tools/setup"
+    )
+
+    assert "github:zora-q" in members(evidence, "write")
+    assert evaluate(evidence)[1].status == status
+
+
 @pytest.mark.parametrize("case", ["member", "limited", "managed", "collaborators", "outside_collaborators"])
 def test_an_unread_list_is_unknown_and_does_not_affect_the_exit_code(world, github, read, case):
     add_zora(world)
@@ -99,7 +119,9 @@ def test_an_unread_list_is_unknown_and_does_not_affect_the_exit_code(world, gith
     assert needs_unconfigured_source(result, report.gaps)
 
 
-@pytest.mark.parametrize(("path", "system"), [("keys", "key"), ("installations", "app"), ("collaborators", "github")])
+@pytest.mark.parametrize(
+    ("path", "system"), [("keys", "key"), ("invitations", "key"), ("installations", "app"), ("collaborators", "github")]
+)
 def test_an_unread_list_is_not_empty(github, read, path, system):
     assert system not in read(PLAIN).service_access[PAY].unread_systems
     github.faults.append(Fault(f"*/{path}*", status=403))
@@ -122,6 +144,7 @@ def test_published_formats_and_changes_do_not_name_an_account_without_a_second_f
     for name in set(reports.formats()) - {"json", "xlsx"}:
         render = reports.load_format(name).render
         assert str(render(new)).count("zora") == str(render(old)).count("zora"), name
+        assert render(new) == render(replace(new, access=None)), name
 
 
 def test_pseudonyms_keep_the_permissions_without_names_or_numbers(world, read):
@@ -138,6 +161,18 @@ def test_pseudonyms_keep_the_permissions_without_names_or_numbers(world, read):
     [key] = [account for account in hidden.access_account.values() if account.type == "deploy key"]
     assert key.holders == [people["zora-q"]]
     assert hidden.access_account[f"github:{people['zora-q']}"].two_factor == "off"
+
+
+def test_a_renamed_login_is_no_removal_with_pseudonyms(world, read):
+    add_zora(world)
+    before, user, collaborators = read(PLAIN), world.users.pop("zora-q"), world.repositories[PAY].collaborators
+    user.login, world.users["zora-r"], collaborators["zora-r"] = "zora-r", user, collaborators.pop("zora-q")
+    people, numbers = {}, {}
+
+    hidden = [anonymize_run(evidence, Provenance(), [], people, numbers)[0] for evidence in (before, read(PLAIN))]
+
+    assert access_changes(enumerate((evaluate(evidence)[0] for evidence in hidden), 1)) == []
+    assert 0 < hidden[1].access_account[f"github:{people['zora-r']}"].number != user.id
 
 
 def test_the_replay_of_a_bundle_detects_a_removed_key(read, tmp_path):

@@ -56,7 +56,7 @@ def github(world):
 
 @pytest.fixture
 def read(github, tmp_path, monkeypatch):
-    def run(files, token=compliant.ADMINISTRATOR, reader=None):
+    def run(files, token=compliant.ADMINISTRATOR, reader=None, second="my-org/shop"):
         monkeypatch.setenv("GITHUB_TOKEN", token)
         for name, content in files.items():
             (path := tmp_path / "files/my-org" / name).parent.mkdir(parents=True, exist_ok=True)
@@ -64,7 +64,7 @@ def read(github, tmp_path, monkeypatch):
         sources = {
             "repository": {"path": "my-org/*"},
             "github_actions": {"path": "my-org/*/.github/workflows"},
-            "github": {"repositories": [PAY, "my-org/shop"], "api_url": github.url, "since": "1d"},
+            "github": {"repositories": [PAY, second], "api_url": github.url, "since": "1d"},
         }
         scope = {"production": {"namespaces": ["prod"], "environments": ["production"]}}
         path = tmp_path / "files/auditor.yaml"

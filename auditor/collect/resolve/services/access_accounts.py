@@ -114,18 +114,29 @@ class AccountFacts:
         services = [self._services[name] for name in names if name in self._services]
         groups = {grant.group for service in services for grant in service.grants if grant.state != "invited"}
         own = {account for group in groups for account in self._groups[group].accounts}
-        without = sum(f"{GITHUB}:{login}" in own for login in factors.logins)
+        without = sum(f"{GITHUB}:{login}" in own for login in self._disabled)
         # GitHub gives no permission to an account that is neither a member nor an outside collaborator.
         is_listed = not any(GITHUB in service.unread_systems for service in services) and len(services) == len(names)
-        complete = without == len(factors.logins) or is_listed
-        if not complete:
+        reason = ""
+        if not (is_listed or own.issuperset(f"{GITHUB}:{login}" for login in factors.logins)):
             reason = "Some accounts have no second factor, and it is unknown whether they can change production."
+        elif other := next(self._list_unchecked_repositories(identity, own), ""):
+            reason = f"It is unknown whether the writers of `{other}` have a second factor."
+        if reason:
             yield from _copy_gaps(doubt(reason, _REQUIRE, factors.at), f"{_COVERAGE}.complete", identity)
         name = names[0].partition("/")[0]
         yield (
             identity,
-            TwoFactorCoverage(at=factors.at, organization=name, without=without, complete=complete or None),
+            TwoFactorCoverage(at=factors.at, organization=name, without=without, complete=None if reason else True),
         )
+
+    def _list_unchecked_repositories(self, organization: str, accounts: set[str]) -> Iterator[str]:
+        """Yield the repositories of other owners with a writer among these accounts whose second factor is unknown."""
+        facts = self._audit.facts["repository_access"]
+        for identity in sorted(name for name in facts if accounts_id(name) != organization):
+            logins = (login for login in map(str.lower, facts[identity].writers) if f"{GITHUB}:{login}" in accounts)
+            if any(self._find_factor(login) == "unknown" and not login.endswith("[bot]") for login in logins):
+                yield identity.partition("#")[0]
 
 
 def _copy_gaps(gaps: Unread, kind: str, path: str) -> Iterator[Gap]:

@@ -51,4 +51,7 @@ def list_other_access(audit: Audit, repository: str) -> tuple[list[Holding], lis
         )
         add("write", "a person who is invited", writers, invited.at, "invited")
         add("change the rules", "a person who is invited", administrators, invited.at, "invited")
+    elif keys and audit.gaps_around(f"{repository}#access", "invitations"):
+        # A leaver is always searched in the system KEY, and both lists need the same permission.
+        find("invitations", f"{repository}#access", KEY, "invitations on GitHub")
     return holdings, unread
