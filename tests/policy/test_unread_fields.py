@@ -33,12 +33,14 @@ FOR_READERS = {
         "job.smokes.host",
     },
     "what a policy of an organisation may ask, and none of ours does": {
+        "access_review.access_sha256",
         "admission_policy.timeout_seconds",
         "attestor.alternatives",
         "attestor.purpose",
         "code_owners.unspecified",
         "gate.timeout",
         "job.tag_creations.forced",
+        "second_factors.disabled",
     },
 }
 """Why a field stays that no policy, no report and no Python after collecting reads."""
