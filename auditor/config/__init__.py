@@ -108,7 +108,7 @@ class Configuration(Struct, frozen=True):
 
 def list_review_files(root: Path) -> list[Path]:
     """Return the reviews of access beside the configuration in the folder `root`."""
-    return sorted(path for path in (root / REVIEWS_FOLDER).glob("*") if path.suffix.lower() in {".yaml", ".yml"})
+    return sorted(path for path in (root / REVIEWS_FOLDER).rglob("*") if path.suffix.lower() in {".yaml", ".yml"})
 
 
 class _Scope(CommonScope, frozen=True, kw_only=True):

@@ -87,6 +87,16 @@ def test_a_file_names_leavers_and_its_other_columns_stay_out_of_the_evidence(org
     assert b"Illness" not in documents.encode(organization.store.evidence(organization.store.latest_run()))
 
 
+def test_a_second_row_hides_no_leaver(organization):
+    rows = ["Login,Email,Last day", "sam,,2026-10-31", "sam,,9999-12-31", "b,b@example.com,2026-10-30", "b,,2026-10-31"]
+    (organization.folder / "leavers.csv").write_text("\n".join(rows))
+    organization.scope = {"leavers_file": "leavers.csv", "people": {"Bo Elm": ["bo", "b@example.com"]}}
+
+    report = organization.audit("11-24")
+
+    assert outcome(report, SAM)[0] == outcome(report, "leaver/b")[0] == "fail"
+
+
 def test_pseudonyms_hide_leavers_and_reviews_and_keep_the_results(organization):
     history.people(organization.world, "zora-q", "yuri-q")
     organization.pay.collaborators |= {"zora-q": "write", "yuri-q": "write"}

@@ -25,6 +25,10 @@ def read(data, **options):
         "Hire date,Manager,User,Exit date,Status\n2020-01-01,ada,ben,10/31/26,left\n,ada,kim,2/1/26,\n,,ada,,Active\n",
         'name,date\nben,"Saturday, October 31st, 2026"\nkim,1-Feb-26\n',
         "name,left_on\nben,2026-10-31T17:00:00+01:00\nname,left_on\nkim,46054\n",
+        "Worker,All,End Date,12/31/2026\nUser,Contract End Date,Termination Date\nben,6/30/27,10/31/26\nkim,2/1/26,\n",
+        "User,Termination Date,Last Day of Work\nben,2027-01-31,2026-10-31\nkim,2026-02-01,\n",
+        "E-Mail;Status;Austrittsdatum\nben;;31.10.26\nkim;;01.02.26\nada;Aktiv;0000-00-00\nSumme;2;\n",
+        'login,date,note\nben,2026-10-31,"Laptop, badge\nSigned 2026-11-02"\nkim,2026-02-01,\n',
     ],
 )
 def test_each_form_gives_the_same_people(data):
@@ -34,6 +38,19 @@ def test_each_form_gives_the_same_people(data):
 def test_headers_and_order_can_be_configured():
     options = {"name_column": "Konto", "date_column": "Austritt", "date_order": "MDY"}
     assert read("Konto,Austritt\nkim,02/01/2026\n", **options) == (EXPECTED[1:], [])
+    assert read("login,date\nben,26/10/31\nkim,26/02/01\n", date_order="YMD") == (EXPECTED, [])
+
+
+@pytest.mark.parametrize(
+    "data",
+    [
+        "First Name;Preferred Name;Last Name;Last day\nZoé;Sam;Ott;2026-10-31",
+        "Name;Vorname;Austritt\nOtt;Zoé;31.10.2026",
+        "Nom;Prénom;Date de sortie\nOtt;Zoé;31/10/2026",
+    ],
+)
+def test_the_parts_of_a_name_are_joined(data):
+    assert read(data) == ([("Zoé Ott", "2026-10-31")], [])
 
 
 @pytest.mark.parametrize(
@@ -46,6 +63,12 @@ def test_headers_and_order_can_be_configured():
         (PLAIN + "lee,\n", 4, "the last day is missing"),
         (PLAIN + ",2026-02-03\n", 4, "the row has no name"),
         ('login,date,note\nben,2026-10-31,"open\nkim,2026-02-01,\n', 2, "a quoted value contains further rows"),
+        ('login,date,note\nben,31 Oct 2026,"open\nkim,1 Feb 2026\n', 2, "a quoted value contains further rows"),
+        ("name,login,date\n#N/A,ben,#N/A\n", 2, "`#N/A` is not a date"),
+        (PLAIN + "Sum Yi Wong,\n", 4, "the last day is missing"),
+        ("login,date,type,state\nben,,Employee,Terminated\n", 2, "the last day is missing"),
+        ("login,date,status,employment status\nben,,Active,Terminated\n", 2, "the last day is missing"),
+        (PLAIN + "login,badge expires,last day\n", 4, "the row looks like the headers of another table"),
         ("ben,2026-10-31\n", 1, "no row has headers"),
         ("", 1, "no row has headers"),
         (b"PK\x03\x04", 1, "the file is a workbook"),

@@ -17,6 +17,9 @@ FAULTS = [
     ("sam: {decision: keep, by: maria}", "sam: {decision: keep, by: '@Sam'}", "incomplete: `@Sam` reviewed their own"),
     ("bo: {decision: keep, by: maria}", "bo: {decision: keep, by: bo-admin}", "reviewed their own access (`bo`)"),
     ("ci: {decision: keep, by: maria}", "ci: {decision: keep, by: sam}", "reviewed an account that they hold"),
+    ("sam: {decision: keep, by: maria}", "sam: {decision: keep, by: sam (team lead)}", "reviewed their own access"),
+    ("sam: {decision: keep, by: maria}", "sam: {decision: keep, by: self}", "reviewed their own access"),
+    ("sam: {decision: keep, by: maria}", "sam: {decision: keep, by: my-org/sre-team}", "has a team as its reviewer"),
     ("sam: {decision: keep, by: maria}", "sam: {decision: maybe, by: maria}", "`sam` has no decision"),
     ("sam: {decision: keep, by: maria}", "sam: {decision: keep, by: TBD}", "`sam` has no reviewer"),
     (
@@ -63,6 +66,20 @@ def test_a_repeated_order_keeps_its_deadline_and_a_later_review_can_keep_the_acc
     second.write_text(second.read_text().replace("decision: remove", "decision: keep"))
 
     assert organization.audit("11-22", save=False).access.removals == {}
+
+
+def test_a_copy_or_a_review_of_an_earlier_run_ends_no_removal(organization):
+    organization.audit("10-01")
+    organization.review("11-05")
+    organization.audit("11-01")
+    path = organization.review("11-02", sam="decision: remove, by: ada")
+    path.with_name("copy.yaml").write_text(path.read_text().replace("decision: remove", "decision: keep"))
+    (path.parent / "2026").mkdir()
+    path.rename(path.parent / "2026" / path.name)
+
+    report = organization.audit("11-22", save=False)
+
+    assert outcome(report, "access-removal/2026+2026-11-01.yaml/sam")[0] == "fail"
 
 
 def test_a_faulty_review_is_a_finding_with_its_line(organization):

@@ -47,13 +47,14 @@ def describe_leavers(
             yield item
         else:
             listed.append(item)
-    for leaver in sorted(listed, key=lambda leaver: leaver.left_on):  # of two dates, the later one counts
-        leavers[f"{PREFIX}/{leaver.name.lower()}"] = leaver
+    for leaver in sorted(listed, key=lambda leaver: leaver.left_on):
+        if leaver.left_on < context.as_of[:10]:  # of two dates that have passed, the later one counts
+            identity = f"{PREFIX}/{leaver.name.lower()}"
+            leavers[identity] = replace(leaver, names=[*leaver.names, *leavers.get(identity, leaver).names])
     names = _index_names(context.scope)
     leavers = {
         identity: replace(leaver, names=sorted({one for name in leaver.names for one in names.get(name, [name])}))
         for identity, leaver in leavers.items()
-        if leaver.left_on < context.as_of[:10]
     }
     renamed, trouble = configuration.resolved.renamed or {}, runs.trouble
     try:

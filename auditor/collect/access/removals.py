@@ -29,7 +29,12 @@ def describe_removals(
             continue
         ordered = dict(_list_removals(identity, review, current.as_of, runs))
         if review.state == "complete":  # a repeated order keeps its first deadline
-            removals = {key: one for key, one in removals.items() if _is_repeated(one, ordered)}
+            earlier = {
+                key for key, one in reviews.items() if (one.run, one.reviewed_on) < (review.run, review.reviewed_on)
+            }
+            removals = {
+                key: one for key, one in removals.items() if one.review not in earlier or _is_repeated(one, ordered)
+            }
         removals |= ordered
     with suppress(StoreError):  # only the time of the proof is missing then
         _follow_stored_runs(removals, reviews, runs, renamed)

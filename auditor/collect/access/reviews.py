@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
@@ -32,6 +33,8 @@ FRESH_DAYS = 30
 """Days after the reviewed run from which the age of a review counts at the latest. A new date in an old file therefore
 renews nothing."""
 STORE_HINT = "Run `auditor audit` with a run store (`store` in auditor.yaml, or `--store`)."
+_NAME_BREAK = re.compile(r"[,;&()]| and | - ")
+"""Separates the names and roles in `by`, as in `sam (team lead)`."""
 
 
 class _Entry(Record, frozen=True, kw_only=True):
@@ -80,7 +83,8 @@ def read_reviews(context: CollectContext, runs: StoredRuns) -> tuple[dict[str, A
     """Return the reviews by their IDs, and a gap for each one that cannot be checked."""
     reviews, gaps = dict[str, AccessReview](), list[Gap]()
     for path in list_review_files(context.root):
-        identity = f"{REVIEWS}/{context.uri(path).rpartition('/')[2]}"
+        depth = len(path.relative_to(context.root / REVIEWS_FOLDER).parts)
+        identity = f"{REVIEWS}/{'+'.join(context.uri(path).split('/')[-depth:])}"
         review, reason, hint = _read_review(path, context, runs)
         reviews[identity] = review
         removals = [one for one in review.decisions if one.decision == "remove"]
@@ -199,7 +203,10 @@ def _find_problems(
         others = set(one.services) - {service for pairs in held.values() for service, _ in pairs}
         holders = {person(holder)[0] for key in accounts for holder in snapshot.record.accounts[key].holders}
         is_person = not accounts or any(snapshot.record.accounts[key].type == "person" for key in accounts)
-        reviewer = person(one.by.removeprefix("github:"))[0]
+        # In `ada (SRE)`, the remark can equal the name of a group.
+        parts = [one.by, *_NAME_BREAK.split(one.by)[: None if is_person or holders else 1]]
+        reviewers = {person(part.strip().removeprefix("github:"))[0] for part in parts}
+        reviewers = {alias for reviewer in reviewers - {""} for alias in aliases.get(reviewer, {reviewer})}
         if record is not None and not accounts:
             hint = did_you_mean(one.name.lower(), entries) or "Remove the entry."
             message = f"the list of run {review.run} does not contain {name}. {hint}"
@@ -207,7 +214,9 @@ def _find_problems(
             message = f"{name} has no decision. Set `decision` to `keep` or `remove`."
         elif not one.by or is_placeholder(one.by):
             message = f"{name} has no reviewer. Set `by` to the person who decided."
-        elif not aliases.get(reviewer, {reviewer}).isdisjoint({person(one.name)[0], *(() if is_person else holders)}):
+        elif "/" in _NAME_BREAK.split(one.by)[0] and "://" not in one.by:
+            message = f"{name} has a team as its reviewer. Set `by` to the person who decided."
+        elif reviewers & {person(one.name)[0], *(("self", "me", "myself") if is_person else holders)}:
             own = "their own access" if is_person else "an account that they hold"
             message = f"`{clip(one.by)}` reviewed {own} ({name}). Another person must decide."
         elif one.services and one.decision == "keep":

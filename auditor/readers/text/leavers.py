@@ -16,13 +16,15 @@ from auditor.words import clip, plural
 MOST_TITLE_ROWS = 20
 _HEADERS = {
     "login": r"(github)?(login|username|user|account|handle)(name)?|github(id)?",
-    "address": r"(work|business|company|primary|employee)?e?mail(address)?(work)?",
+    "address": r"(work|business|company|primary|employee)?e?mail(address)?(primary)?(work)?",
     "name": r"(full|display|employee|legal|preferred)?name|employee|person|worker|leaver",
-    "first": r"(legal)?(first|given)name",
-    "last": r"(legal)?(last|family)name|surname",
+    "first": r"(legal)?(first|given)name|vorname|prénom",
+    "last": r"(legal)?(last|family)name|surname|nachname|nom",
     "status": r"(employment|employee|worker)?status",
-    "date": r"(dateof)?(termination|term|leaving|leave|exit|separation|departure|offboarding|(employment|contract)?end)"
-    r"(date)?|(date)?(left|terminated)(on|at|date)?|last(working)?day(worked|ofwork|ofemployment)?",
+    "last day": r"last(working)?day(worked|ofwork|ofemployment)?|letzterarbeitstag",
+    "date": r"(dateof)?(termination|term|leaving|leave|exit|separation|departure|offboarding)(date)?"
+    r"|(date)?(left|terminated)(on|at|date)?|austritt(sdatum)?|datede(sortie|départ)",
+    "planned end": r"(dateof)?(employment|contract)?end(date)?",
     "other date": r"(effective)?date",
 }
 """Type of column -> pattern for the letters of its header, without remarks in parentheses."""
@@ -30,9 +32,11 @@ _MONTHS = "january february march april may june july august september october n
 _TIME = re.compile(r"(?:t|,? +)\d{1,2}:\d\d.*")
 _WEEKDAY = re.compile(r"^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? +")
 _SUMMARY = re.compile(
-    r"#|(?:grand |sub)?(?:total|sum|count|generated|exported|end of report)(?:[ :]|$)|\(?\d+ (?:rows|records)",
+    r"(?:#|(?:grand |sub)?total|generated|exported|end of report)(?:[ :]|$)|(?:sum|summe|gesamt|count) ?(?:[:\d]|$)"
+    r"|\(?\d+ (?:rows|records)",
     re.IGNORECASE,
 )
+_ACTIVE = frozenset({"active", "actif", "aktiv", "onboarding", "on leave"})
 _ORDER_HINT = "Set `date_order: DMY` or `MDY` in `scope.leavers_file`, or save the dates as YYYY-MM-DD."
 
 Problem = tuple[int, str, str]
@@ -64,13 +68,18 @@ def read_leavers(data: bytes, file: LeaversFile) -> tuple[list[Row], list[Proble
     for line, cells in records:
         values = {kind: [cells[n] for n in numbers if n < len(cells) and cells[n]] for kind, numbers in columns.items()}
         logins = [re.sub(r"^(?:@|(?:https?://)?github\.com/)", "", one).rstrip("/") for one in values["login"]]
-        names = values["name"] or ([" ".join([*values["first"][:1], *values["last"][:1]])] if values["last"] else [])
-        row = Row(line, logins, values["address"], names, "".join(values["date"][:1]))
-        if not row.left_on and "active" in map(str.lower, values["status"]):
+        # Beside a first name, a single word under `Name` is the last name or a nickname.
+        names = [name for name in values["name"] if " " in name or not values["first"]]
+        names = names or [" ".join([*values["first"][:1], last]) for last in (values["last"] or values["name"])[:1]]
+        row = Row(line, logins, values["address"], names, next((one for one in values["date"] if one.strip("0-")), ""))
+        statuses, headers = {one.lower() for one in values["status"]}, _find_columns(cells, file)
+        if headers == columns or (not row.left_on and statuses & _ACTIVE and "terminated" not in statuses):
             continue
-        if not _list_dates(row.left_on) and (_SUMMARY.match(next(filter(None, cells))) or _find_columns(cells, file)):
+        if not _list_dates(row.left_on) and _SUMMARY.match(next(filter(None, cells))):
             continue
-        if not (logins or row.addresses or names):
+        if headers and row.left_on:
+            problems.append((line, "the row looks like the headers of another table", "Keep one table in the file."))
+        elif not (logins or row.addresses or names):
             problems.append((line, "the row has no name", "Enter the login or e-mail address, or remove the row."))
         elif row.left_on:
             dated.append(row)
@@ -106,10 +115,7 @@ def _find_table(
                 if columns is None:
                     if (columns := _find_columns(cells, file)) is None and reader.line_num > MOST_TITLE_ROWS:
                         break
-                elif any(
-                    separator in cell and re.search(r"\d\d[-/.]\d.*[\r\n]|[\r\n].*\d[-/.]\d\d", cell)
-                    for cell in written
-                ):
+                elif any(_contains_rows(cell, separator) for cell in written):
                     problems.append((line, "a quoted value contains further rows", "Add the missing closing quote."))
                 elif any(cells):
                     records.append((line, cells))
@@ -121,6 +127,12 @@ def _find_table(
     return None
 
 
+def _contains_rows(cell: str, separator: str) -> bool:
+    """Return whether a value has further lines that look like rows, as after a missing closing quote."""
+    lines = (line.split(separator) for line in cell.splitlines()[1:] if separator in line)
+    return any(len(parts) > 2 or any(_list_dates(_clean(part)) for part in parts) for parts in lines)
+
+
 def _clean(cell: str) -> str:
     """Return a value without invisible characters, and without the marks that make a spreadsheet keep it as text."""
     text = "".join(letter for letter in unicodedata.normalize("NFKC", cell) if letter.isprintable() or letter.isspace())
@@ -129,11 +141,13 @@ def _clean(cell: str) -> str:
 
 def _find_columns(cells: Sequence[str], file: LeaversFile) -> dict[str, list[int]] | None:
     """Return the numbers of the columns of each type. None if the row lacks the headers for a person and a date."""
+    if any(map(_list_dates, cells)):  # a person, or the filter of a report
+        return None
     headers = ["".join(filter(str.isalpha, re.sub(r"\(.*\)", "", cell.lower()))) for cell in cells]
     columns = {
         kind: [n for n, one in enumerate(headers) if re.fullmatch(pattern, one)] for kind, pattern in _HEADERS.items()
     }
-    columns["date"] = columns["date"] or columns["other date"]
+    columns["date"] = [*columns["last day"], *columns["date"], *columns["planned end"]] or columns["other date"]
     for kind, header in (("login", file.name_column), ("date", file.date_column)):
         if header:
             columns[kind] = [n for n, cell in enumerate(cells) if cell.lower() == _clean(header).lower()]
@@ -144,7 +158,7 @@ def _find_columns(cells: Sequence[str], file: LeaversFile) -> dict[str, list[int
 
 def _with_dates(rows: list[Row], order: str, problems: list[Problem]) -> Iterator[Row]:
     """Yield the rows whose date has one meaning. A date such as 31/10/2026 shows the order for the whole file."""
-    meanings = [_list_dates(row.left_on) for row in rows]
+    meanings = [_list_dates(row.left_on, order) for row in rows]
     shown = {min(dates) for dates in meanings if len(dates) == 1} - {""}
     order = order or (min(shown) if len(shown) == 1 else "")
     for row, dates in zip(rows, meanings, strict=True):
@@ -162,7 +176,7 @@ def _with_dates(rows: list[Row], order: str, problems: list[Problem]) -> Iterato
             )
 
 
-def _list_dates(written: str) -> dict[str, str]:
+def _list_dates(written: str, configured: str = "") -> dict[str, str]:
     """Return the days that a text can mean, by the order of its parts: `DMY`, `MDY`, `YMD`, or "" if it is certain."""
     text = _WEEKDAY.sub("", _TIME.sub("", written.lower()))
     if re.fullmatch(r"[3-6]\d{4}([.,]\d+)?", text):  # spreadsheets count days
@@ -178,7 +192,7 @@ def _list_dates(written: str) -> dict[str, str]:
         orders = {"": (third, second, first) if first.isdigit() else (third, first, second)}
     else:
         orders = {"DMY": (third, second, first), "MDY": (third, first, second)}
-        orders |= {"YMD": (first, second, third)} if len(third) == 2 and "-" in text else {}
+        orders |= {"YMD": (first, second, third)} if len(third) == 2 and ("-" in text or configured == "YMD") else {}
     days: dict[str, str] = {}
     for order, (year, month, day) in orders.items():
         named = [number for number, name in enumerate(_MONTHS, 1) if len(month) > 2 and name.startswith(month)]

@@ -2,7 +2,7 @@
 # title: People who have left cannot change production
 # description: |
 #   - Leavers are the people in `scope.leavers` and in the CSV file `scope.leavers_file`, from the day after
-#     their last day. Without leavers, this control is not applicable.
+#     their last day. Without leavers, this control is not applicable. Remove people who have returned.
 #   - Their accounts, invitations and deploy keys count, and the machine accounts that they hold according to
 #     `scope.people`. A renamed login is recognized by its numeric ID.
 #   - A production secret counts if the person could read it in a stored run, and it was not changed since.

@@ -6,8 +6,8 @@
 #   - A review is complete if it has a date, and a decision for each entry of the list. No one can review
 #     their own access, a second account from `scope.people`, or a key that they hold.
 #   - A review is not accepted if its run is not stored, its hash differs, or its date is in the future.
-#   - A faulty review is a finding until a later one is complete. A draft without a date is no finding while
-#     an earlier review is recent enough.
+#   - A faulty review is a finding until a later one is complete. A draft, which lacks the date and
+#     decisions, is no finding while an earlier review is recent enough.
 #   - Each ordered removal has its own result as soon as it is proven or overdue. It is unknown if a list
 #     that can contain the account was not read.
 # custom:
@@ -131,10 +131,10 @@ _is_replaced(review) if {
 	_is_later(later, review)
 }
 
-# An invalid file has no run, so its name decides.
+# An invalid file has no run, so the date in its name decides.
 _is_later(later, review) if {
 	review.run == 0
-	later.file > review.file
+	_date_in_name(later) > _date_in_name(review)
 }
 
 _is_later(later, review) if {
@@ -143,9 +143,13 @@ _is_later(later, review) if {
 	later.run >= review.run
 }
 
+_date_in_name(review) := regex.find_n(`\d{4}-\d\d-\d\d`, review.file, 1)[0]
+
+# A file that lacks only its date is no draft: without a finding, no one would check its removals.
 _is_early_draft(review) if {
 	review.state == "incomplete"
 	review.reviewed_on == ""
+	count(review.problems) > 1
 	some other in input.access_review
 	other.state in {"complete", null}
 	other.age_days <= _max_days

@@ -53,9 +53,17 @@ test_pass_removal_not_due if {
 }
 
 test_pass_draft_and_replaced_reviews if {
-	_messages([_review({}), _faulty({"reviewed_on": ""})], {}) == set()
+	problems := [{"message": "x.", "at": _at}, {"message": "y.", "at": _at}]
+	_messages([_review({}), _faulty({"reviewed_on": "", "problems": problems})], {}) == set()
 	_messages([_review({}), _faulty({"run": 4})], {}) == set()
-	_messages([_review({}), _faulty({"run": 0, "file": "a.yaml"})], {}) == set()
+	invalid := _faulty({"run": 0, "file": "2026-02-20.yaml"})
+	_messages([_review({"file": "2026-08-20.yaml"}), invalid], {}) == set()
+}
+
+test_fail_review_that_nothing_replaces if {
+	count(_messages([_review({}), _faulty({"reviewed_on": ""})], {})) == 1
+	invalid := _faulty({"run": 0, "file": "2026-11-01.yaml"})
+	count(_messages([_review({"file": "2026-Q3.yaml"}), invalid], {})) == 1
 }
 
 test_fail_old_review if {
