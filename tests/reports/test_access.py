@@ -170,3 +170,11 @@ def test_the_size_does_not_grow_with_the_pairs_of_people_and_services():
     assert sum(entry.alone.count + entry.with_others.count for entry in access.entries) > 1_000_000
     assert len(access.grants) == 3000
     assert {name for name in FORMATS if len(api.render_access(access, name)) > 10_000_000} == set()
+
+
+def test_pseudonyms_hide_the_second_factor_of_an_account_that_keeps_its_name():
+    report = small()
+    account = report.access.accounts["github:dana-gh"]
+    report.access.accounts["github:dana-gh"] = replace(account, type="machine", holders=[], two_factor="off")
+    assert entries(api.list_access(report))[account.name].two_factor == "off"
+    assert entries(api.list_access(report, pseudonyms=True))[account.name].two_factor == "unknown"

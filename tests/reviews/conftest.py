@@ -17,7 +17,7 @@ from tests.services.organization import PAY, WITH_SECRET, workflow
 class Organization:
     def __init__(self, folder, server, world):
         self.folder, self.server, self.world, self.pay = folder, server, world, world.repositories[PAY]
-        self.scope, self.settings = {}, {"store": {"place": "runs"}}
+        self.scope, self.sources, self.settings = {}, {}, {"store": {"place": "runs"}}
         for name, content in workflow(WITH_SECRET, environment="production").items():
             (path := folder / "my-org" / name).parent.mkdir(parents=True)
             path.write_bytes(msgspec.json.encode(content))
@@ -28,6 +28,7 @@ class Organization:
             "repository": {"path": "my-org/*"},
             "github_actions": {"path": "my-org/*/.github/workflows"},
             "github": {"repositories": [PAY], "api_url": self.server.url, "since": "1d"},
+            **self.sources,
         }
         scope = {"production": {"namespaces": ["prod"], "environments": ["production"]}, **self.scope}
         settings = {"organization": "my-org", "scope": scope, "sources": sources, "controls": {"select": ["access.*"]}}
@@ -68,6 +69,7 @@ def organization(tmp_path, monkeypatch):
     pay.stored = {("secrets", "production"): {"PROD_KUBECONFIG": ""}}
     world.tokens["limited"] = Token("limited", user="ada", permissions={"contents": "read", "actions": "read"})
     monkeypatch.setenv("GITHUB_TOKEN", compliant.ADMINISTRATOR)
+    monkeypatch.setenv("KUBECONFIG", str(tmp_path / "no-kubeconfig"))
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     with GitHub(world) as server:
         yield Organization(tmp_path / "audit", server, world)

@@ -142,3 +142,15 @@ def test_a_secret_that_can_no_longer_be_read_is_not_rotated(organization, monkey
 
     assert (status, "`Secrets: read`" in text) == ("unknown", True)
     assert outcome(organization.audit("11-23"), SAM)[0] == "fail"
+
+
+def test_a_leaver_can_have_an_account_in_a_configured_system_that_was_never_read(organization):
+    organization.audit("11-20")
+    organization.remove("sam")
+    organization.scope = {"leavers": {"sam": "2026-11-21"}}
+    assert outcome(organization.audit("11-24", save=False), SAM)[0] == "pass"
+
+    organization.sources = {"kubernetes": {"cluster": "production", "context": "missing"}}
+    status, text = outcome(organization.audit("11-24", save=False), SAM)
+
+    assert (status, "`sam` can have an account in a list that was not read" in text) == ("unknown", True)

@@ -147,3 +147,13 @@ def test_the_command_writes_a_draft_beside_the_configuration(organization, audit
     text = (organization.folder / "access-reviews/2026-11-01.yaml").read_text()
     assert '  # person; with others: my-org/pay\n  sam: {decision: "", by: ""}\n' in text
     assert "`sam` has no decision" in outcome(organization.audit("11-02"), REVIEW)[1]
+
+
+def test_unread_deploy_keys_prove_no_removal(organization):
+    organization.pay.keys = [Key("ci", 1, read_only=False, added_by="sam")]
+    organization.server.order("*/keys", status=403, message="Resource not accessible by integration")
+    organization.audit("11-01")
+    organization.review("11-02", sam="decision: remove, by: ada")
+    organization.remove("sam")
+
+    assert outcome(organization.audit("11-20"), REMOVAL)[0] == "unknown"

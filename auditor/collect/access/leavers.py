@@ -30,6 +30,8 @@ RETIRED_DAYS = 30
 """A service that is missing in a run this many days before a person's last day needs no proof of the removal."""
 _ALWAYS = frozenset({"github", "key"})
 """Systems in which each leaver is searched."""
+_OTHER_LISTS = frozenset({"cluster_access", "ci_server", "server_group", "server_group.complete", "server_project"})
+"""Types of gaps that hide the accounts of a cluster or of the gocdnext server."""
 
 
 def describe_leavers(
@@ -64,6 +66,7 @@ def describe_leavers(
         trouble = str(error)
     secrets = ProductionSecrets(gathered.facts, context.scope, gathered.gaps)
     similar = _index_undeclared(current, names)
+    hidden = next((gap for gap in gathered.gaps if gap.kind in _OTHER_LISTS and not gap.unconfigured), None)
     for identity, earlier in leavers.items():
         leaver, unread = _observe(earlier, current, renamed)
         leaver, unread_secrets = secrets.check(leaver)
@@ -72,11 +75,19 @@ def describe_leavers(
             _doubt_identity(leaver, current, similar, is_declared=not names.keys().isdisjoint(leaver.names)),
             (unread, UNREAD_HINT),
             unread_secrets,
+            _doubt_other_lists(leaver, hidden),
         ]
         reason, hint = next((doubt for doubt in doubts if doubt[0]), ("", ""))
         yield identity, replace(leaver, complete=None if reason else True)
         if reason:
             yield gap_at(leaver.at, "leaver.complete", identity, reason, hint=hint, unconfigured=runs.is_optional)
+
+
+def _doubt_other_lists(leaver: Leaver, gap: Gap | None) -> tuple[str, str]:
+    """Return a reason and a hint if the accounts of a configured system were not read."""
+    if gap is None:
+        return "", ""
+    return f"`{clip(leaver.name)}` can have an account in a list that was not read. {gap.reason}", gap.hint
 
 
 def _read_file(file: LeaversFile, context: CollectContext) -> Iterator[Leaver | Gap]:

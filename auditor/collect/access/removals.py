@@ -101,7 +101,8 @@ def check_removal(removal: AccessRemoval, run: Snapshot, renamed: Mapping[str, s
     held = run.list_permissions(run.find_accounts([removal.name.lower()], removal.accounts), limit)
     reviewed = {renamed.get(name, name) for one in removal.accounts for name in one.services}
     services = (limit & present if limit else set(present)) | (set() if removal.gone_at else reviewed)
-    doubt = run.find_doubt(held, list_systems(removal.accounts), services)
+    systems = list_systems(removal.accounts)
+    doubt = run.find_doubt(held, systems | {"key"} if "github" in systems else systems, services)  # people add keys
     if not doubt and (unlisted := sorted(reviewed.intersection(run.unlisted) - present)):
         doubt = run.explain_unread(unlisted[0], ())
     remaining = run.describe(held)

@@ -100,10 +100,12 @@ class _Names:
         return sorted(map(self.account, identities))
 
     def entry(self, entry: AccessEntry) -> AccessEntry:
-        """Return an entry with pseudonyms."""
+        """Return an entry with pseudonyms. An account that keeps its name does not show its second factor."""
+        name = self.of(entry.name, "".join(entry.accounts[:1]))
         return replace(
             entry,
-            name=self.of(entry.name, "".join(entry.accounts[:1])),
+            name=name,
+            two_factor="unknown" if name == entry.name and entry.two_factor else entry.two_factor,
             accounts=self.accounts(entry.accounts),
             holds=self.accounts(entry.holds),
             holders=sorted(self._people.get(name.lower(), "a person") for name in entry.holders),
