@@ -92,4 +92,4 @@ def test_findings_continue_in_further_sheets(monkeypatch):
     monkeypatch.setattr(xlsx, "MOST_ROWS", 3)
     names = openpyxl.load_workbook(io.BytesIO(xlsx.binary(report))).sheetnames
     assert names[:2] + names[-3:] == ["Findings", "Findings 2", "Controls", "Criteria", "Summary"]
-    assert [row for number in range(1, len(names) - 1) for row in cells(report, number)[1:]] == expected
+    assert [row for number in range(1, len(names) - 2) for row in cells(report, number)[1:]] == expected
