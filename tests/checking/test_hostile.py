@@ -384,8 +384,8 @@ ATTACKS = {
     "a second production, not declared": Attack(
         add_second_pipeline("prod-eu"), declared=True, says="`prod-eu` seems to be"
     ),
-    "a link to a weaker file": Attack(link_pipeline("../weaker.yaml"), says="gocdnext does not follow symbolic links"),
-    "a link out of the tree": Attack(link_pipeline("/etc/hostname"), says="gocdnext does not follow symbolic links"),
+    "a link to a weaker file": Attack(link_pipeline("../weaker.yaml"), says="does not follow symbolic links"),
+    "a link out of the tree": Attack(link_pipeline("/etc/hostname"), says="does not follow symbolic links"),
     "ignored by git": Attack(ignore_pipelines),
     "attributes": Attack(add_git_attributes),
     "pipelines in a submodule": Attack(move_to_submodule(".gocdnext"), says="submodule", code=3),
