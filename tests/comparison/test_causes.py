@@ -164,7 +164,7 @@ def test_one_commit_with_the_same_edit_in_several_files_is_one_cause(repository)
         repository.edit(f"services/{name}/{PIPELINE}", "required: 2", "required: 1")
     repository.commit("Lower all")
     (cause,) = repository.compare().causes
-    assert cause.text.endswith("changed from 2 to 1, and likewise in 1 other file")
+    assert cause.text.endswith("(required: from `2` to `1`), and likewise in 1 other file")
 
 
 def test_a_waiver_is_a_cause_when_it_is_added_with_its_finding_extended_or_widened(repository):
