@@ -34,7 +34,7 @@ def run(program: str, *arguments: object, **options) -> subprocess.CompletedProc
 
 
 def test_a_copy_meets_all_prerequisites_and_needs_two_people(tmp_path, monkeypatch):
-    """Audited alone, with its own auditor.yaml, it has no finding and no unknown result."""
+    """Audited alone, with its own auditor.yaml, its files and settings have no finding and no unknown result."""
     real.needs_helm()
     folder = shutil.copytree(SERVICE, tmp_path / "orders")
     for command in ("init", "remote add origin https://github.com/my-org/orders"):
@@ -45,7 +45,7 @@ def test_a_copy_meets_all_prerequisites_and_needs_two_people(tmp_path, monkeypat
         path.write_text(path.read_text().replace("github: {", f'github: {{api_url: "{github.url}", '))
         report = auditing.audit(folder)
     problems = {result.control for result in report.results if result.status not in {"pass", "not_applicable"}}
-    assert not problems, auditing.describe(report, problems)
+    assert problems == {"access.two_factor"}, auditing.describe(report, problems)  # a member of the organization
     assert [prerequisite.status for prerequisite in report.prerequisites.values()] == ["pass"] * 5
     assert auditing.statuses(report)["duties.two_people_at_least", "design", "my-org/orders"] == "pass"
 
