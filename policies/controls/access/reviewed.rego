@@ -143,7 +143,7 @@ _is_later(later, review) if {
 	later.run >= review.run
 }
 
-_date_in_name(review) := regex.find_n(`\d{4}-\d\d-\d\d`, review.file, 1)[0]
+_date_in_name(review) := regex.find_n(`[0-9]{4}-[0-9]{2}-[0-9]{2}`, review.file, 1)[0]
 
 # A file that lacks only its date is no draft: without a finding, no one would check its removals.
 _is_early_draft(review) if {
