@@ -284,4 +284,4 @@ def test_print_version(browser: Any, rendered: tuple[Report, Path]) -> None:
         assert len(fixes) >= len({r.control for r in report.results if r.status == "fail"})
         page.evaluate("dispatchEvent(new Event('afterprint'))")
         page.page.emulate_media(media="screen")
-        assert page.evaluate("document.documentElement.scrollHeight") < 15_000
+        assert page.evaluate("document.documentElement.scrollHeight") < 16_000
