@@ -156,4 +156,7 @@ def test_unread_deploy_keys_prove_no_removal(organization):
     organization.review("11-02", sam="decision: remove, by: ada")
     organization.remove("sam")
 
-    assert outcome(organization.audit("11-20"), REMOVAL)[0] == "unknown"
+    report = organization.audit("11-20")
+
+    assert outcome(report, REMOVAL)[0] == "unknown"
+    assert outcome(report, REVIEW)[0] == "unknown"  # no one decided about the key

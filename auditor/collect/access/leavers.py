@@ -146,7 +146,7 @@ def _observe(leaver: Leaver, run: Snapshot, renamed: Mapping[str, str]) -> tuple
     """Return a leaver with their state in the next run, and the reason if this run does not show the complete state."""
     days_left = count_days(run.as_of, leaver.left_on)
     held = run.list_permissions(run.find_accounts(leaver.names, leaver.accounts))
-    if days_left >= 0:  # until the last day, a login belongs to the person, whoever had it before
+    if days_left >= 0:  # until the last day, the login identifies the person, even if its numeric ID changed
         held |= run.list_permissions(run.find_accounts(leaver.names, ()))
     if not (held or leaver.accounts):
         return leaver, ""

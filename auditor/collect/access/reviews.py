@@ -73,10 +73,12 @@ def list_entries(record: AccessRecord) -> dict[str, list[str]]:
 
 
 def explain_missing_writers(record: AccessRecord) -> str:
-    """Return why a list can lack people with write access, or ""."""
+    """Return why a list can lack people or deploy keys with write access, or ""."""
     grants = (grant for service in record.services.values() for grant in service.grants if grant.permission == "write")
     reasons = (record.groups[grant.group].incomplete for grant in grants if grant.group in record.groups)
-    return next(filter(None, reasons), "" if record.services else "It contains no service.")
+    snapshot = Snapshot(record, "")
+    keys = (snapshot.explain_unread(name, ["key"]) for name in record.services)
+    return next(filter(None, (*reasons, *keys)), "" if record.services else "It contains no service.")
 
 
 def read_reviews(context: CollectContext, runs: StoredRuns) -> tuple[dict[str, AccessReview], list[Gap]]:
