@@ -27,6 +27,32 @@ undecided[effect] contains id if {
 	some effect in _effects(touch)
 }
 
+undecided[effect] contains id if {
+	some id, job in input.job
+	job.touches == null
+	data.lib.scope.production_repository(id)
+	some effect in _possible_effects(job)
+}
+
+# `unread`: the job can also have approval gates that its file does not show.
+_possible_effects(job) := {"change", "deploy", "images", "migrate", "unread"} if {
+	not job.possible_changes
+} else := {effect | some effect in job.possible_changes} | {"images" | _may_deploy_images(job)}
+
+_may_deploy_images(job) if {
+	"deploy" in job.possible_changes
+	some other in input.job
+	[other.builds, other.publishes] != [[], []]
+}
+
+# Jobs that may change production behind an approval gate.
+possibly_gated contains id if {
+	some id in undecided.change
+	input.job[id].gates != []
+}
+
+possibly_gated contains id if some id in undecided.unread
+
 # The receiver of a commit or a dispatch can do anything.
 _effects(touch) := {"change", "deploy", "images", "migrate"} if {
 	is_commit(touch)

@@ -31,3 +31,21 @@ test_gates_of_a_job_with_an_unknown_target_are_resources if {
 	data.controls.duties.gate_approvers.subjects == {"o/r#p/j"} with input as doc
 	data.controls.duties.author_excluded.subjects == {"o/r#p/j"} with input as doc
 }
+
+_unread_effects(fields) := {effect | some effect, _ in found} if {
+	job := object.union({"gates": [], "touches": null, "builds": [], "publishes": []}, fields)
+	found := data.lib.jobs.undecided with input as {"scope": _scope, "job": {"o/r#p/j": job}}
+}
+
+test_effects_of_an_unknown_command if {
+	_unread_effects({}) == {"change", "deploy", "images", "migrate", "unread"}
+	_unread_effects({"possible_changes": ["change"], "builds": null}) == {"change"}
+	_unread_effects({"possible_changes": ["change", "deploy"]}) == {"change", "deploy"}
+	_unread_effects({"possible_changes": ["deploy"], "builds": null}) == {"deploy", "images"}
+}
+
+test_an_unread_job_can_have_gates_and_charts if {
+	doc := {"scope": _scope, "job": {"o/r#p/j": {"gates": [], "touches": null, "releases": null}}}
+	data.lib.jobs.possibly_gated == {"o/r#p/j"} with input as doc
+	data.controls.rollouts.deploy_uses_rollout.subjects == {"o/r#p/j"} with input as doc
+}

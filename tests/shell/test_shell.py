@@ -305,3 +305,22 @@ def test_the_main_part_of_a_script_runs_unless_it_is_sourced(call, conditional):
     script = 'if [[ "${BASH_SOURCE[0]}" == "${0}" ]]; then\n  a\nfi\n'
     found = commands(call, scripts={"./check.sh": script, "check.sh": script})
     assert [command.conditional for command in found if command.name == "a"] == [conditional]
+
+
+@pytest.mark.parametrize(
+    "start",
+    [
+        '"$(dirname "$0")/b.sh"',
+        "D=$(cd $(dirname $0); pwd)\n$D/b.sh",
+        'D="$( cd -- "$( dirname -- "${BASH_SOURCE[0]}" )" &> /dev/null && pwd -P )"\nsource "$D/b.sh"',
+        'D=$(dirname "$(readlink -f "$0")")\nR=$(cd "$D/.." && pwd)\nbash "$R/ci/b.sh"',
+        '"$(git rev-parse --show-toplevel)/ci/b.sh"',
+    ],
+)
+def test_a_script_starts_another_in_its_folder(start):
+    assert lines("ci/a.sh", scripts={"ci/a.sh": start, "/workspace/ci/b.sh": "zork"})[-1] == "zork"
+
+
+def test_a_guard_in_a_recipe_is_no_command():
+    makefile = "all:\n\t$(if $(TAG), , $(error Set TAG, please))\n\t$(if $(TAG),zork)\n"
+    assert [line for line in lines("make all", scripts={"Makefile": makefile}) if "$" in line] == ["${if}"]

@@ -35,6 +35,7 @@ from auditor.readers.text.regex import compile_lazily
 _PAGES = compile_lazily(r"gh-deploy|gh-pages|github-pages")
 _REQUEST = compile_lazily(r"(?i)^curl$|webhook|http-?request")
 _ACTION = compile_lazily(r"[\w.-]+/[\w./-]+@\S+")
+_DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![a-z])(?:db|pg)(?![a-z])")
 _MAX_CREDENTIALS = 3
 _IDENTITY = "an OIDC token"
 
@@ -85,17 +86,28 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
     """Record the deployments of unknown commands. Return the question about a command that may deploy."""
     context = job.context
     for effect, credentials, deploys in steps:
-        if not deploys:
-            reason = f"{effect.message}, and the job receives {credentials[0] or _IDENTITY}"
-            return job.ask(reason, effect.at, job.clues(effect.at).hint)
         texts = [effect.command, *job.clues(effect.at).titles, *job.names]
         nearest = next((text for text in texts if names_deployment(text) or names_maintenance(text)), "")
+        if not deploys:
+            if effect.runs not in {"hidden", "deployment"}:
+                limit_question(context.actions, [*texts, *credentials], may_deploy=not names_maintenance(nearest))
+            reason = f"{effect.message}, and the job receives {credentials[0] or _IDENTITY}"
+            return job.ask(reason, effect.at, job.clues(effect.at).hint)
         verb = "change" if names_maintenance(nearest) else "deploy"
         tool = find_program(effect.command)
         record_touch(context, effect.at, verb, tool, credentials=credentials[:_MAX_CREDENTIALS], unread=True)
         if verb == "deploy":
             _mark_later_probes(effect, context.actions)
     return None
+
+
+def limit_question(actions: Actions, names: list[str], *, may_deploy: bool) -> None:
+    """Record what a job can do if it changes production, so that other controls do not become unknown."""
+    if actions.touches or "touches" in actions.unknown_lists:
+        return
+    actions.possible_changes = ["change"]
+    actions.possible_changes += ["deploy"] if may_deploy else []
+    actions.possible_changes += ["migrate"] if any(map(_DATABASE.search, names)) else []
 
 
 def _mark_later_probes(deployment: UnknownCommand, actions: Actions) -> None:

@@ -25,6 +25,7 @@ from auditor.model.facts.actions import (
     Dispatch,
     ImageSetting,
     Merge,
+    PossibleChange,
     Publish,
     Release,
     RunCheck,
@@ -297,6 +298,8 @@ class Actions(Struct):
 
     unknown_effects: list[UnknownCommand] = []
     """Commands whose effect is unknown."""
+    possible_changes: list[PossibleChange] = []
+    """As in `Job.possible_changes`."""
     unknown_lists: dict[str, UnknownList] = {}
     """Name of a list above -> why it is unknown."""
     unreadable_reason: str = ""

@@ -38,10 +38,10 @@ _PUBLISHES = compile_lazily(r"push|publish|release|promote|bake|jib|docker|image
 
 
 def action_fields(
-    actions: Actions, identity: str, at: At, secrets: Collection[str]
+    actions: Actions, identity: str, at: At, secrets: Collection[str], *, may_release: bool = True
 ) -> tuple[dict[str, Any], list[Gap]]:
     """Return the lists of actions, None for each unknown one, and the gaps. Some gaps are about a single field of an
-    action."""
+    action. `may_release`: whether an unknown image or tag of the job can be a release."""
     inputs = {"inputs": list(dict.fromkeys(actions.inputs)) or UNSET}
     if actions.unreadable_reason:
         location = actions.unreadable_at or at
@@ -53,14 +53,18 @@ def action_fields(
         job_gap(identity, name, reason.message, reason.hint, reason.at)
         for name, reason in actions.unknown_lists.items()
     ]
-    if "publishes" not in missing and (unpublished := _find_unknown_publication(actions, secrets)) is not None:
+    unpublished = _find_unknown_publication(actions, secrets) if may_release else None
+    if "publishes" not in missing and unpublished is not None:
         missing.add("publishes")
         gaps.append(
             job_gap(identity, "publishes", unpublished.message, "Specify the images in the pipeline.", unpublished.at)
         )
     fields = dict(zip(ACTIONS, _get_lists(actions), strict=True)) | dict.fromkeys(missing.intersection(ACTIONS))
     fields |= {"dispatches": actions.dispatches, "merges": actions.merges} | inputs
-    return fields, [*gaps, *_find_detail_gaps(actions, identity), *_find_setting_gaps(identity, fields)]
+    if "touches" in missing and actions.possible_changes:
+        fields["possible_changes"] = actions.possible_changes
+    gaps += [gap for gap in _find_detail_gaps(actions, identity) if may_release or gap.kind != "job.publishes.tag"]
+    return fields, [*gaps, *_find_setting_gaps(identity, fields)]
 
 
 def remove_duplicates(actions: Actions) -> None:

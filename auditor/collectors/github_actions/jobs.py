@@ -8,6 +8,7 @@ from typing import Any
 import msgspec
 
 from auditor.analysis.production.declared import matches_any, on_production
+from auditor.analysis.production.purposes import stages_of_title
 from auditor.analysis.production.unread_steps import find_unread_steps, record_unread_steps
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
@@ -263,7 +264,8 @@ def _build_job(
     actions.inputs = job.reader.outsiders.complete(actions.inputs, changes_production=releases)
     if job.secrets or node.job.inherits_secrets or list_token_writes(node) or releases:
         yield from (job_gap(job.id, "inputs.outsiders", *doubt) for doubt in job.reader.outsiders.doubts[:1])
-    lists, gaps = action_fields(actions, job.id, at, [secret.name for secret in job.secrets])
+    secrets = [secret.name for secret in job.secrets]
+    lists, gaps = action_fields(actions, job.id, at, secrets, may_release=_may_release(job, pipeline))
     yield from gaps
     if job.signs.question is not None and lists["touches"] is not None:
         yield job_gap(job.id, "touches.namespace", *job.signs.question)
@@ -355,6 +357,14 @@ def _build_job(
             **lists,
         ),
     )
+
+
+def _may_release(job: AnalyzedJob, pipeline: Pipeline) -> bool:
+    """Return whether an image of a job can be a release. Previews and workflows for other environments publish none."""
+    if {event.name for event in pipeline.events} == {"pull_request"}:
+        return not job.actions.publishes  # `pipelines.pr_never_publishes` needs to know whether there is an image
+    stages = {stage for name in job.signs.pipeline_names for stage in stages_of_title(name)}
+    return stages != {"other"} or not {"tag", "release", "pull_request"}.isdisjoint(job.signs.causes)
 
 
 def _check_name(node: JobNode) -> str:

@@ -52,16 +52,18 @@ from auditor.collectors.github_actions.workflow import DEFAULT_REF, Action, Scri
 from auditor.model.facts.actions import JobImage, Trace
 from auditor.model.facts.pipelines import Notification
 from auditor.readers.github_expressions import Prefix
+from auditor.readers.shell import powershell
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
-from auditor.words import sentence
+from auditor.words import clip, sentence
 
 MAX_ACTION_STEPS = 1000
 """Steps of composite actions in one variant of a job. Actions that use each other several times multiply their steps."""
 _VERSION = re.compile(r"v?(\d+)(?:\.|$)")
 # The repository of the run, or a fork of it.
 _RUN_REPOSITORY = compile_lazily(r"\$\{\{.*\bgithub\.(?:repository\b|event\.(?!inputs|client_payload))")
+_POWERSHELL = frozenset({"powershell", "pwsh"})
 _SHELLS = {"": (True, False), "bash": (True, True), "sh": (True, False)}
 """`shell` -> whether the script runs with `errexit` and `pipefail`."""
 
@@ -191,17 +193,18 @@ class StepReader(Struct, kw_only=True):
         if (folder := lookup.folder_of(step)) is not None:
             actions.current["folder"] = lookup.fill(folder.text)
         errexit, pipefail = _SHELLS.get(shell, ("-e" in shell, "pipefail" in shell))
-        is_shell = not shell or shell.split()[0] in {"bash", "sh"}
+        program = shell.split()[0] if shell else "bash"
+        is_shell = program in {"bash", "sh"}
         is_optional = self._in_optional_action or can_be_skipped(step, lookup)
         may_fail = is_optional or step.continue_on_error is not None
         self.value_inputs.run_script(step, script, lookup, is_shell=is_shell, is_optional=may_fail)
         if not is_shell:
-            record_powershell_downloads(script.text, script.at, self.context)
-            record_powershell_uploads(script.text, script.at, self.context)
-            first = next((line.strip() for line in script.text.splitlines() if line.strip()), "")
-            self.context.add_unknown_command(first[:60], script.at, f"{shell[:40]} script")
-            self._set_outputs(step, lookup, {}, has_unknown_outputs=True)
-            return
+            translated = powershell.to_shell(script.text) if program in _POWERSHELL else None
+            if translated is None:
+                self._run_other_language(script, program)
+                self._set_outputs(step, lookup, {}, has_unknown_outputs=True)
+                return
+            script, errexit, pipefail = replace(script, text=translated), False, False  # the last exit code counts
         actions.files = {name: text for name, text in actions.files.items() if name not in {OUTPUTS, ENVIRONMENT}}
         tags = self.context.variables.get(TAGS_VARIABLE, ("",))[0]
         text = expand_tag_loops(expand_tag_options(lookup.fill(script.text), tags), self.context.variables)
@@ -228,6 +231,17 @@ class StepReader(Struct, kw_only=True):
             self.values.record_outputs(step.id, script.text, origins, lookup, is_optional=is_optional)
         self.values.certain.record_variables(state, is_optional=is_optional)
         self.values.record_variables(script.text, is_optional=is_optional)
+
+    def _run_other_language(self, script: Script, program: str) -> None:
+        """Record a script that is not evaluated. Each command of PowerShell is an unknown command of its own."""
+        record_powershell_downloads(script.text, script.at, self.context)
+        record_powershell_uploads(script.text, script.at, self.context)
+        if program not in _POWERSHELL:
+            first = next((line.strip() for line in script.text.splitlines() if line.strip()), "")
+            self.context.add_unknown_command(first[:60], script.at, f"{program[:40]} script")
+            return
+        for line, command in powershell.list_commands(script.text) or [(0, program)]:
+            self.context.add_unknown_command(clip(command), script.locate(line), "PowerShell command")
 
     def _set_outputs(
         self, step: Step, lookup: Lookup, outputs: dict[str, Trace], *, has_unknown_outputs: bool = False

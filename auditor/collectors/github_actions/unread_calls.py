@@ -15,7 +15,7 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.production.unread_steps import UnreadStep
+from auditor.analysis.production.unread_steps import UnreadStep, limit_question
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.unknown_effects import suggests_deployment
 from auditor.collectors.github_actions import DeclaredAction, known_actions
@@ -55,7 +55,7 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     secrets += [name for name in context.secrets if is_named and not is_harmless(name)]
     has_access = bool(secrets) or permissions_of(node).allows_write("id-token")
     names = [name for name in (file_name, *job.names) if "build" not in name.lower()]
-    is_other_work = any(map(names_other_work, names)) or names_documentation(file_name)
+    is_other_work = any(map(names_other_work, names)) or any(map(names_documentation, [file_name, *job.names]))
     is_routine = is_other_work and not (is_named or suggests_deployment(file_name))
     may_deploy = node.job.inherits_secrets or (has_access and not is_routine)
     stages = {stage for name in job.names for stage in stages_of_title(name)}
@@ -63,6 +63,8 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     if job.declaration(scope) == "production":
         context.actions.clues[at] = Clues(credentials=set(context.secrets))
     elif may_deploy and not (is_for_other_stage or job.declaration(scope)):
+        if is_other_work and not is_named:
+            limit_question(context.actions, [file_name, *job.names], may_deploy=False)
         hint = f"{node.hint} {suggest_declaration(name, node.job.inputs, {})}".strip()
         context.mark_unknown(("touches",), f"{node.problem}. It receives credentials", at, hint)
 

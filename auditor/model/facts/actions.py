@@ -167,6 +167,7 @@ class Dispatch(Record, frozen=True, kw_only=True):
     at: At
 
 
+PossibleChange = Literal["change", "deploy", "migrate"]
 Platform = Literal["containers", "source", "task", "other"]
 
 

@@ -17,6 +17,7 @@ from auditor.model.facts.actions import (
     IdentityToken,
     JobImage,
     Merge,
+    PossibleChange,
     ProductionCredential,
     Publish,
     Release,
@@ -217,6 +218,9 @@ class Job(Fact, frozen=True, kw_only=True):
     """Steps that log in to a cloud with an OIDC token. Empty for gocdnext."""
     touches: list[Touch] | None
     """Deployments, migrations and other actions on external systems."""
+    possible_changes: list[PossibleChange] | UnsetType = UNSET
+    """What the job can do if `touches` is `null` because of one unknown command or workflow, according to its names and
+    credentials. Missing if it can do anything, or if `touches` is known."""
     builds: list[Build] | None
     """Image builds."""
     publishes: list[Publish] | None

@@ -7,6 +7,7 @@ import math
 from collections.abc import Callable, Mapping
 
 from auditor.readers.shell import constants
+from auditor.readers.shell.own_folder import evaluate_folder
 from auditor.readers.shell.state import MAX_VALUE, MAX_VALUES, Options, State
 from auditor.readers.shell.tree import Piece, Word
 from auditor.readers.text.references import split_words
@@ -175,7 +176,7 @@ def _expand_piece(piece: Piece, chosen: Mapping[str, str], state: State, substit
     if piece.kind == "text":
         return piece.text
     if piece.kind == "command":
-        printed = substitute(piece)
+        printed = evaluate_folder(piece.text, state) or substitute(piece)
         return f"{piece.text[:2]}{printed})" if piece.text.startswith(("<(", ">(")) else printed
     if piece.kind == "other":
         return state.resolve_expression(piece.text) if piece.text.startswith("${{") else piece.text

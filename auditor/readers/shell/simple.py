@@ -11,7 +11,7 @@ from typing import NamedTuple
 from msgspec.structs import replace
 
 from auditor.model.place import At
-from auditor.readers.shell import branches, constants
+from auditor.readers.shell import branches, constants, own_folder
 from auditor.readers.shell.assigning import ASSIGN, declare, read_file, set_from_text
 from auditor.readers.shell.expand import certain_values, has_certain_count, remove_start
 from auditor.readers.shell.outcome import TESTS, find_tested_commands, mark_early_successes
@@ -408,9 +408,12 @@ def _run_script_file(script: Script, words: list[str], at: At, context: Context,
     state.in_files.append(script.text)
     strict = script.text.startswith("#!") and " -e" in script.text.split("\n", 1)[0]
     guesses, state.guesses = state.guesses, frozenset()
+    outer = state.started_script, state.current_script
+    state.started_script = state.current_script = own_folder.locate_script(words[0], state.folder)
     printed = _run_in_new_shell(
         script, words[1:], context, state, errexit=strict, is_complete=has_certain_count(words[0])
     )
+    state.started_script, state.current_script = outer
     state.guesses = guesses
     state.in_files.pop()
     return printed
@@ -427,8 +430,9 @@ def _run_source(path: str, context: Context, state: State) -> None:
     state.in_files.append(script.text)
     first = len(state.left)
     was_sourced, state.is_sourced = state.is_sourced, True
+    outer, state.current_script = state.current_script, own_folder.locate_script(path, "")
     _run_text(script.text, context, state, script.locate)
-    state.is_sourced = was_sourced
+    state.is_sourced, state.current_script = was_sourced, outer
     branches.rejoin(state, "return", first=first)
     state.in_files.pop()
     state.ended = "" if state.ended == "return" else state.ended

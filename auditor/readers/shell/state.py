@@ -217,6 +217,10 @@ class State(Struct):
     """The arguments and input of each shell, `eval` and `source` whose code is unknown, after the number of commands."""
     sourced_files: list[str] = []
     """Files with variables that the script reads with `source`."""
+    started_script: str = ""
+    """The absolute path in `$0`, "" outside of the scripts of the repository."""
+    current_script: str = ""
+    """The absolute path in `$BASH_SOURCE`."""
     is_sourced: bool = False
     """Whether `source` runs the current script."""
     background: dict[str, list[Command]] = {}

@@ -27,7 +27,7 @@
 #   step: 3
 #   prerequisite: 2
 #   aspects: [design]
-#   subjects: [job.touches.verb]
+#   subjects: [job.pipeline]
 #   subjects_description: jobs that deploy images to staging or production
 #   reads: [job.touches]
 #   looks_up:

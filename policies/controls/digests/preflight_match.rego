@@ -19,7 +19,7 @@
 #   step: 3
 #   prerequisite: 2
 #   aspects: [design]
-#   subjects: [job.touches.verb]
+#   subjects: [job.pipeline]
 #   subjects_description: jobs that deploy to production
 #   reads: [job.after, job.digest_checks, job.touches.namespace]
 #   looks_up:

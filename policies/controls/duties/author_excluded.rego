@@ -24,7 +24,7 @@
 #     the person who started the run. Otherwise, one person can change production alone.
 #   severity: high
 #   aspects: [design]
-#   subjects: [job.touches.verb]
+#   subjects: [job.pipeline]
 #   subjects_description: production jobs that wait for an approval gate
 #   reads: [job.gates, absent job.approved, job.touches.namespace]
 #   looks_up:
@@ -70,10 +70,7 @@ subjects contains id if {
 	job.gates != []
 }
 
-subjects contains id if {
-	some id in data.lib.jobs.undecided.change
-	input.job[id].gates != []
-}
+subjects contains id if some id in data.lib.jobs.possibly_gated
 
 _jobs[id] := job if {
 	some id, job in data.lib.jobs.production

@@ -21,7 +21,7 @@
 #   severity: high
 #   step: 3
 #   aspects: [design]
-#   subjects: [job.touches.verb]
+#   subjects: [job.pipeline]
 #   subjects_description: production jobs that wait for an approval gate
 #   reads: [job.gates, gate.code_owners, absent job.approved, job.touches.namespace]
 #   looks_up: [gate.required, gate.groups, gate.approvers]
@@ -63,10 +63,7 @@ subjects contains id if {
 	job.gates != []
 }
 
-subjects contains id if {
-	some id in data.lib.jobs.undecided.change
-	input.job[id].gates != []
-}
+subjects contains id if some id in data.lib.jobs.possibly_gated
 
 failures contains {
 	"subject": id, "message": fault.message, "at": gate.at, "absent": data.lib.gates.undecided(job),

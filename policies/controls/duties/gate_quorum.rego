@@ -22,7 +22,7 @@
 #     same person can approve all of them.
 #   severity: critical
 #   aspects: [design]
-#   subjects: [job.touches.verb]
+#   subjects: [job.pipeline]
 #   subjects_description: production jobs that wait for an approval gate
 #   looks_up: [gate.required, absent gate.author_excluded, absent pipeline.starts]
 #   reads: [job.gates, absent job.approved, job.touches.namespace]
@@ -73,10 +73,7 @@ subjects contains id if {
 	job.gates != []
 }
 
-subjects contains id if {
-	some id in data.lib.jobs.undecided.change
-	input.job[id].gates != []
-}
+subjects contains id if some id in data.lib.jobs.possibly_gated
 
 failures contains {
 	"subject": id, "message": message, "at": gate.at,

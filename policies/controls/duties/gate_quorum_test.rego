@@ -42,7 +42,7 @@ test_fail_negative_quorum if {
 
 test_unknown_touches_unread if {
 	doc := _document(null, 1)
-	count(data.controls.duties.gate_quorum.subjects) == 0 with input as doc
+	count(data.controls.duties.gate_quorum.subjects) == 1 with input as doc
 	count(data.controls.duties.gate_quorum.failures) == 0 with input as doc
 }
 

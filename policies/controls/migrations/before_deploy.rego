@@ -20,7 +20,7 @@
 #     not checked.
 #   severity: high
 #   aspects: [design]
-#   subjects: [job.touches.verb]
+#   subjects: [job.pipeline]
 #   subjects_description: jobs that migrate a production database
 #   reads: [job.gates, job.touches.namespace]
 #   looks_up: [job.touches, job.after, job.pipeline, pipeline.starts]

@@ -100,9 +100,9 @@ test_unknown_order_and_gates_unread if {
 	count(data.controls.migrations.before_deploy.failures) == 0 with input as doc
 }
 
-test_not_applicable_touches_unread if {
+test_unknown_touches_unread if {
 	doc := _document(object.union(_migrate, {"touches": null}), _deploy, "manual")
-	count(data.controls.migrations.before_deploy.subjects) == 0 with input as doc
+	count(data.controls.migrations.before_deploy.subjects) == 1 with input as doc
 }
 
 test_fail_example_adds_the_migration_to_needs if {

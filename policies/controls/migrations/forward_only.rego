@@ -18,7 +18,7 @@
 #     database or rewrite the migration history. Correct a mistake with a new migration.
 #   severity: high
 #   aspects: [design]
-#   subjects: [job.touches.verb]
+#   subjects: [job.pipeline]
 #   subjects_description: jobs that run a migration tool
 #   reads: [job.touches.namespace]
 #   per: repository

@@ -38,6 +38,6 @@ test_not_applicable_helm_rollback if {
 
 test_unknown_touches_unread if {
 	doc := {"scope": {"production": {"repositories": []}}, "job": {"o/r#p/j": {"at": _at, "touches": null}}}
-	count(data.controls.migrations.forward_only.subjects) == 0 with input as doc
+	count(data.controls.migrations.forward_only.subjects) == 1 with input as doc
 	count(data.controls.migrations.forward_only.failures) == 0 with input as doc
 }

@@ -19,7 +19,7 @@
 #   prerequisite: 4
 #   aspects: [design]
 #   sources: [chart]
-#   subjects: [job.touches, job.releases.at]
+#   subjects: [job.releases.at]
 #   subjects_description: jobs that deploy a Helm chart to production
 #   reads: [job.touches, job.releases.chart, job.releases.settings, job.releases.values]
 #   looks_up: [chart.production, chart.objects, chart.rollout_needs, chart.rollout_switches, absent chart]
@@ -54,6 +54,16 @@ package controls.rollouts.deploy_uses_rollout
 import future.keywords.not
 
 subjects contains deployed.job if some deployed in _deployed
+
+subjects contains id if {
+	some id in data.lib.jobs.undecided.images
+	input.job[id].touches == null
+}
+
+subjects contains id if {
+	some id in data.lib.jobs.undecided.images
+	input.job[id].releases != []
+}
 
 failures contains {"subject": deployed.job, "message": message, "at": at, "absent": ["chart"]} if {
 	some deployed in _deployed

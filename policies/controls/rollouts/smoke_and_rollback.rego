@@ -24,7 +24,7 @@
 #   step: 3
 #   prerequisite: 4
 #   aspects: [design]
-#   subjects: [job.touches.verb]
+#   subjects: [job.pipeline]
 #   subjects_description: jobs that deploy to production
 #   reads: [job.touches]
 #   looks_up: [job.touches, job.smokes.elsewhere, absent job.touches, absent job.smokes, absent job.after]

@@ -26,7 +26,7 @@
 #   step: 3
 #   prerequisite: 4
 #   aspects: [design]
-#   subjects: [job.touches.verb]
+#   subjects: [job.pipeline]
 #   subjects_description: jobs that deploy to production
 #   reads: [job.touches, job.releases.chart]
 #   looks_up:

@@ -140,7 +140,7 @@ test_fail_promoted_past_its_steps if {
 
 test_unknown_touches_unread if {
 	doc := _document(null)
-	count(data.controls.rollouts.watched.subjects) == 1 with input as doc
+	count(data.controls.rollouts.watched.subjects) == 2 with input as doc
 	count(data.controls.rollouts.watched.failures) == 1 with input as doc
 }
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import Any
 
-from auditor.analysis.steps import manifests, options
+from auditor.analysis.steps import manifests, messages, options
 from auditor.analysis.steps.commands.nested import skip_options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import referenced_images
@@ -22,7 +22,19 @@ _SERVICE_MANAGERS = frozenset({"pm2", "service", "supervisorctl", "systemctl"})
 
 
 def describe_deployment(commands: Iterable[Command], context: JobContext) -> dict[str, Any]:
-    """Return the arguments of `record_touch` for commands that start a new version, none for other commands."""
+    """Return the arguments of `record_touch` for commands that start a new version, none for other commands. If a request
+    follows, it is unknown whether the script waits for the new version and tests it."""
+    remaining = iter(commands)
+    details = _find_deployment(remaining, context)
+    request = next((command for command in remaining if options.HTTP_CLIENTS & set(command.words[:3])), None)
+    if details and request is not None and not messages.is_message(request.words):
+        reason = "a script on the server sends a request after the deployment, and its conditions are not evaluated"
+        context.mark_unknown(("smokes",), reason, request.at, "Run the smoke test in a step of its own.")
+        details["waits"] = details["waits"] or "unknown"
+    return details
+
+
+def _find_deployment(commands: Iterator[Command], context: JobContext) -> dict[str, Any]:
     has_new_code, details = any(touch.tool in {"rsync", "scp"} for touch in context.actions.touches), dict[str, Any]()
     for command in commands:
         words = command.words[1:]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from auditor.analysis.production.names import ends_with_other_environment
+from auditor.analysis.production.purposes import stages_of_name
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import interpret
 from auditor.analysis.steps.commands.remote import VERCEL_OPTIONS
@@ -14,9 +15,9 @@ from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.readers.text.references import split_words
 
 
-def _production_of(project: str) -> str:
+def _production_of(*names: str) -> str:
     """Return the environment of the main site of a project. That of `shop-staging` is not production."""
-    return project if "$" not in project and ends_with_other_environment(project) else "production"
+    return next((name for name in names if "$" not in name and ends_with_other_environment(name)), "production")
 
 
 def _may_run_for(step: ActionStep, *branches: str) -> bool:
@@ -52,10 +53,17 @@ def deploy_to_firebase(step: ActionStep) -> None:
     """Record `FirebaseExtended/action-hosting-deploy`. All channels except `live` are previews."""
     channel = step.value("channelid")
     if channel == "live" or (channel.startswith("$") and "'live'" in channel):
-        environment = _production_of(step.value("projectid"))
+        environment = _production_of(step.value("target"), step.value("projectid"))
     else:
         environment = channel if channel.startswith("$") and _may_run_for(step) else "preview"
     record_change(step, "firebase", "firebaseserviceaccount", environment=environment)
+
+
+def deploy_to_heroku(step: ActionStep) -> None:
+    """Record `akhileshns/heroku-deploy`, which pushes the code and returns when Heroku has released it."""
+    name = step.value("heroku_app_name")
+    environment = name if "$" not in name and stages_of_name(name) else ""
+    record_change(step, "heroku", "heroku_api_key", environment=environment, platform="source", waits="deployment")
 
 
 def deploy_static_web_app(step: ActionStep) -> None:
@@ -117,6 +125,7 @@ ACTIONS = {
     "amondnet/vercel-action": deploy_to_vercel,
     "nwtgck/actions-netlify": deploy_to_netlify,
     "firebaseextended/action-hosting-deploy": deploy_to_firebase,
+    "akhileshns/heroku-deploy": deploy_to_heroku,
     "azure/static-web-apps-deploy": deploy_static_web_app,
     **dict.fromkeys(("azure/webapps-deploy", "azure/functions-action"), deploy_azure_app),
     "cloudflare/pages-action": deploy_to_cloudflare_pages,

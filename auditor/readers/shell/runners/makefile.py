@@ -22,6 +22,8 @@ _FUNCTION = compile_lazily(
     r"|word|words)[ \t]"
 )
 _WITHOUT_TEXT = frozenset({"call", "error", "eval", "info", "warning"})
+_GUARD = compile_lazily(r"\$\(if [^,]*,\s*,?\s*\$\((?:error|info|warning) .*\)\s*,?\s*\)")
+"""A condition that only stops `make` or prints a message."""
 _EVAL = compile_lazily(r"\$\(eval\s+((?:[^()]|\([^()]*\))*)\)")
 _CONDITION = compile_lazily(r"(else\s+)?(ifeq|ifneq|ifdef|ifndef)\s*(.*)|(else|endif)\s*(?:#.*)?")
 _INCLUDE = compile_lazily(r"[-s]?include\s+([^=:]+)")
@@ -202,7 +204,7 @@ def _expand_functions(text: str) -> str:
             end += 1
         if match[1] == "shell":
             parts.append(f"$$({text[match.end() : end]}")
-        elif match[1] not in _WITHOUT_TEXT:
+        elif match[1] not in _WITHOUT_TEXT and not _GUARD.fullmatch(text, match.start(), end):
             parts.append(f"${{{match[1].replace('-', '_')}}}" if match[1] else match[0])
         position = end
     return "".join(parts) + text[position:]

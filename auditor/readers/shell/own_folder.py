@@ -1,0 +1,40 @@
+"""Evaluate the usual substitutions with which a script finds its own folder, and the other scripts in it."""
+
+from __future__ import annotations
+
+import posixpath
+
+from auditor.readers.shell.state import State
+from auditor.readers.text.regex import compile_lazily
+
+WORKSPACE = "/workspace"
+_MAX_LENGTH = 200
+_QUOTES = compile_lazily(r"""["']|(?<= )(?:-- |-P |-L )| ?(?:[&12]?> ?/dev/null|2>&1)|CDPATH=\S* """)
+_VARIABLE = compile_lazily(r"\$\{(\w+)(?:\[0\])?(?::-\$0)?\}|\$(\w+)")
+_PATH = rf"({WORKSPACE}(?:/[\w.@+/-]*)?)"
+_SUBSTITUTION = compile_lazily(
+    rf"\$\( ?(?:dirname {_PATH}|(?:realpath|readlink -f) {_PATH}|cd {_PATH} ?(?:&&|;) ?pwd(?: -[LP])?"
+    r"|git rev-parse --show-toplevel) ?\)"
+)
+
+
+def locate_script(path: str, folder: str) -> str:
+    """Return the absolute path of a script that is started from a folder of the workspace."""
+    return posixpath.normpath(posixpath.join(WORKSPACE, folder, path))
+
+
+def evaluate_folder(text: str, state: State) -> str:
+    """Return the path that a substitution such as `$(cd "$(dirname "$0")" && pwd)` prints, "" for other commands."""
+    if not state.started_script or len(text) > _MAX_LENGTH:
+        return ""
+    own = {"0": (state.started_script,), "BASH_SOURCE": (state.current_script,)}
+
+    def insert(name: str, written: str) -> str:
+        values = own.get(name) or state.variables.get(name, ())
+        return values[0] if len(values) == 1 else written
+
+    text = _VARIABLE.sub(lambda match: insert(match[1] or match[2], match[0]), _QUOTES.sub("", text))
+    while (match := _SUBSTITUTION.search(text)) is not None:
+        path = posixpath.dirname(match[1]) if match[1] else match[2] or match[3] or WORKSPACE
+        text = text[: match.start()] + posixpath.normpath(path) + text[match.end() :]
+    return text if f"{text}/".startswith(f"{WORKSPACE}/") and "$" not in text else ""

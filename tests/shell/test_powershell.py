@@ -1,0 +1,61 @@
+"""Plain commands of PowerShell are evaluated like those of a shell, and all others are unknown."""
+
+import pytest
+
+from auditor.readers.shell import powershell
+from tests import auditing
+from tests.test_production_jobs import job, step, write
+
+
+@pytest.mark.parametrize(
+    ("script", "expected"),
+    [
+        ("dotnet test .\\src\\Shop.sln", "dotnet test ./src/Shop.sln"),
+        (
+            'Write-Host "a ${{ x(y) }}"\n# $b\n\nhelm.exe list -n $env:NS',
+            'echo "a ${{ x(y) }}"\n# $b\n\nhelm list -n ${NS}',
+        ),
+        ("az webapp deploy `\n  --name shop", "az webapp deploy \\\n  --name shop"),
+        ("if ($a) { helm list }", None),
+        ("helm list; exit 0", None),
+        ("exit 0", None),
+        ("helm list -n $namespace", None),
+        ("Publish-AzWebApp -Name shop", None),
+        ("curl https://shop.example", None),
+        ('echo "one\ntwo"', None),
+    ],
+)
+def test_plain_commands(script, expected):
+    assert powershell.to_shell(script) == expected
+
+
+def test_commands_with_an_effect():
+    script = """Write-Host "docker push; x" # helm
+$out = Get-Content a | ConvertFrom-Json
+if ($out -eq 1) { docker push `
+  shop }
+$text = @"
+kubectl apply
+"@
+$id = (az webapp up --name=shop); & $tool
+Publish-AzWebApp -Name shop"""
+    assert powershell.list_commands(script) == [
+        (2, "docker push shop"),
+        (7, "az webapp up --name=shop"),
+        (7, "& $tool"),
+        (8, "Publish-AzWebApp -Name shop"),
+    ]
+
+
+def test_only_the_last_program_fails_the_step(tmp_path):
+    write(tmp_path, {"go": job(step("ruff check .\npytest", ""), **{"runs-on": "windows-2025"})})
+    (fact,) = auditing.collect(tmp_path).job.values()
+    assert {check.of: check.blocks for check in fact.checks} == {"lint": False, "tests": True}
+
+
+@pytest.mark.parametrize(("command", "is_known"), [("Write-Host 'image'", True), ("docker push $image", False)])
+def test_each_command_can_publish(tmp_path, command, is_known):
+    script = f"Write-Host 'The image'\nif ($a) {{ {command} }}"
+    write(tmp_path, {"go": job(step(script, "REGISTRY_TOKEN", shell="pwsh"))})
+    (fact,) = auditing.collect(tmp_path).job.values()
+    assert (fact.publishes == []) == is_known

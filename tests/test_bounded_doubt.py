@@ -1,0 +1,63 @@
+"""An unknown command makes only those results unknown that would change if it changed production."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests import auditing
+from tests.test_production_jobs import job, step, write
+
+GATE = {"duties.production_gated"}
+DEPLOYMENT = {"rollouts.watched", "rollouts.smoke_and_rollback"}
+APPROVERS = {"duties.gate_quorum", "duties.author_excluded", "duties.gate_approvers"}
+IMAGES = {"digests.deploy_by_digest", "digests.preflight_match"}
+MIGRATIONS = {"migrations.forward_only", "migrations.before_deploy"}
+ALL = GATE | DEPLOYMENT | APPROVERS | IMAGES | MIGRATIONS
+KEY = "AWS_SECRET_ACCESS_KEY"
+BUILD = job(step("docker build -t shop .", ""))
+
+
+def call(name: str) -> dict:
+    return {"uses": f"other/ci/.github/workflows/{name}.yml@v1", "secrets": "inherit"}
+
+
+def unknown(root, name: str = "go") -> set[str]:
+    results = auditing.audit(root).results
+    return {result.control for result in results if result.status == "unknown" and result.subject.endswith(f"/{name}")}
+
+
+@pytest.mark.parametrize(
+    ("jobs", "expected"),
+    [
+        ({"go": job(step("python sync.py", KEY))}, GATE | DEPLOYMENT),
+        ({"go": job(step("python sync.py", KEY)), "image": BUILD}, GATE | DEPLOYMENT | IMAGES),
+        ({"go": job(step("python cleanup.py", KEY)), "image": BUILD}, GATE),
+        ({"go": job(step("python migrate.py", KEY))}, GATE | MIGRATIONS),
+        ({"go": job(step("$COMMAND", KEY))}, ALL),
+        ({"go": call("lint")}, GATE),
+        ({"go": call("run")}, ALL),
+    ],
+)
+def test_controls_of_an_open_question(tmp_path, jobs, expected):
+    write(tmp_path, jobs)
+    assert unknown(tmp_path) & ALL == expected
+
+
+@pytest.mark.parametrize(
+    ("file", "on", "is_unknown"),
+    [
+        ("main", "push", True),
+        ("staging", {"push": {"branches": ["main"]}}, False),
+        ("staging", {"push": {"tags": ["v*"]}}, True),
+    ],
+)
+def test_an_unknown_image_of_another_environment_is_no_release(tmp_path, file, on, is_unknown):
+    write(tmp_path, {"go": job(step("someone/push-image@v1", "REGISTRY_TOKEN"))}, on, file)
+    assert ("signatures.release_signs_digest" in unknown(tmp_path)) == is_unknown
+
+
+@pytest.mark.parametrize(("test", "expected"), [("", "fail"), ("until curl -f localhost; do sleep 1; done", "unknown")])
+def test_a_script_on_a_server_can_test_its_deployment(tmp_path, test, expected):
+    inputs = {"with": {"key": "${{ secrets.SSH_KEY }}", "script": f"docker run -d ghcr.io/my-org/shop:1\n{test}"}}
+    write(tmp_path, {"deploy": job(step("appleboy/ssh-action@v1", "", **inputs))})
+    assert {result.status for result in auditing.audit(tmp_path).results if result.control in DEPLOYMENT} == {expected}
