@@ -334,3 +334,21 @@ def test_an_unknown_action_logs_in_for_later_steps(tmp_path):
     login = step("someone/zork@v1", "", **{"with": {"token": "${{ secrets.DIGITALOCEAN_TOKEN }}"}})
     write(tmp_path, {"go": job(login, step("helm upgrade shop ./chart -n prod", ""))})
     assert [fact.authentication for fact in auditing.collect(tmp_path).job.values()] == ["secret"]
+
+
+@pytest.mark.parametrize(
+    ("command", "expected"),
+    [("flyctl deploy", "assumed"), ("kamal deploy -d staging", "no"), ("zork deploy", "unknown")],
+)
+def test_another_component_of_a_production_pipeline(tmp_path, command, expected):
+    write(tmp_path, {"site": job(step("zork deploy --prod", "SITE_TOKEN")), "api": job(step(command))})
+    assert statuses(tmp_path) == {"site": "named", "api": expected}
+
+
+@pytest.mark.parametrize(
+    ("file", "app", "expected"),
+    [("main", "${{ vars.APP }}", "scope"), ("deploy-staging", "${{ vars.APP }}", "no"), ("staging", "shop", "scope")],
+)
+def test_the_default_slot_of_a_staging_workflow(tmp_path, file, app, expected):
+    write(tmp_path, {"go": job(step("azure/webapps-deploy@v3", **{"with": {"app-name": app}}))}, file=file)
+    assert statuses(tmp_path) == {"go": expected}

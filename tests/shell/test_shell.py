@@ -324,3 +324,19 @@ def test_a_script_starts_another_in_its_folder(start):
 def test_a_guard_in_a_recipe_is_no_command():
     makefile = "all:\n\t$(if $(TAG), , $(error Set TAG, please))\n\t$(if $(TAG),zork)\n"
     assert [line for line in lines("make all", scripts={"Makefile": makefile}) if "$" in line] == ["${if}"]
+
+
+@pytest.mark.parametrize(
+    ("values", "attempt", "last", "fails"),
+    [
+        ("1 2 3", "if zork; then break; fi", "[ $i -eq 3 ]", True),
+        ("{1..30}", "zork && break", '[[ "$i" == 30 ]]', True),
+        ('$(seq 1 "$n")', "if zork; then exit 0; fi", '[ "$i" -ge "${n}" ]', True),
+        ("1 2 3", "if zork; then break; fi", "[ $i -eq 30 ]", False),
+        ("1 2 3", "if ! zork; then break; fi", "[ $i -eq 3 ]", False),
+        ("1 2 3", "zork || true", "[ $i -eq 3 ]", False),
+    ],
+)
+def test_a_loop_fails_after_its_last_attempt(values, attempt, last, fails):
+    script = f"for i in {values}; do\n{attempt}\nif {last}; then exit 1; fi\ndone\necho done"
+    assert {command.fails for command in commands(script) if command.name == "zork"} == {fails}

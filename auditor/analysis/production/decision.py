@@ -3,7 +3,8 @@
 1. `auditor.yaml` declares its target, its credential or its job.
 2. Its environment, namespace, cluster, arguments, step, job or pipeline name production, or another environment.
 3. It deploys for a production branch, a tag, a release or a manual start, and no job is named production, or it shares
-   a credential with such a job, or it has an approval gate. It is assumed to change production.
+   a credential with such a job, or it has an approval gate, or its pipeline deploys only to production. It is assumed
+   to change production.
 4. It deploys, and nothing shows where. This is one question for its job.
 
 `unread_steps.py` adds the deployments of unknown commands before. The result is `Touch.production`.
@@ -11,7 +12,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple
 
 from msgspec.structs import replace
@@ -67,10 +68,17 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     named = [change for change in changes if change.status in {"declared", "named"}]
     credentials = {name for change in named for name in _list_credentials(change.touch, change.job)}
     has_named = not is_complete or any(_deploys(change.touch, change.job) for change in named)
+    by_pipeline: dict[str, dict[_Status, set[str]]] = {}
+    for change in changes:
+        tools = by_pipeline.setdefault(change.job.pipeline, {})
+        if _deploys(change.touch, change.job):
+            tools.setdefault(change.status, set()).add(change.touch.tool)
     assumptions: dict[str, Assumed] = {}
     for change in changes:
         job, touch, status = change.job, change.touch, change.status
         reason = _find_assumption(touch, job, scope, credentials, has_named=has_named) if status == "unnamed" else ""
+        if status == "unnamed" and not reason and _is_other_component(change, by_pipeline[job.pipeline]):
+            reason = "its pipeline deploys only to production"
         if reason and not on_production(touch, scope):
             what = PRODUCTION_JOB + job.identity
             assumptions.setdefault(what, Assumed(what=what, value=reason, line=job.setting("excluded_jobs")))
@@ -80,6 +88,14 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
             value = f"`{touch.tool}` was not evaluated, and is assumed to deploy. {job.clues(touch.at).hint}".strip()
             assumptions.setdefault(what, Assumed(what=what, value=value, line=job.setting("excluded_jobs")))
     return list(assumptions.values())
+
+
+def _is_other_component(change: _Change, tools: Mapping[_Status, set[str]]) -> bool:
+    """Return whether a job deploys beside a production job, with another tool, as for the backend of a website. `tools`:
+    those with which the pipeline deploys."""
+    touch, named = change.touch, tools.get("named", set())
+    is_plain = touch.verb == "deploy" and not (touch.commits or list_targets(touch) or touch.tool in _PAGES_TOOLS)
+    return is_plain and change.job.is_releasing and bool(named) and touch.tool not in named and "other" not in tools
 
 
 def _is_declared(scope: Scope) -> bool:

@@ -59,6 +59,11 @@ class JobSigns(Struct, kw_only=True):
     """Set by `decide` if the target of a change is unknown."""
 
     @property
+    def pipeline(self) -> str:
+        """The name of its pipeline."""
+        return self.identity.partition("#")[2].partition("/")[0]
+
+    @property
     def is_releasing(self) -> bool:
         """Whether a push, a tag, a release or a person starts the job."""
         return not _RELEASING.isdisjoint(self.causes)

@@ -12,6 +12,8 @@ from auditor.readers.shell.tree import Case, Function, Group, If, Item, Loop, Si
 from auditor.readers.text.regex import compile_lazily
 
 TESTS = frozenset({"[", "[[", "test"})
+_NAME_OR_NUMBER = compile_lazily(r"\w+")
+_IS_LAST = compile_lazily(r"(?:\[\[?|test) (\w+) (?:-eq|-ge|==?) (\w+)(?: \]\]?)?")
 _VARIABLE = compile_lazily(r"\$\{?([A-Za-z_][A-Za-z0-9_]*)")
 
 
@@ -59,6 +61,9 @@ def mark_chain(item: Item, ranges: list[list[Command]]) -> None:
         if after[:1] == ("&&",) and exits_with_success((Item((item.pipes[index + 1],)),)):
             for command in commands:
                 command.ends_script = True
+        if after[:1] == ("&&",) and calls_any((Item((item.pipes[index + 1],)),), {"break"}):
+            for command in commands:
+                command.ends_loop = True
 
 
 class Branch(NamedTuple):
@@ -72,6 +77,7 @@ class Branch(NamedTuple):
     """The variables that the body sets."""
     ends_script: bool
     """Whether the body ends the script with success."""
+    ends_loop: bool
 
 
 def mark_branch(branch: Branch, other_commands: Sequence[Command], other_flags: set[str]) -> None:
@@ -80,6 +86,7 @@ def mark_branch(branch: Branch, other_commands: Sequence[Command], other_flags: 
     for condition in branch.conditions:
         condition.flags |= branch.flags | other_flags
         condition.ends_script = condition.ends_script or (branch.ends_script and not branch.negated)
+        condition.ends_loop = condition.ends_loop or (branch.ends_loop and not branch.negated)
         add_failure_handlers([condition], branch.body if branch.negated else other_commands)
         if condition.words[:1] and condition.words[0] in TESTS:
             for tested in condition.tested_commands:
@@ -95,6 +102,26 @@ def mark_loop(
     if fails_job and not calls_any(body_items, {"break"}) and not exits_with_success(body_items):
         for condition in conditions:
             condition.fails, condition.why = True, ""
+
+
+def list_last_rounds(node: Loop) -> list[tuple[Item, ...]]:
+    """Return the branches in a `for` loop that run only in its last round, as after `if [ "$i" -eq 30 ]`."""
+    values = _NAME_OR_NUMBER.findall(" ".join(word.raw for word in node.words))
+    bodies = []
+    for inner in (item.pipes[0].parts[0].node for item in node.body if len(item.pipes) == 1):
+        condition, body = inner.branches[0] if isinstance(inner, If) else ((), ())
+        pipe = condition[0].pipes[0] if len(condition) == 1 and len(condition[0].pipes) == 1 else None
+        if pipe is not None and not pipe.negated and isinstance(test := pipe.parts[0].node, SimpleCommand):
+            match = _IS_LAST.fullmatch(" ".join(word.raw.strip("\"'${}") for word in test.words))
+            bodies += [body] if match is not None and [*match.groups()] == [node.variable, *values[-1:]] else []
+    return bodies
+
+
+def mark_attempts(commands: Iterable[Command]) -> None:
+    """Mark the commands whose success leaves a loop that fails in its last round."""
+    for command in commands:
+        if command.ends_loop or command.ends_script:
+            command.fails, command.why = True, ""
 
 
 def mark_script_end(state: State) -> None:

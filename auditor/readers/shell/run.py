@@ -326,6 +326,8 @@ def _run_loop(node: Loop, context: Context, state: State) -> str:
     middle = len(state.commands)
     certain = node.variable and any(word.raw for word in node.words)
     printed = _run_items(node.body, context if certain else context.as_conditional(), state)
+    if node.variable and any(_fails_job(body, context, state) for body in outcome.list_last_rounds(node)):
+        outcome.mark_attempts(state.commands[middle:])
     negated = bool(node.condition) and node.condition[-1].pipes[-1].negated
     if node.condition and node.until is not negated:
         outcome.mark_loop(
@@ -429,6 +431,7 @@ def _run_branch(
         negated=negated,
         flags=set(state.assigned_variables[assigned:]),
         ends_script=outcome.exits_with_success(body),
+        ends_loop=outcome.calls_any(body, {"break"}),
     )
     return branch, printed
 

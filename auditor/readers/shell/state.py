@@ -73,6 +73,8 @@ class Command(Struct, eq=False):
     """The commands whose result this command tests."""
     flags: set[str] = set()
     """Variables that are set depending on the result."""
+    ends_loop: bool = False
+    """Whether `break` runs if the command succeeds."""
     ends_script: bool = False
     """Whether success ends the script with success."""
 

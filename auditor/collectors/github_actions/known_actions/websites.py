@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from auditor.analysis.production.names import ends_with_other_environment
-from auditor.analysis.production.purposes import stages_of_name
+from auditor.analysis.production.purposes import stages_of_name, stages_of_title
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import interpret
 from auditor.analysis.steps.commands.remote import VERCEL_OPTIONS
@@ -15,9 +15,14 @@ from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.readers.text.references import split_words
 
 
-def _production_of(*names: str) -> str:
-    """Return the environment of the main site of a project. That of `shop-staging` is not production."""
-    return next((name for name in names if "$" not in name and ends_with_other_environment(name)), "production")
+def _production_of(step: ActionStep, *names: str) -> str:
+    """Return the environment of the main site of a project. That of `shop-staging` is not production. If the files do not
+    contain the name of the project, those of the workflow and the job count."""
+    known = [name for name in names if name and "$" not in name]
+    own = [part.partition(" (")[0].split(".")[0] for part in step.context.identity.partition("#")[2].split("/")]
+    if not known and {stage for name in own for stage in stages_of_title(name)} == {"other"}:
+        return next(filter(stages_of_title, own))
+    return next(filter(ends_with_other_environment, known), "production")
 
 
 def _may_run_for(step: ActionStep, *branches: str) -> bool:
@@ -53,7 +58,7 @@ def deploy_to_firebase(step: ActionStep) -> None:
     """Record `FirebaseExtended/action-hosting-deploy`. All channels except `live` are previews."""
     channel = step.value("channelid")
     if channel == "live" or (channel.startswith("$") and "'live'" in channel):
-        environment = _production_of(step.value("target"), step.value("projectid"))
+        environment = _production_of(step, step.value("target"), step.value("projectid"))
     else:
         environment = channel if channel.startswith("$") and _may_run_for(step) else "preview"
     record_change(step, "firebase", "firebaseserviceaccount", environment=environment)
@@ -69,7 +74,7 @@ def deploy_to_heroku(step: ActionStep) -> None:
 def deploy_static_web_app(step: ActionStep) -> None:
     """Record `Azure/static-web-apps-deploy`. Pull requests and other branches than `production_branch` get previews."""
     is_production = _may_run_for(step, *step.items("production_branch"))
-    environment = step.value("deployment_environment", "production" if is_production else "preview")
+    environment = step.value("deployment_environment", _production_of(step) if is_production else "preview")
     record_change(
         step, "az", "azure_static_web_apps_api_token", environment=environment, platform="source", waits="deployment"
     )
@@ -78,7 +83,7 @@ def deploy_static_web_app(step: ActionStep) -> None:
 def deploy_azure_app(step: ActionStep) -> None:
     """Record a deployment to Azure App Service. The default slot is production."""
     name, slot = step.value("app-name"), step.value("slot-name", "production")
-    environment = slot if slot.lower() != "production" or _production_of(name) == "production" else name
+    environment = _production_of(step, name) if slot.lower() == "production" else slot
     images = find_images(step, "images")
     waits = "" if images else "deployment"  # App Service pulls an image after the action has ended
     record_change(
@@ -91,7 +96,7 @@ def deploy_to_cloudflare_pages(step: ActionStep) -> None:
     branch = step.value("branch") or _find_pages_branch(step)
     environment = pages_environment(branch, step.context) if branch else "production"
     if environment == "production":
-        environment = _production_of(step.value("projectname"))
+        environment = _production_of(step, step.value("projectname"))
     record_change(step, "wrangler", "apitoken", environment=environment)
 
 
