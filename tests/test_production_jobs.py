@@ -352,3 +352,16 @@ def test_another_component_of_a_production_pipeline(tmp_path, command, expected)
 def test_the_default_slot_of_a_staging_workflow(tmp_path, file, app, expected):
     write(tmp_path, {"go": job(step("azure/webapps-deploy@v3", **{"with": {"app-name": app}}))}, file=file)
     assert statuses(tmp_path) == {"go": expected}
+
+
+@pytest.mark.parametrize(("file", "expected"), [("azure-dev", "assumed"), ("deploy-azure-dev", "no")])
+def test_the_name_of_a_product_is_no_environment(tmp_path, file, expected):
+    write(tmp_path, {"go": job(step("azd deploy"))}, file=file)
+    assert statuses(tmp_path) == {"go": expected}
+
+
+@pytest.mark.parametrize(("script", "count"), [("ci/test-site.js", 1), ("ci/smoke.js", 1), ("test/announce.js", 0)])
+def test_a_test_script_after_a_deployment_is_a_smoke_test(tmp_path, script, count):
+    write(tmp_path, {"go": job(step("flyctl deploy"), step(f"node {script}", ""))})
+    (fact,) = auditing.collect(tmp_path).job.values()
+    assert len(fact.smokes) == count

@@ -33,6 +33,8 @@ _ACTIVITIES = frozenset({"acceptance", "ci", "int", "integration", "review", "te
 _PREPARATIONS = frozenset({"assemble", "build", "compile", "install", "test"})
 """Work that a command such as `make build deploy` does before it deploys."""
 _CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])(?:and|or|then|after|with|without|smoke)(?![a-z])|[,&+/|]")
+_PRODUCTS = compile_lazily(r"(?i)^azure-dev$|dev[ _-]containers?")
+"""Names of products that contain the name of an environment. The Azure Developer CLI writes `azure-dev.yml`."""
 _NO_TARGET = compile_lazily(
     r"/dev/\w+|\.dev\b(?![.-])|\b(?:NODE|RAILS|RACK|MIX|BABEL)_ENV=\S*|compose[.-]prod\w*|Dockerfile\S*"
     r"|(?<![\w./-])[\w.-]+@(?!sha256)|/home/\w+"
@@ -107,7 +109,7 @@ def stages_of_title(title: str) -> set[Stage]:
     """Return what the name of a step, job or workflow indicates. A word such as `test` counts only after a word for a
     deployment: "Deploy to test"."""
     stages: set[Stage] = set()
-    for part in _CONJUNCTION.split(title):
+    for part in _CONJUNCTION.split(_PRODUCTS.sub("", title)):
         words = _words(part)
         start = next((index for index, word in enumerate(words) if _is_deployment_word(word)), len(words))
         kept = [word for index, word in enumerate(words) if word not in _ACTIVITIES or (index > start and word != "ci")]

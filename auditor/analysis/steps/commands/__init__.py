@@ -8,6 +8,7 @@ from collections.abc import Callable
 from msgspec.structs import replace
 
 from auditor.analysis.production.access import may_be_deploy_hook
+from auditor.analysis.production.purposes import names_test
 from auditor.analysis.steps import file_text, messages, sboms, smoke_targets, uploading
 from auditor.analysis.steps.commands import (
     checks,
@@ -190,7 +191,7 @@ def _run_other_program(command: Command, context: JobContext) -> None:
         checks.record_unknown_check(command, context)
     if name in HTTP_CLIENTS:
         _record_request(command, context)
-    elif _TESTS.search(name):
+    elif _TESTS.search(name) or (name in _INTERPRETERS and any(map(_is_test_script, command.words[1:2]))):
         smoke_tests.record_probe(command, context, name)
         context.add_unknown_command(text, command.at)
     elif name.startswith("$"):
@@ -200,6 +201,11 @@ def _run_other_program(command: Command, context: JobContext) -> None:
             context.add_unknown_command(text, command.at)
     elif (name in {"npm", "yarn", "pnpm", "bundle", "cargo", "uv"} and len(command.words) > 2) or name not in HARMLESS:
         context.add_unknown_command(text, command.at)
+
+
+def _is_test_script(path: str) -> bool:
+    name = path.rpartition("/")[2]
+    return "." in name and (_TESTS.search(name) is not None or names_test(name))
 
 
 def _record_request(command: Command, context: JobContext) -> None:
