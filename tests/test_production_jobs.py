@@ -365,3 +365,24 @@ def test_a_test_script_after_a_deployment_is_a_smoke_test(tmp_path, script, coun
     write(tmp_path, {"go": job(step("flyctl deploy"), step(f"node {script}", ""))})
     (fact,) = auditing.collect(tmp_path).job.values()
     assert len(fact.smokes) == count
+
+
+def test_the_default_of_a_chosen_environment_does_not_exclude_production(tmp_path):
+    name = "${{ inputs.environment || 'dev' }}"
+    on = {"workflow_dispatch": {"inputs": {"environment": {"type": "environment"}}}}
+    write(tmp_path, {"go": job(step(f"zork deploy --service shop-{name}"), environment=name)}, on)
+    assert statuses(tmp_path) == {"go": "assumed"}
+
+
+@pytest.mark.parametrize(("cluster", "expected"), [("team-playground", "unknown"), ("team-staging", "no")])
+def test_the_only_deployment_has_an_ambiguous_target(tmp_path, cluster, expected):
+    write(tmp_path, {"go": job(step(f"helm upgrade shop ./chart --kube-context {cluster}"))})
+    assert statuses(tmp_path) == {"go": expected}
+
+
+def test_another_environment_uploads_with_the_key_of_production(tmp_path):
+    for name in ("production", "staging"):
+        upload = step(f"aws s3 sync dist s3://shop-{name}", "AWS_SECRET_ACCESS_KEY")
+        write(tmp_path, {"go": job(upload)}, file=name)
+    results = [result for result in auditing.audit(tmp_path).results if result.control == "credentials.scoped"]
+    assert ["staging.yml" in result.subject for result in results if result.status == "fail"] == [True]

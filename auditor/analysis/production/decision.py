@@ -21,6 +21,7 @@ from auditor.analysis.production.access import may_deploy_with
 from auditor.analysis.production.declared import list_targets, matches_any, on_production
 from auditor.analysis.production.names import (
     is_platform_namespace,
+    may_be_product_name,
     names_production,
     resembles_production,
     undeclared_reason,
@@ -65,6 +66,8 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     """Mark the changes of production, set the question of each job with an unknown target, and return the
     assumptions. `is_complete`: these are all jobs of the repository."""
     changes = [change for job in jobs for change in _classify_job(job, scope)]
+    if is_complete and not _is_declared(scope) and all(change.status == "other" for change in changes):
+        changes = [change._replace(status="question") if _is_doubtful(change, scope) else change for change in changes]
     named = [change for change in changes if change.status in {"declared", "named"}]
     credentials = {name for change in named for name in _list_credentials(change.touch, change.job)}
     has_named = not is_complete or any(_deploys(change.touch, change.job) for change in named)
@@ -88,6 +91,14 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
             value = f"`{touch.tool}` was not evaluated, and is assumed to deploy. {job.clues(touch.at).hint}".strip()
             assumptions.setdefault(what, Assumed(what=what, value=value, line=job.setting("excluded_jobs")))
     return list(assumptions.values())
+
+
+def _is_doubtful(change: _Change, scope: Scope) -> bool:
+    """Return whether a release is deployed to a target whose name, such as `demo`, can also be that of a product."""
+    touch, job = change.touch, change.job
+    names = list(filter(stages_of_name, list_targets(touch)))
+    is_release = touch.verb == "deploy" and job.is_releasing and not job.declaration(scope)
+    return is_release and bool(names) and all(map(may_be_product_name, names)) and not touch.environment
 
 
 def _is_other_component(change: _Change, tools: Mapping[_Status, set[str]]) -> bool:

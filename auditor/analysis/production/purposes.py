@@ -40,6 +40,7 @@ _NO_TARGET = compile_lazily(
     r"|(?<![\w./-])[\w.-]+@(?!sha256)|/home/\w+"
 )
 """Devices, the domain `.dev`, user names, and build modes, which are `production` in staging too."""
+_FALLBACK = compile_lazily(r"\|\| *'[\w.-]*'(?= *\}\})")
 _IGNORED_OPTION = compile_lazily(r"-m|--(?:exclude|ignore|omit|skip|without|message|description|comment|mode)[\w-]*")
 _STAGE_OPTION = compile_lazily(r"--(?:prod|production|staging|stage|preview|dev)(?:=true)?")
 _PULL_REQUEST = compile_lazily(r"(?i)head[_.]ref|pull_request\.(?:number|head\.ref)|event\.number|PR_NUMBER")
@@ -133,7 +134,9 @@ def _list_values(arguments: Iterable[str]) -> Iterator[str]:
     previous = ""
     for argument in arguments:
         option = argument.partition("=")[0]
-        text = re.sub(r"(?<![^,=\s])[\w.\[\]-]+=(?!=)", "", _NO_TARGET.sub("", argument))
+        text = re.sub(
+            r"(?<![^,=\s])[\w.\[\]-]+=(?!=)", "", _NO_TARGET.sub("", _FALLBACK.sub(_keep_production, argument))
+        )
         text = "" if text.startswith("-") else text
         if _STAGE_OPTION.fullmatch(argument) and argument != "--stage":
             yield option
@@ -141,6 +144,11 @@ def _list_values(arguments: Iterable[str]) -> Iterator[str]:
             is_script = len(re.sub(r"\$\{\{.*?\}\}", "", text).split()) > 1
             yield from [word for word in text.split() if "/" in word] if is_script else [text]
         previous = argument
+
+
+def _keep_production(fallback: re.Match[str]) -> str:
+    """Return the default value of an expression only if it is production, because the value can be another one."""
+    return fallback[0] if names_production(fallback[0]) else "||"
 
 
 def _stages_of_path(path: str) -> set[Stage]:

@@ -10,8 +10,8 @@
 #     user names and secrets for coverage, scanners, chat and error tracking do not count.
 #   - A job fails if it receives such a credential and runs for pull requests, only runs tests, or logs in to
 #     another environment with it. A secret with the same name in another environment of GitHub passes.
-#   - A plan of Terraform or Pulumi fails with such a credential, except in the pipeline or environment of
-#     production.
+#   - A plan of Terraform or Pulumi, or a change outside of production, fails with such a credential, except in
+#     the pipeline or environment of production.
 #   - A job for pull requests fails if it receives all secrets with `toJSON(secrets)`.
 #   - Secrets that match `scope.production.secrets` are production secrets too. Names that contain `PUBLIC`
 #     are ignored.
@@ -215,13 +215,21 @@ _does_not_need(held) if {
 	not data.lib.jobs.is_commit(touch)
 }
 
-# A plan needs only read access. In the pipeline or environment of production, it prepares the change.
+# A plan needs only read access, and other changes need their own key. In the pipeline or environment of
+# production, they prepare the deployment.
 _does_not_need(held) if {
 	held.credential.authenticates == true
 	some touch in held.job.touches
-	touch.tool in {"pulumi", "terraform"}
+	_plans_or_changes(touch)
 	not data.lib.scope.production_environment(held.job.environment)
 	held.job.pipeline != input.job[held.credential.used_by].pipeline
+}
+
+_plans_or_changes(touch) if touch.tool in {"pulumi", "terraform"}
+
+_plans_or_changes(touch) if {
+	touch.verb == "change"
+	not data.lib.jobs.is_commit(touch)
 }
 
 _may_change_production(id) if data.lib.jobs.production[id]

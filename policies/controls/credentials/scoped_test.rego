@@ -159,6 +159,8 @@ test_fail_plan_in_another_pipeline if {
 	plan := object.union(staging, {"tool": "terraform", "verb": "observe"})
 	count(_other("plan", [], {"touches": [plan], "pipeline": "o/r#plan.yml"}, {"authenticates": true})) == 1
 	count(_other("plan", [], {"touches": [plan]}, {"authenticates": true})) == 0
+	upload := object.union(staging, {"tool": "aws", "verb": "change"})
+	count(_other("upload", [], {"touches": [upload], "pipeline": "o/r#dev.yml"}, {"authenticates": true})) == 1
 }
 
 test_fail_all_secrets_for_a_pull_request if {
