@@ -4,7 +4,7 @@ export TOOLS
 export PATH := $(TOOLS):$(PATH)
 BIN := .venv/bin
 
-.PHONY: help setup check test test-groups durations coverage policies docs schemas demo cluster reports bench bench-all dist verify-page
+.PHONY: help setup check test test-groups durations coverage policies docs site schemas demo cluster reports bench bench-all dist verify-page
 
 help:      ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile
@@ -41,8 +41,12 @@ coverage:  ## show which lines the quick tests reach (takes four times as long)
 policies:  ## run the tests of the policies
 	$(BIN)/auditor policy test
 
-docs:      ## regenerate the control catalog and the README's examples
+docs:      ## regenerate the references and the README's example
 	$(BIN)/python -m tests.regenerate docs
+
+site:      ## build the documentation in dist/site; a broken link is an error
+	rm -rf dist/site
+	uv run --quiet --locked --isolated --only-group site sphinx-build --quiet --fail-on-warning --conf-dir docs . dist/site
 
 schemas:   ## regenerate the JSON Schemas
 	$(BIN)/python -m tests.regenerate schemas

@@ -112,7 +112,7 @@ class Run:
 
     def lint(self) -> None:
         self.wait_for_programs(["lint"])
-        print(run("make", "check"), end="")
+        print(run("make", "check", "site"), end="")
 
     def wheel(self) -> None:
         """Run the demo and the Python example from the wheel. The extra `helm` must not change the demo's report."""

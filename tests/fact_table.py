@@ -1,4 +1,4 @@
-"""Generate docs/facts.md, the reference of the data that policies evaluate, from the records and their docstrings."""
+"""Generate docs/reference/facts.md, the reference of the data that policies evaluate, from the records and their docstrings."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ Facts are the data that Rego policies evaluate. `input` contains one object for 
     input.gate["my-org/pay#prod/approve-prod"].required
 
 To see the facts of an example organization, run `auditor collect --demo | jq .gate`. To print the JSON Schema, run
-`auditor schema evidence`. To write a policy, see [CONTRIBUTING.md](../CONTRIBUTING.md#add-a-control).
+`auditor schema evidence`. To write a policy, see [Custom policies](../guides/custom-policies.md).
 
 | value | meaning |
 |---|---|

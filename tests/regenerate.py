@@ -6,9 +6,7 @@ import io
 import os
 import re
 import shutil
-import subprocess
 import sys
-from collections import Counter
 from pathlib import Path
 from unittest import mock
 
@@ -21,7 +19,7 @@ from auditor.collect import runner
 from auditor.model import Report
 from auditor.policy import catalogue, evaluation
 from auditor.reports import text as terminal
-from tests import answering, auditing, fact_table, trap_table
+from tests import answering, auditing, command_table, fact_table, key_table, moved_pages, trap_table
 from tests.cluster import demo as demo_cluster
 from tests.registry import recipes
 
@@ -111,32 +109,20 @@ def picture() -> None:
             page.page.screenshot(path=ROOT / "reports/demo/report.png")
 
 
-def with_control_counts(text: str) -> str:
-    """Return the text of README.md with the current number of controls, in total and for each family."""
-    controls = auditing.library().controls
-    families = Counter(name.partition(".")[0] for name in controls)
-    pipelines = sum(
-        {"gocdnext", "github_actions"}.issuperset(control.sources or ["audit"]) for control in controls.values()
-    )
-    text, count = re.subn(
-        r"There are \d+ (\[controls\]\S+) in \d+ families\. \d+ of them evaluate CI pipelines\.",
-        rf"There are {len(controls)} \1 in {len(families)} families. {pipelines} of them evaluate CI pipelines.",
-        text,
-    )
-    assert count == 1
-    return re.sub(r"(?m)^\| `(\w+)` \| \d+ \|", lambda row: f"| `{row[1]}` | {families[row[1]]} |", text)
-
-
 def readme() -> str:
-    """README.md with the current help text and numbers of controls, and the first screen of the demo."""
-    text = with_control_counts((ROOT / "README.md").read_text(encoding="utf-8"))
+    """Return README.md with the current number of controls, and the first screen of the demo as its first block."""
+    text = (ROOT / "README.md").read_text(encoding="utf-8")
+    text, count = re.subn(r"\[\d+ controls\]", f"[{len(auditing.library().controls)} controls]", text)
+    assert count == 1
     out = io.StringIO()
     terminal.show(demo(), Console(file=out, width=80), explain="auditor explain --demo")
-    command = [sys.executable, "-m", "auditor", "--help"]
-    environment = {"COLUMNS": "100", "PATH": ""}
-    done = subprocess.run(command, capture_output=True, text=True, check=True, env=environment)
-    shown = iter([out.getvalue().rstrip(), done.stdout.replace("python -m auditor", "auditor").rstrip()])
-    return re.sub(r"(?ms)^```\n.*?^```$", lambda _: f"```\n{next(shown)}\n```", text)
+    return re.sub(r"(?ms)^```\n.*?^```$", lambda _: f"```\n{out.getvalue().rstrip()}\n```", text, count=1)
+
+
+def controls() -> str:
+    """Return the output of `auditor policy docs`, with its links relative to docs/reference instead of policies."""
+    text = catalogue.docs(auditing.library().controls, (ROOT / "policies/VOCABULARY.md").read_text(encoding="utf-8"))
+    return text.replace("](../docs/", "](../").replace("](controls/", "](../../policies/controls/")
 
 
 def files(what: str) -> dict[Path, str]:
@@ -144,12 +130,14 @@ def files(what: str) -> dict[Path, str]:
     if what == "schemas":
         return {ROOT / f"auditor/schemas/{name}.schema.json": schemas.generate(name) for name in schemas.NAMES}
     if what == "docs":
-        vocabulary = (ROOT / "policies/VOCABULARY.md").read_text(encoding="utf-8")
         return {
             **trap_table.files(),
             ROOT / "README.md": readme(),
-            ROOT / "docs/facts.md": fact_table.page(),
-            ROOT / "policies/README.md": catalogue.docs(auditing.library().controls, vocabulary),
+            **moved_pages.files(),
+            ROOT / "docs/reference/commands.md": command_table.page(),
+            ROOT / "docs/reference/configuration.md": key_table.page(),
+            ROOT / "docs/reference/controls.md": controls(),
+            ROOT / "docs/reference/facts.md": fact_table.page(),
         }
     if what == "demo":
         return renderings()

@@ -146,7 +146,7 @@ def readme():
 
 def test_the_manual_names_every_command_format_and_collector():
     """What there is, README or a page under docs says, and nothing else."""
-    text = "\n".join([readme(), *(page.read_text(encoding="utf-8") for page in sorted((ROOT / "docs").glob("*.md")))])
+    text = "\n".join([readme(), *(page.read_text(encoding="utf-8") for page in sorted((ROOT / "docs").rglob("*.md")))])
     missing = [f"`auditor {command}`" for command in COMMANDS if not re.search(rf"`auditor {command}\b", text)]
     missing += [f"`{name}`" for name in (*formats(), *collectors.names()) if f"`{name}`" not in text]
     assert not missing, (
@@ -192,16 +192,17 @@ def test_docstrings_name_existing_exceptions():
 
 
 def test_every_dependency_is_documented():
-    """Each runtime dependency has its reason in docs/dependencies.md."""
+    """Each runtime dependency has its reason in docs/contributing/dependencies.md."""
     import tomllib
 
-    project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
-    text = (ROOT / "docs/dependencies.md").read_text(encoding="utf-8")
-    for requirement in [*project["dependencies"], *project["optional-dependencies"]["helm"]]:
+    settings = tomllib.loads((ROOT / "pyproject.toml").read_text())
+    project, site = settings["project"], settings["dependency-groups"]["site"]
+    text = (ROOT / "docs/contributing/dependencies.md").read_text(encoding="utf-8")
+    for requirement in [*project["dependencies"], *project["optional-dependencies"]["helm"], *site]:
         assert re.split(r"[<>=!~\[]", requirement)[0] in text
 
 
-@pytest.mark.parametrize("page", ["ARCHITECTURE.md", "docs/code-map.md"])
+@pytest.mark.parametrize("page", ["ARCHITECTURE.md", "docs/contributing/code-map.md"])
 def test_the_architecture_names_existing_files(page):
     """Each file on the page exists, so that a renamed one is renamed there, too. A name without a folder belongs to the
     folder of the previous file."""
@@ -213,6 +214,8 @@ def test_the_architecture_names_existing_files(page):
         folder = path.rpartition("/")[0] or folder
         candidates = [top / folder / path.rpartition("/")[2] for top in (ROOT, ROOT / "auditor")]
         missing += [] if any(candidate.is_file() for candidate in candidates) else [path]
+    packages = re.findall(r"`([a-z_]+(?:/[a-z_]+)+)`", text)
+    missing += [path for path in packages if not any((ROOT / "auditor").glob(f"**/{path}*"))]
     assert folder
     assert missing == []
 

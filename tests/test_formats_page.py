@@ -1,4 +1,4 @@
-"""docs/formats.md agrees with the schemas and with the output of `auditor controls`."""
+"""docs/reference/reports.md agrees with the schemas and with the output of `auditor controls`."""
 
 import json
 from pathlib import Path
@@ -11,14 +11,14 @@ from auditor.policy import catalogue
 from auditor.reports import ocsf, oscal
 from tests import auditing
 
-PAGE = (Path(__file__).parent.parent / "docs/formats.md").read_text(encoding="utf-8")
+PAGE = (Path(__file__).parent.parent / "docs/reference/reports.md").read_text(encoding="utf-8")
 
 
 def formats() -> dict[str, tuple[str, str]]:
-    """Return the version field and the version of each schema in the first table."""
-    lines = PAGE.partition("\n## ")[0].splitlines()
+    """Return the version field and the version of each schema in the table of stable formats."""
+    lines = PAGE.partition("\n## Stable formats")[2].partition("\n#")[0].splitlines()
     rows = [[cell.strip() for cell in line.strip("|").split("|")] for line in lines if line.startswith("| ")][1:]
-    return {schema.strip("`"): (field, version) for _, _, schema, field, version in rows}
+    return {schema.strip("`"): (field, version) for schema, _, field, version in rows}
 
 
 def test_the_page_lists_every_schema():

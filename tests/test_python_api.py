@@ -1,4 +1,4 @@
-"""The functions of `auditor.api` give the results of the commands, and the examples in docs/python.md work."""
+"""The functions of `auditor.api` give the results of the commands, and the examples in docs/reference/python.md work."""
 
 import os
 import re
@@ -15,7 +15,7 @@ from auditor.policy import library
 from auditor.policy.scaffold import scaffold
 from tests import auditing
 
-PAGE = (auditing.ROOT / "docs/python.md").read_text("utf-8")
+PAGE = (auditing.ROOT / "docs/reference/python.md").read_text("utf-8")
 EXAMPLES = re.findall(r"(?ms)^```python\n(.*?)^```$", PAGE)
 PYTHON = os.environ.get("AUDITOR_TEST_PYTHON", sys.executable)
 """CI sets the interpreter of an installed wheel."""

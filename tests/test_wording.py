@@ -43,7 +43,7 @@ REGO = re.compile(r'#.*|"[^"\n]* [^"\n]*"')
 QUOTED = re.compile(r"```.*?```|`[^`\n]*`|^ {4,}[^\n]*$|https?://\S+", re.DOTALL | re.MULTILINE)
 DOCUMENTS = [
     path
-    for pattern in ("*.md", "docs/*.md", "fixtures/traps/*.md", "policies/*.md", "reports/*.md")
+    for pattern in ("*.md", "docs/**/*.md", "fixtures/traps/*.md", "policies/*.md", "reports/*.md")
     for path in sorted(ROOT.glob(pattern))
 ]
 

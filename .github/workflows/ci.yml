@@ -15,7 +15,7 @@ jobs:
       - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with: {path: ~/.cache/auditor-tools, key: "tools-lint-${{ hashFiles('.ci/tools') }}"}
       - run: .ci/tools uv opa
-      - run: make setup check dist
+      - run: make setup check site dist
 
   group:
     strategy:

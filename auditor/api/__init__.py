@@ -5,8 +5,8 @@
     report = api.audit("my-repository")
     page = api.render(report, "html")
 
-docs/python.md is the manual. Only the names in `__all__` are stable. Each is imported on first use, so that a command
-loads only the code that it needs.
+docs/reference/python.md is the manual. Only the names in `__all__` are stable. Each is imported on first use, so that a
+command loads only the code that it needs.
 """
 
 from __future__ import annotations

@@ -68,7 +68,7 @@ def command(
         if name not in KINDS:
             raise UsageError(
                 f"--kind {name}: there is no such fact type",
-                did_you_mean(name, KINDS) or "See the list in docs/facts.md.",
+                did_you_mean(name, KINDS) or "See the list in docs/reference/facts.md.",
             )
     evidence = api.collect(path, common.open_runtime(demo=demo), sources=source, probe=probe)
     if public:

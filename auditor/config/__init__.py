@@ -126,17 +126,33 @@ class _Root(Record, frozen=True, kw_only=True):
     """The top level of `auditor.yaml`."""
 
     organization: str = ORGANIZATION
+    """Name of your organization, such as `my-org`."""
     scope: _Scope = msgspec.field(default_factory=_Scope)
+    """What counts as production, and which people, accounts and signers belong to it."""
     sources: dict[str, Any] = {}
+    """The folders and servers to read. Each source takes one mapping or a list of them. Without this key, the files in
+    the folder of `auditor.yaml` are detected. Servers are read only if they are listed here."""
     policies: list[str] = []
+    """Folders with your own controls."""
     controls: Selection = msgspec.field(default_factory=Selection)
+    """Which controls are evaluated. All entries except `parameters` are control IDs or globs."""
     waivers: list[DeclaredWaiver] = []
+    """Approved exceptions for findings. `auditor explain CONTROL SUBJECT --waiver` prints one to paste. A waiver needs
+    a reason, a requester, an approver and an expiry date; placeholders such as `TODO` count as missing. The control
+    `audit.waivers_sound` reports waivers that are incomplete, expired or unused."""
     responses: list[DeclaredResponse] = []
+    """Management's responses to deviations, for `auditor export`. A response changes no result, and you can write it
+    after the audit period. With `--pseudonyms`, the bundle shows its date, but not its text or author."""
     baseline: str = baseline.NAME
+    """File with the existing findings, which `auditor baseline` writes."""
     store: StoreSettings | None = None
+    """Where the runs of this audit are kept. Without this key, no run is saved."""
     changes: ChangeSettings | None = None
+    """How the register of changes recognizes tickets, standard changes and emergency changes."""
     fail_on: str = "high"
+    """Lowest severity that fails the audit: `low`, `medium`, `high` or `critical`."""
     allow_unknown: list[str] = []
+    """IDs or globs of the controls whose unknown results do not affect the exit code."""
 
 
 def find(directory: Path, explicit_path: Path | None) -> Path | None:

@@ -33,7 +33,8 @@ class Production(Record, frozen=True, kw_only=True):
     environments: list[str] = msgspec.field(default_factory=lambda: ["prod", "production"])
     """Deployment environments."""
     images: list[str] = []
-    """Images that may run in production, such as `ghcr.io/my-org/*`."""
+    """Images that may run in production, such as `ghcr.io/my-org/*`. They count as first-party images. Set `[]` if you
+    build none, and remove the comment that `auditor init` wrote beside it."""
     clusters: list[str] = []
     """Kubernetes clusters. Empty for all."""
     repositories: list[str] = []
@@ -42,9 +43,11 @@ class Production(Record, frozen=True, kw_only=True):
     branches: list[str] = []
     """Production branches in addition to the default branch."""
     secrets: list[str] = msgspec.field(default_factory=lambda: ["PROD_*", "COSIGN_*"])
-    """Secrets that give access to production or sign production images."""
+    """Secrets that give access to production or sign production images. Secrets that reach a production deployment
+    count without being listed."""
     jobs: list[str] | msgspec.UnsetType = msgspec.UNSET
-    """Jobs that change production, whatever their target is named: `PIPELINE/JOB` or `REPOSITORY#PIPELINE/JOB`."""
+    """Jobs that change production, whatever their target is named: `PIPELINE/JOB` or `REPOSITORY#PIPELINE/JOB`.
+    The events and the environment in parentheses are optional."""
     excluded_jobs: list[str] | msgspec.UnsetType = msgspec.UNSET
     """Jobs that do not change production, unless the other settings list their target or credential."""
 
@@ -114,13 +117,19 @@ class CommonScope(Record, frozen=True, kw_only=True):
     setting."""
     people: dict[str, list[str]] = {}
     """Name of a person -> all their accounts: logins on GitHub, e-mail addresses in Git and gocdnext, user names in
-    clusters, and the machine accounts, Apps (`NAME[bot]`) and deploy keys (`deploy-key:TITLE`) whose key they hold."""
+    clusters, and the machine accounts, Apps (`NAME[bot]`) and deploy keys (`deploy-key:TITLE`) whose key they hold.
+    A service account of gocdnext is `NAME@service-account`. Several people can list the same machine account: each of
+    them has its permissions, and its activity is attributed to none of them. A deploy key that is not listed belongs to
+    the person who added it. Other machine accounts and Apps that are not listed give no person a permission."""
     credentials: dict[str, str] | msgspec.UnsetType = msgspec.UNSET
     """Name of a secret -> the account on GitHub that it acts as: a login, `NAME[bot]` for an App, or
-    `deploy-key:TITLE`. Everyone who can read the secret has the permissions of this account."""
+    `deploy-key:TITLE`. Everyone who can read the secret has the permissions of this account. An entry applies to the
+    secrets with this name in all repositories. Without an entry, the number of people is unknown if a step approves,
+    merges or pushes with the secret."""
     trusted_owners: list[str] | msgspec.UnsetType = msgspec.UNSET
     """Owners on GitHub and in registries, and hosts of downloads, whose mutable code production jobs may run. Names or
-    globs. Without this key: the makers of the clouds, Docker, Helm and Sigstore. GitHub is always trusted."""
+    globs. The list replaces the default: the makers of the clouds, Docker, Helm and Sigstore. The makers of GitHub
+    Actions and gocdnext are always trusted. Unpinned code of other owners makes the number of people unknown."""
     deployers: list[str] = []
     """Accounts that deploy to production clusters: `NAMESPACE/NAME` for a ServiceAccount, the name of a user, or
     `group:NAME`. Empty for the ServiceAccounts that pipelines appear to use."""
@@ -171,10 +180,12 @@ class DeclaredWaiver(Record, frozen=True, kw_only=True):
     subject: str = ""
     """Resource exactly as the report prints it."""
     subjects: list[str] = []
-    """Several resources, as names or globs."""
+    """Several resources, as names or globs. Brackets are literal characters."""
     authors: list[str] = []
     """Accounts or globs, such as `renovate[bot]`. The waiver covers a change only if all its contributors are
-    listed."""
+    listed: those who opened the pull request, pushed to it, wrote a commit or are named as co-authors. It applies to
+    `duties.changes_reviewed`, `duties.no_direct_pushes`, `branches.small_changes` and `branches.conventional_titles`.
+    Without `subject` and `subjects`, it covers all changes of these accounts."""
     reason: str = ""
     """Why the finding is accepted."""
     requested_by: str = ""
@@ -182,7 +193,7 @@ class DeclaredWaiver(Record, frozen=True, kw_only=True):
     approved_by: str = ""
     """Person who approved the waiver. It must not be the person who requested it."""
     expires: str = ""
-    """Expiry date (YYYY-MM-DD)."""
+    """Expiry date (YYYY-MM-DD). A waiver is valid for at most one year."""
 
 
 class DeclaredResponse(Record, frozen=True, kw_only=True):
@@ -195,7 +206,8 @@ class DeclaredResponse(Record, frozen=True, kw_only=True):
     subjects: list[str] = []
     """Several resources, as names or globs."""
     deviation: str
-    """A day on which the deviation existed, or the day of the event (YYYY-MM-DD, in UTC)."""
+    """A day on which the deviation existed, or the day of the event (YYYY-MM-DD, in UTC). A bundle contains the
+    response only if this day is in its period. If a resource deviated twice, write two responses."""
     response: str
     """What management states about the deviation."""
     by: str

@@ -1,4 +1,4 @@
-"""Render the controls from their METADATA: lists, `auditor explain`, and policies/README.md."""
+"""Render the controls from their METADATA: lists, `auditor explain`, and docs/reference/controls.md."""
 
 from __future__ import annotations
 
@@ -205,7 +205,7 @@ def _wrap_paragraphs(value: str, indent: str = "") -> list[str]:
 
 
 def docs(controls: Mapping[str, Control], vocabulary: str) -> str:
-    """Return policies/README.md: the introduction, a table for each family, a section for each control."""
+    """Return the control catalog: the introduction, a table for each family, a section for each control."""
     chosen = choose(controls, None, None)
     lines = [
         "# Control catalog",

@@ -2,6 +2,13 @@
 
 `auditor verify` evaluates stored runs with this module and their own policies, so a new rule needs a new key in METADATA.
 
+1. A gap for a type in `subjects` is an unknown result itself.
+2. A gap for a type in `reads` affects the resource that contains it. A gap for a type in `looks_up`, or outside of all
+   resources, affects its whole container. If the control evaluates another kind of container, it affects every resource.
+3. A failure stands, unless its `absent` names the type of an affecting gap, or a type that no configured source reads.
+4. Containers with an `unapplied` gap are evaluated again without these facts. A resource that passes only with them is
+   unknown.
+
 Each resource has exactly one status. If facts are replaced by gaps, no additional result is `pass`, `fail`, `waived` or
 `not_applicable`.
 """

@@ -54,7 +54,7 @@ def generate(name: str) -> str:
     for record in records(kind):
         _describe(generated["$defs"][record.__name__]["properties"], descriptions(record))
     if name == "config":
-        generated["$defs"]["_Root"]["properties"]["sources"] = _sources(generated["$defs"])
+        generated["$defs"]["_Root"]["properties"]["sources"] |= _sources(generated["$defs"])
     return _encode(name, _normalize(generated))
 
 

@@ -64,10 +64,11 @@ class Without(Record, frozen=True, kw_only=True):
     topics: list[str] = []
     """Topics of repositories, as GitHub shows them."""
     visibility: list[Literal["public", "private", "internal"]] = []
+    """Visibilities of repositories."""
 
 
 class Config(Record, frozen=True, kw_only=True):
-    """Options under `sources.github`."""
+    """Settings, permissions, merged changes and past deployments on GitHub."""
 
     repositories: list[str] = msgspec.field(default_factory=list)
     """OWNER/NAME or OWNER/GLOB. `!OWNER/NAME` and `!OWNER/GLOB` exclude repositories from globs."""

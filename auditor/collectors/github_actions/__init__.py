@@ -68,7 +68,7 @@ class DeclaredAction(Record, frozen=True, kw_only=True):
 
 
 class Config(Record, frozen=True, kw_only=True):
-    """Options under `sources.github_actions`."""
+    """Workflows of GitHub Actions. The reviewers of their environments need the source `github`."""
 
     path: str = PIPELINES
     """The folder with workflows, or a glob of such folders, relative to the folder of the configuration."""

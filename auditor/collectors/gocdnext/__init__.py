@@ -54,7 +54,7 @@ Version = Literal["0.93", "documented"]
 
 
 class Config(Record, frozen=True, kw_only=True):
-    """Options under `sources.gocdnext`."""
+    """Pipeline files of gocdnext and, with `url`, the approvers and past deployments on its server."""
 
     path: str = PIPELINES
     """The pipeline folder, a single file, or a glob of them, relative to the folder of the configuration."""

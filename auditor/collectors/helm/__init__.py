@@ -45,7 +45,9 @@ class ChartSpec(Record, frozen=True, kw_only=True):
     """Whether the chart is deployed to production. `if_deployed`: only if a pipeline does so. `unknown`: unknown unless
     a pipeline does so."""
     release: str = "release-name"
+    """Name of the release that the chart is rendered for."""
     namespace: str = DEFAULT_NAMESPACE
+    """Namespace that the chart is rendered for."""
     api_versions: list[str] = []
     """API versions of the cluster that are not part of Kubernetes, such as `argoproj.io/v1alpha1`."""
     rendered: str = ""
@@ -53,9 +55,10 @@ class ChartSpec(Record, frozen=True, kw_only=True):
 
 
 class Config(Record, frozen=True, kw_only=True):
-    """Options under `sources.helm`."""
+    """Helm charts. They are rendered by the `helm` program, or by the extra `helm` if it is installed."""
 
     charts: list[ChartSpec]
+    """Charts to render, each with the values of one deployment."""
 
 
 def merge(configs: list[Config]) -> list[Config]:

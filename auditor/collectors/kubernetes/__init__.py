@@ -80,7 +80,7 @@ class Probe(Record, frozen=True, kw_only=True):
 
 
 class Config(Record, frozen=True, kw_only=True):
-    """Options below `sources.kubernetes`."""
+    """Manifests of a Kubernetes cluster and, with `context` or `in_cluster`, the running cluster."""
 
     cluster: str = "default"
     """Name of the cluster. Manifests and a running cluster with the same name belong together."""

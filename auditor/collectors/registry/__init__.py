@@ -34,7 +34,7 @@ class Host(Record, frozen=True, kw_only=True):
 
 
 class Config(Record, frozen=True, kw_only=True):
-    """Options of the source. Images in manifests and charts of production are always read."""
+    """Signatures and attestations in registries. Images in manifests and charts of production are always read."""
 
     images: list[str] = msgspec.field(default_factory=list)
     """Additional images, with a tag or digest. With `*` in the tag (`ghcr.io/my-org/pay:v*`), the latest version is

@@ -25,7 +25,7 @@ USES_MERGES = True  # they are the releases of migrations
 
 
 class Config(Record, frozen=True, kw_only=True):
-    """Options under `sources.repository`."""
+    """CODEOWNERS, database migrations and releases in Git checkouts."""
 
     path: str | list[str] = "."
     """A folder or glob, or a list of them, relative to the folder of the configuration. All repositories below it are

@@ -24,7 +24,7 @@ KINDS = ("federation_trust",)
 
 
 class Config(Record, frozen=True, kw_only=True):
-    """Options of the source."""
+    """Cloud trust policies for AWS, Google Cloud and Azure in Terraform files."""
 
     paths: list[str] = msgspec.field(default_factory=lambda: ["."])
     """Folders (with their subfolders), files or glob patterns."""

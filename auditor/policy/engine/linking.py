@@ -2,7 +2,7 @@
 
 For each reference such as `data.lib.jobs.production[id]`, regorus compares the path with the package of every module.
 In one module, the same rule has a plain name. Linking only renames rules and omits unused ones, so the same
-interpreter evaluates the same expressions. docs/engine.md describes the tests that prove it.
+interpreter evaluates the same expressions. docs/contributing/engine.md describes the tests that prove it.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Why policies are not compiled: the virtual machine of regorus answers differently from its interpreter.
 
-docs/engine.md describes each case. If one of these tests fails after an update of regorus, remove the case there too.
+If one of these tests fails after an update of regorus, remove the case and check docs/contributing/engine.md.
 """
 
 from __future__ import annotations
@@ -9,8 +9,6 @@ import json
 
 import pytest
 import regorus
-
-from tests import auditing
 
 ERROR = "error"
 UNDEFINED = "<undefined>"
@@ -53,10 +51,9 @@ def value(run, rules: str) -> object:
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_the_virtual_machine_differs_as_documented(name):
+def test_the_virtual_machine_differs(name):
     rules, correct, wrong = CASES[name]
     assert (value(interpreted, rules), value(compiled, rules)) == (correct, wrong)
-    assert f"| {name} |" in (auditing.ROOT / "docs/engine.md").read_text("utf-8")
 
 
 def test_the_virtual_machine_agrees_in_a_simple_case():

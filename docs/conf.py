@@ -1,0 +1,49 @@
+"""Settings of Sphinx for `make site`. The site has the layout of the repository, so that links also work on GitHub."""
+
+import re
+from pathlib import Path
+from typing import Any
+
+project = html_title = "auditor"
+extensions = ["myst_parser"]
+root_doc = "README"
+source_suffix = {".md": "markdown"}
+include_patterns = ["*.md", "docs/**", "policies/*.md", "reports/*.md", "fixtures/traps/README.md"]
+exclude_patterns = [".*", "auditor", "dist", "tests", "fixtures/*/*/*"]  # only saves the time to list them
+myst_heading_anchors = 6
+smartquotes = False
+highlight_language = "none"
+suppress_warnings = ["misc.highlighting_failure"]  # examples have placeholders, and diagrams are shown as text
+html_theme = "furo"
+html_copy_source = html_show_copyright = html_use_index = False
+
+CONTENTS = (Path(__file__).parent / "README.md").read_text("utf-8")
+SECTIONS = {
+    section.partition("\n")[0]: re.findall(r"(?m)^- \[(.+?)\]\((.+?)\.md\)", section)
+    for section in CONTENTS.split("\n## ")[1:]
+}
+"""Heading in docs/README.md -> the title and the path of each of its pages."""
+
+
+def add_navigation(_: Any, page: str, source: list[str]) -> None:
+    """Add the contents to the first page as navigation. Pages that it does not list are left out of the search."""
+    listed = {Path("docs", path).as_posix().removeprefix("docs/../") for s in SECTIONS.values() for _, path in s}
+    if page == root_doc:
+        source[0] += "\n```{toctree}\n:hidden:\nContents <docs/README>\n```\n"
+        for heading, pages in SECTIONS.items():
+            entries = "".join(f"{title} <docs/{path}>\n" for title, path in pages)
+            source[0] += f"\n```{{toctree}}\n:hidden:\n:caption: {heading}\n{entries}```\n"
+    elif page not in {*listed, "docs/README"}:
+        source[0] = f"---\norphan: true\nnosearch: true\n---\n{source[0]}"
+
+
+def write_index(app: Any, _: Exception | None) -> None:
+    """Write the file that a web server returns for the folder."""
+    redirect = f'<!doctype html><meta http-equiv="refresh" content="0; url={root_doc}.html">\n'
+    Path(app.outdir, "index.html").write_text(redirect, "utf-8")
+
+
+def setup(app: Any) -> None:
+    """Register the hooks."""
+    app.connect("source-read", add_navigation)
+    app.connect("build-finished", write_index)
