@@ -45,8 +45,9 @@ docs:      ## regenerate the references and the README's example
 	$(BIN)/python -m tests.regenerate docs
 
 site:      ## build the documentation in dist/site; a broken link is an error
-	rm -rf dist/site
-	uv run --quiet --locked --isolated --only-group site sphinx-build --quiet --fail-on-warning --conf-dir docs . dist/site
+	rm -rf dist/site dist/doctrees
+	uv run --quiet --locked --isolated --only-group site \
+	  sphinx-build --quiet --fail-on-warning --conf-dir docs --doctree-dir dist/doctrees . dist/site
 
 schemas:   ## regenerate the JSON Schemas
 	$(BIN)/python -m tests.regenerate schemas

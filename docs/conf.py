@@ -1,6 +1,8 @@
 """Settings of Sphinx for `make site`. The site has the layout of the repository, so that links also work on GitHub."""
 
+import os
 import re
+import shutil
 from pathlib import Path
 from typing import Any
 
@@ -13,7 +15,10 @@ exclude_patterns = [".*", "auditor", "dist", "tests", "fixtures/*/*/*"]  # only 
 myst_heading_anchors = 6
 smartquotes = False
 highlight_language = "none"
-suppress_warnings = ["misc.highlighting_failure"]  # examples have placeholders, and diagrams are shown as text
+suppress_warnings = [
+    "misc.highlighting_failure",  # examples have placeholders, and diagrams are shown as text
+    "myst.header",  # policies/VOCABULARY.md is a part of another page, and has no title
+]
 html_theme = "furo"
 html_copy_source = html_show_copyright = html_use_index = False
 
@@ -37,6 +42,24 @@ def add_navigation(_: Any, page: str, source: list[str]) -> None:
         source[0] = f"---\norphan: true\nnosearch: true\n---\n{source[0]}"
 
 
+def offer_downloads(app: Any, tree: Any) -> None:
+    """Turn links to folders, and to Markdown files that are no pages, into downloads. MyST does this for other files."""
+    from sphinx import addnodes
+
+    for link in list(tree.findall(addnodes.pending_xref)):
+        if link.get("refdomain") == "doc":
+            target = Path(app.srcdir, f"{link['reftarget']}.md")
+            if link["reftarget"] in app.env.found_docs or not target.is_file():
+                continue
+        else:
+            folder = Path(app.srcdir, app.env.relfn2path(link["reftarget"])[0])
+            if not folder.is_dir():
+                continue
+            target = Path(shutil.make_archive(str(app.doctreedir / folder.relative_to(app.srcdir)), "zip", folder))
+        path = f"/{os.path.relpath(target, app.srcdir)}"
+        link.replace_self(addnodes.download_reference("", "", *link.children, reftarget=path))
+
+
 def write_index(app: Any, _: Exception | None) -> None:
     """Write the file that a web server returns for the folder."""
     redirect = f'<!doctype html><meta http-equiv="refresh" content="0; url={root_doc}.html">\n'
@@ -46,4 +69,5 @@ def write_index(app: Any, _: Exception | None) -> None:
 def setup(app: Any) -> None:
     """Register the hooks."""
     app.connect("source-read", add_navigation)
+    app.connect("doctree-read", offer_downloads, priority=400)  # before Sphinx collects the downloads
     app.connect("build-finished", write_index)
