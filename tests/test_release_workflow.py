@@ -1,4 +1,4 @@
-"""The service of docs/release-workflow.md passes the audit, and the programs that read its files accept them."""
+"""The service of docs/guides/release-workflow.md passes the audit, and the programs that read its files accept them."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ def test_the_commands_of_the_guide_adapt_a_copy(tmp_path):
     real.needs_helm()
     real.tool("perl")
     folder = shutil.copytree(SERVICE, tmp_path / "billing")
-    commands = re.findall(r"(?m)^ {7}(\S.*)", (auditing.ROOT / "docs/release-workflow.md").read_text())
+    commands = re.findall(r"(?m)^ {7}(\S.*)", (auditing.ROOT / "docs/guides/release-workflow.md").read_text())
     assert run("bash", "-ec", "\n".join(commands), cwd=folder).returncode == 0
     texts = {path.name: path.read_text() for path in folder.rglob("*") if path.is_file()}
     assert [name for name, text in texts.items() if re.search("my-org|orders|ghcr.io/Acme", text)] == []

@@ -9,12 +9,12 @@ from auditor.package_data import data_folder
 
 _LINK = re.compile(r"\[([^]]+)\](?:\(([^)]+)\)|\[([^]]+)\])")
 _DEFINITION = re.compile(r"^\[([^]]+)\]: (.+)\n?", re.MULTILINE)
-_DEMO = "../fixtures/demo/"
+_DEMO = "../../fixtures/demo/"
 
 
 def read_guide(section: str) -> str:
     """Return a section, or all of the guide for "", with the paths of its files on this machine. Raises UsageError."""
-    whole = (data_folder("docs") / "release-workflow.md").read_text("utf-8")
+    whole = (data_folder("docs") / "guides/release-workflow.md").read_text("utf-8")
     targets, text = dict(_DEFINITION.findall(whole)), _DEFINITION.sub("", whole)
     if section:
         parts = {part.partition("\n")[0].lower().replace(" ", "-"): part for part in text.split("\n## ")[1:]}

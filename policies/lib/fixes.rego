@@ -7,7 +7,7 @@ import future.keywords.not
 # The last part of an id: the name of a job, a gate or a commit.
 name(id) := parts[count(parts) - 1] if parts := split(id, "/")
 
-# A sentence that refers to a section of docs/release-workflow.md.
+# A sentence that refers to a section of docs/guides/release-workflow.md.
 guide(part) := sprintf("For a complete example, run `auditor explain release-workflow %v`.", [part])
 
 # The fix for a command that exists, but cannot fail its job.

@@ -20,7 +20,7 @@ def run_store(tmp_path):
 
 
 def test_signed_export_can_be_verified(auditor, run_store, tmp_path):
-    """The commands are those in docs/export.md."""
+    """The commands are those in docs/guides/soc2.md."""
     (tmp_path / "key.pem").write_bytes(making.KEY)
     (tmp_path / "key.pub").write_bytes(making.PUBLIC)
     got = auditor("export", "--store", "runs", "--period", "2026-11-25..2026-11-26", "--sign-key", "key.pem")

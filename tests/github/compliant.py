@@ -108,7 +108,7 @@ def demo() -> World:
 
 
 def _add_orders(made: World) -> None:
-    """Add the repository of docs/release-workflow.md, with the settings in its folder `.github/settings`."""
+    """Add the repository of docs/guides/release-workflow.md, with the settings in its folder `.github/settings`."""
     orders = _repository(made, "orders", ORDERS, checks=("checks", "checks"), app="github-actions")
     orders.keys, orders.protections = [], []
     orders.rulesets = [

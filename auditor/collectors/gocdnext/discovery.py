@@ -15,7 +15,7 @@ class Pipelines(Discovery):
     comments = (
         "Files are evaluated as gocdnext 0.93 reads them. It rejects or ignores some documented keys (exclude_pr_author, oidc,",
         "require-digest-match). If your server is newer and supports them, set `version: documented`.",
-        "To evaluate who approved deployments, add `url: https://HOST` and set GOCDNEXT_TOKEN (docs/gocdnext.md).",
+        "To evaluate who approved deployments, add `url: https://HOST` and set GOCDNEXT_TOKEN (docs/sources/gocdnext.md).",
     )
     defaults: Mapping[str, str] = {"version": "0.93"}
 
