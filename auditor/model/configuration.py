@@ -83,7 +83,9 @@ class BuilderSpec(Record, frozen=True, kw_only=True):
 
 
 class LeaversFile(Record, frozen=True, kw_only=True):
-    """A CSV file with the people who have left."""
+    """A CSV file with the people who have left. It can be in UTF-8, UTF-16 or Windows-1252, and separated by commas,
+    semicolons, tabs or vertical bars. A last day in the past always counts, even if the row has the status `active`.
+    A row that is not understood gives an unknown result."""
 
     path: str
     """Path, relative to `auditor.yaml`."""
@@ -92,7 +94,8 @@ class LeaversFile(Record, frozen=True, kw_only=True):
     name_column: str = ""
     """Header of the column with the login, e-mail address or name. Empty for the usual headers."""
     date_column: str = ""
-    """Header of the column with the last day. Empty for the usual headers."""
+    """Header of the column with the last day. Empty for the usual headers. Of these, the first filled one counts:
+    `Last day`, `Termination date`, `Contract end date`."""
 
 
 class CommonScope(Record, frozen=True, kw_only=True):
@@ -218,13 +221,18 @@ class StoreSettings(Record, frozen=True, kw_only=True):
     """Folder, relative to `auditor.yaml`, or a bucket: `s3://BUCKET/PATH`, `gs://BUCKET/PATH` or
     `az://CONTAINER/PATH`."""
     every: str = ""
-    """Interval between scheduled runs, such as `24h`. Empty if the audit has no schedule."""
+    """Interval between scheduled runs, such as `24h`. Empty if the audit has no schedule. It can be 1, 2, 3, 4, 6,
+    8, 12 or 24 hours, or `7d`. A run that you add afterward with `--as-of` does not replace a missing run."""
     keep: str = "400d"
-    """How long evidence and reports are kept, such as `400d`."""
+    """How long evidence and reports are kept, such as `400d`. Whole months are deleted. The month of the last run,
+    reviewed runs and all runs after them, and the register of changes are kept."""
     renamed: dict[str, str] = {}
-    """Former name -> current name of a repository, cluster or namespace."""
+    """Former name -> current name of a repository, cluster or namespace. It keeps their history. Waivers and the
+    baseline follow only if the former name no longer exists. Waivers for the register of changes need the current
+    name."""
     timestamp_url: str = ""
-    """URL of a timestamp authority (RFC 3161) that confirms when each run was stored. Empty for no timestamps."""
+    """URL of a timestamp authority (RFC 3161) that confirms when each run was stored. Empty for no timestamps. If a
+    request fails, the run is kept, and the next timestamp covers it."""
 
 
 class ChangeSettings(Record, frozen=True, kw_only=True):
@@ -233,10 +241,11 @@ class ChangeSettings(Record, frozen=True, kw_only=True):
     ticket: str = ""
     """Regular expression for a ticket in the title, description or branch name of a change, such as `PAY-[0-9]+`."""
     standard: list[str] = []
-    """Accounts or globs, such as `renovate[bot]`. A change needs no ticket if all its contributors are listed."""
+    """Accounts or globs, such as `renovate[bot]`. A change needs no ticket if all its contributors are listed. These
+    accounts also pass `duties.no_unattended_changes`."""
     emergency: str = ""
     """Regular expression for the title or branch name of an emergency change, such as `INC-[0-9]+`. By default, they
-    begin with a prefix such as `hotfix/`, `[hotfix]` or `emergency:`."""
+    begin with a prefix such as `hotfix/`, `[hotfix]` or `emergency:`. Labels are not read."""
 
 
 class WaiverSpec(DeclaredWaiver, frozen=True, kw_only=True):

@@ -78,12 +78,19 @@ def test_text_lists_events_once(told):
     assert shown.count("\n") < 25
 
 
-def test_examples_in_the_documentation(told):
-    """`docs/history.md` contains the current output, without the mark for runs that were generated afterwards."""
-    told = replace(told, untimely=[])
-    manual = (auditing.ROOT / "docs/history.md").read_text(encoding="utf-8")
-    for result in (words.lines(told, 100), control_text.lines(told, "duties.gate_quorum", 100)):
-        assert "\n".join(line.plain for line in lines.lay_out(result, 100)).strip() in manual
+def test_example_in_the_documentation(told):
+    """The guide quotes a part of the current output."""
+    manual = (auditing.ROOT / "docs/guides/scheduled-audits.md").read_text(encoding="utf-8")
+    example = re.search(r"```\n(Controls that did not always pass.*?)```", manual, re.DOTALL)[1]
+    assert example in "\n".join(line.plain for line in lines.lay_out(words.lines(told, 100), 100))
+
+
+def test_history_of_one_control(told):
+    """It names the cause, the runs with the finding, and the former name of the resource."""
+    shown = " ".join(" ".join(line.plain for line in control_text.lines(told, "duties.gate_quorum", 100)).split())
+    assert "2026-11-06 Gate `my-org/shop#prod/approve-prod` changed (required: from `2` to `1`)" in shown
+    assert "my-org/store#prod/deploy-prod formerly my-org/shop#prod/deploy-prod" in shown
+    assert "from run 6 of 2026-11-06 to run 9 of 2026-11-09" in shown
 
 
 def test_differences_between_runs(store):

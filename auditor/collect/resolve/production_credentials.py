@@ -1,4 +1,9 @@
-"""Find the credentials with which jobs change production, and all jobs of the same repository that receive them."""
+"""Find the credentials with which jobs change production, and all jobs of the same repository that receive them.
+
+Environments can have their own secrets. The same name means the same value if neither job has an environment or both
+have the same one, and another value if their environments differ. If the lists of secrets were read from GitHub,
+they decide. A role that is written out is the same in every environment.
+"""
 
 from __future__ import annotations
 

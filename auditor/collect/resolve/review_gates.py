@@ -1,4 +1,8 @@
-"""Connect jobs that change production through pull requests with the approvals that the target branch requires."""
+"""Connect jobs that change production through pull requests with the approvals that the target branch requires.
+
+Auto-merge waits for the approvals. Approvals and merges in later jobs of the same pipeline count, but those in other
+pipelines are not detected. The review does not protect images or releases that the same job publishes.
+"""
 
 from __future__ import annotations
 

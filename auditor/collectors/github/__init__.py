@@ -74,7 +74,9 @@ class Config(Record, frozen=True, kw_only=True):
     without: Without = msgspec.field(default_factory=Without)
     """Other repositories that are excluded from globs."""
     files: bool = False
-    """Whether to read the files of the repositories as well, as if each were checked out."""
+    """Whether to read the files of the repositories as well, as if each were checked out. If a repository is checked
+    out, the checkout is read instead. Stored runs do not contain these files, so their results are unknown in a
+    replay."""
     api_url: str = HOST
     """For GitHub Enterprise Server, `https://HOST/api/v3`."""
     since: str = "28d"
@@ -82,9 +84,12 @@ class Config(Record, frozen=True, kw_only=True):
     insecure: bool = False
     """Whether to allow plain HTTP to another machine."""
     max_wait: str = "0m"
-    """How long a run may wait in total for the rate limit to reset, such as `90m` or `3h`."""
+    """How long a run may wait in total for the rate limit to reset, such as `90m` or `3h`. A run always waits for
+    limits of up to two minutes. `auditor changes` and requests for attestations and shared workflows ignore this
+    key."""
     resume: bool = True
-    """Whether a run reuses the responses of a run that reached the rate limit earlier on the same day (UTC)."""
+    """Whether a run reuses the responses of a run that reached the rate limit earlier on the same day (UTC). Changes
+    between the two runs can go unnoticed, so the report lists this as an assumption."""
 
     @property
     def max_wait_seconds(self) -> int:

@@ -1,5 +1,10 @@
 """Read the rules of tags, and of the branches that can deploy, with their patterns. They are read after the environments,
-which name these branches."""
+which name these branches.
+
+Rules must cover every name that a pattern accepts. In environments and rules, `*` does not match a slash, but in
+trust policies it does. A range of versions in Argo CD or Flux accepts tags with and without `v`. "Protected branches
+only" accepts each branch that matches a classic rule, and all branches in a repository without rules.
+"""
 
 from __future__ import annotations
 

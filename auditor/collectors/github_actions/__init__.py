@@ -64,7 +64,8 @@ class DeclaredAction(Record, frozen=True, kw_only=True):
     """Where it deploys: `env.NAME` or `with.NAME` for the variable or input that contains the environment or cluster, or
     the name itself. `true`: to the environment of the job; `false`: it deploys nothing."""
     image: str = ""
-    """`env.NAME` or `with.NAME` for the variable or input that contains the deployed image."""
+    """`env.NAME` or `with.NAME` for the variable or input that contains the deployed image. Without it, the origin
+    of the image is unknown."""
 
 
 class Config(Record, frozen=True, kw_only=True):
@@ -73,7 +74,8 @@ class Config(Record, frozen=True, kw_only=True):
     path: str = PIPELINES
     """The folder with workflows, or a glob of such folders, relative to the folder of the configuration."""
     actions: dict[str, DeclaredAction] = {}
-    """The effects of actions and called workflows, by their name in `uses` without `@REF`. A name can be a glob."""
+    """The effects of actions and called workflows, by their name in `uses` without `@REF`. A name can be a glob. A
+    declaration replaces only unknown effects. The approval gates in a declared workflow remain unknown."""
 
 
 def check(config: Config, node: Node) -> None:

@@ -1,4 +1,8 @@
-"""Read the workflows, actions and scripts of other repositories: from a checkout in the audit, otherwise from GitHub."""
+"""Read the workflows, actions and scripts of other repositories: from a checkout in the audit, otherwise from GitHub.
+
+A checkout provides the version after `@`, or its work tree for the current branch. A folder without Git history
+counts as every version, which the report lists as an assumption. Files from GitHub are cached by commit.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Divide a workflow into pipelines: one for each group of events that run the same steps."""
+"""Divide a workflow into pipelines: one for each group of events that run the same steps.
+
+If an event is added or removed, the IDs of pipelines can change. `auditor check` matches pipelines by their events.
+A waiver or baseline entry applies to the pipeline that replaces its own, if there is exactly one, but never to an
+added pipeline for `pull_request_target` or comments.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,12 @@
-"""Record the texts that become commands in the steps of a job, and the code that the steps check out."""
+"""Record the texts that become commands in the steps of a job, and the code that the steps check out.
+
+A text becomes a command in these places:
+- `${{ }}` in `run`, and in inputs of actions such as `script`, `command` and `args`
+- a variable in `eval`, `sh -c`, `ssh`, `make` or `python -c`, or as the name of a program
+- an unquoted variable in a deploying command, because it can add options
+- `GITHUB_PATH`, variables such as `BASH_ENV`, and `GITHUB_ENV` if the text can have several lines
+- `container`, `services` and `runs-on`
+"""
 
 from __future__ import annotations
 

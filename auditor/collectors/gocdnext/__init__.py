@@ -63,13 +63,17 @@ class Config(Record, frozen=True, kw_only=True):
     url: str = ""
     """The URL of the gocdnext server. Without it, only the files are read. GOCDNEXT_TOKEN contains the token."""
     project: str = ""
-    """The slug of the project on the server. By default, the project that is bound to the repository."""
+    """The slug of the project on the server. By default, the project that is bound to the repository. Required if
+    several projects read the same files."""
     since: str = "30d"
-    """How many days of runs and deployments are read."""
+    """How many days of runs and deployments are read. The audit log is read from 30 days earlier; older approvals
+    are unknown."""
     admin_file: str = ""
-    """The file with the users, the groups and the audit log, from `auditor collect --source gocdnext --admin-only`."""
+    """The file with the users, the groups and the audit log, from `auditor collect --source gocdnext --admin-only`.
+    Create it with the same `url` and `since` as the audit. `--replay` needs this file and the clone."""
     admin_url: str = ""
-    """The URL of a proxy that provides the users, the groups and the audit log. It receives GOCDNEXT_ADMIN_TOKEN."""
+    """The URL of a proxy that provides the users, the groups and the audit log. It receives GOCDNEXT_ADMIN_TOKEN. It
+    never receives GOCDNEXT_TOKEN."""
     insecure: bool = False
     """Whether to allow plain HTTP to another machine."""
 

@@ -1,5 +1,10 @@
 """Create the entries of `sources.helm.charts` for charts without configuration, based on GitOps deployments, file names
-and folder names."""
+and folder names.
+
+A chart gets the first of these values that exist: those of a deployment to production, those of a deployment that
+names no environment, or its own values with a file for production beside it. Several such files give an unknown
+result.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,10 @@
 """Find the commit of a release, to compare it with the commit that the image was built from.
 
 This requires that the repository was read and has a git tag with the version of the image.
+
+Tags with fewer than three numbers, such as `v1`, are not compared, because they move with each release. The parent
+of the tagged commit is accepted too, because a release may commit its version number. Without a checkout, only the
+newest 40 tags on GitHub are compared.
 """
 
 from __future__ import annotations

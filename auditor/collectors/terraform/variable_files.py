@@ -1,4 +1,8 @@
-"""List the combinations of variable files with which Terraform can run in a folder."""
+"""List the combinations of variable files with which Terraform can run in a folder.
+
+Each variable file is a possible input, and so are the defaults if they are complete. A file that lacks required
+variables is combined with files that set only other variables.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""What one run proves about each permission: who has it, and who does not."""
+"""What one run proves about each permission: who has it, and who does not.
+
+An unread list, or a service that is added or no longer evaluated, proves neither a removal nor an addition. Accounts
+on GitHub are compared by their numeric IDs, so a renamed login is no change.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Check that the pages, tables and workbooks of a bundle are those that its runs and its register give."""
+"""Check that the pages, tables and workbooks of a bundle are those that its runs and its register give.
+
+A difference is `wrong` if this build wrote the bundle. With another build, only different outcomes, populations,
+counts and accounts are `wrong`. Other differences are `not proven`, because the signer can state any build.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Mark the changes with a bypass and the emergency changes, and find their later review."""
+"""Mark the changes with a bypass and the emergency changes, and find their later review.
+
+A change has a bypass if GitHub recorded one, if it skipped an active rule or an approval gate, or if the rule was
+switched off or weakened. A mark does not change the result of a test. An approval more than 14 days after the merge
+can be missing.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Determine the provenance of a new run: who or what writes it, and whether its files are committed."""
+"""Determine the provenance of a new run: who or what writes it, and whether its files are committed.
+
+The files count as uncommitted if the audit read a new or changed file of the repository that contains
+`auditor.yaml`. Deleted files are not detected.
+"""
 
 from __future__ import annotations
 

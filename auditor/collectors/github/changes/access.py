@@ -1,5 +1,13 @@
 """Prove that a reviewer had write access at the time of a review. GitHub returns only today's access, and the
-approval of an account without write access does not count."""
+approval of an account without write access does not count.
+
+Each of these is a proof:
+- The reviewer has access today, and the merge was in the last 31 days, or the reviewer pushed or merged before it.
+- The reviewer has access today, and an unchanged ruleset without a bypass needed their approval for this or an
+  earlier merge.
+- The reviewer has no access today, but pushed or merged between the review and the merge, or both before and after
+  them.
+"""
 
 from __future__ import annotations
 

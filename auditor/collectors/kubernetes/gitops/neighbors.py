@@ -1,6 +1,10 @@
 """Find the applications for other namespaces that can also deploy to production, because they share its cluster.
 
 The namespace of an application is only a default: its manifests can name any other one.
+
+An application cannot reach production if its AppProject permits neither a production namespace, nor that of Argo CD,
+nor ClusterRoleBindings. In Flux, its service account must have no binding for production other than `view`. The
+project `default` permits everything unless the files define it, and so does Flux without a service account.
 """
 
 from __future__ import annotations

@@ -1,4 +1,9 @@
-"""Finds folders that Argo CD and Flux do not apply, in a repository from which they apply others."""
+"""Finds folders that Argo CD and Flux do not apply, in a repository from which they apply others.
+
+A folder is left out if its Application is commented out, or if it is a base, a spare overlay or a folder that starts
+with `_`, and nothing refers to it. If only the folders beside it are applied, its workloads are evaluated and its
+admission policies are unknown.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Find approvers who got the right to approve only for one approval."""
+"""Find approvers who got the right to approve only for one approval.
+
+An approval is a bypass if the approver got their group or role 1 hour before the gate started, or later. The limit
+is 24 hours if they added themselves, or lost the right within 24 hours after approving.
+"""
 
 from __future__ import annotations
 
