@@ -87,7 +87,8 @@ def test_example_in_the_documentation(told):
 
 def test_history_of_one_control(told):
     """It names the cause, the runs with the finding, and the former name of the resource."""
-    shown = " ".join(" ".join(line.plain for line in control_text.lines(told, "duties.gate_quorum", 100)).split())
+    printed = lines.lay_out(control_text.lines(told, "duties.gate_quorum", 100), 100)
+    shown = " ".join(word for line in printed for word in line.plain.split())
     assert "2026-11-06 Gate `my-org/shop#prod/approve-prod` changed (required: from `2` to `1`)" in shown
     assert "my-org/store#prod/deploy-prod formerly my-org/shop#prod/deploy-prod" in shown
     assert "from run 6 of 2026-11-06 to run 9 of 2026-11-09" in shown
