@@ -15,7 +15,7 @@ ARG EXTRAS=--extra=all
 # The commit is read from .git.  In a linked work tree, use --build-arg AUDITOR_BUILD_COMMIT=$(git rev-parse HEAD)
 ARG AUDITOR_BUILD_COMMIT=
 ENV UV_PROJECT_ENVIRONMENT=/opt/auditor UV_PYTHON_DOWNLOADS=never UV_LINK_MODE=copy
-RUN /uv/bin/uv sync --quiet --locked --no-editable --no-cache ${EXTRAS}
+RUN /uv/bin/uv sync --quiet --locked --no-editable --no-cache ${EXTRAS} && echo image >/opt/auditor/auditor-installation
 
 FROM ${PYTHON}
 COPY --from=build /opt/auditor /opt/auditor

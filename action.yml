@@ -20,6 +20,12 @@ inputs:
   token:
     description: Token to write the comment, and to read GitHub settings if auditor.yaml contains the source github.
     default: ${{ github.token }}
+  extras:
+    description: Extras to install besides those that the repository needs (dask, helm, keyless, kubernetes, store, timestamp, all).
+    default: ""
+  cache:
+    description: Set to false to download the packages in each run.
+    default: "true"
 
 outputs:
   sarif:
@@ -32,16 +38,41 @@ outputs:
 runs:
   using: composite
   steps:
+    - name: Select the extras
+      id: plan
+      shell: bash
+      env:
+        AUDITOR_BASE: ${{ inputs.base }}
+        CHECKED: ${{ inputs.path }}
+        COMMAND: ${{ inputs.command }}
+        DEFAULT_BRANCH: ${{ github.event.repository.default_branch }}
+        EXTRAS: ${{ inputs.extras }}
+      run: python3 -I "$GITHUB_ACTION_PATH/action/install.py" plan
+
+    - name: Restore the wheels
+      id: cache
+      if: inputs.cache == 'true' && steps.plan.outputs.key != ''
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
+      env:
+        # A cache is an archive with absolute paths, so it could replace any file. This keeps its files in one folder.
+        TAR_OPTIONS: >-
+          --to-command='cat >"$RUNNER_TEMP/auditor/wheels/${TAR_FILENAME##*/}"'
+      with:
+        path: ${{ runner.temp }}/auditor/wheels
+        key: ${{ steps.plan.outputs.key }}
+
     - name: Install from this checkout, with the locked versions
       shell: bash
-      run: |
-        cd "$GITHUB_ACTION_PATH"  # away from the files of the pull request, which Python could import
-        home=$RUNNER_TEMP/auditor
-        python3 -I -m venv "$home/uv"
-        "$home/uv/bin/python" -I -m pip install --quiet --disable-pip-version-check uv==0.13.9
-        UV_PROJECT_ENVIRONMENT=$home/env "$home/uv/bin/uv" sync --quiet --locked --extra all --no-install-project
-        packages=$("$home/env/bin/python" -I -c 'import sysconfig; print(sysconfig.get_path("purelib"))')
-        echo "$GITHUB_ACTION_PATH" >"$packages/auditor.pth"
+      env:
+        EXTRAS: ${{ steps.plan.outputs.extras }}
+      run: python3 -I "$GITHUB_ACTION_PATH/action/install.py" install
+
+    - name: Save the wheels
+      if: inputs.cache == 'true' && steps.plan.outputs.key != '' && steps.cache.outputs.cache-hit != 'true'
+      uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
+      with:
+        path: ${{ runner.temp }}/auditor/wheels
+        key: ${{ steps.plan.outputs.key }}
 
     - name: Check or audit
       id: check

@@ -11,6 +11,7 @@ from auditor.api.files import write_file
 from auditor.api.rendering import render_pieces
 from auditor.cli.common import print_document, print_error, print_note, printed_lines, setting
 from auditor.errors import NothingToUpload, UsageError
+from auditor.installation import local_hints
 from auditor.model.report import Report
 from auditor.reports import check_format, formats
 from auditor.reports.common.changes import headline
@@ -81,6 +82,8 @@ def emit(report: Report, targets: Sequence[Target], *, everything: bool = False,
             print_note(f"Wrote {target.file}.")
     if all(target.file for target in targets):
         print_note(_verdict(presenter.marked))
+    for hint in local_hints(gap.hint for gap in report.gaps):
+        print_note(hint)
 
 
 def _verdict(report: Report) -> str:

@@ -88,7 +88,7 @@ def docs() -> int:
 def new(control: str, folder: Path, built_in: bool) -> int:
     """Create a control and its test.
 
-    CONTROL is the new ID in the form FAMILY.NAME, such as team.stage_named.
+    CONTROL is the new ID in the form FAMILY.NAME, such as team.image_versions.
     """
     from auditor.policy.scaffold import scaffold, scaffold_built_in
 

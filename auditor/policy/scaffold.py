@@ -14,48 +14,46 @@ ROOT = Path(__file__).resolve().parents[2]
 """The checkout of this project, or `site-packages`."""
 
 _POLICY = """# METADATA
-# title: Every job specifies its stage
+# title: Jobs name the version of their container images
 # description: |
-#   - Describe here how the control is evaluated.
+#   - Each image of a job or service needs a digest, or a tag other than `latest`.
+#   - A variable whose value is not in the file does not count as a version.
 # custom:
-#   risk: A job can run in the wrong stage
-#   summary: Each job must specify its `stage`.
+#   risk: The image of a job can change without a review
+#   summary: Each job must name the version of its container images.
 #   severity: medium
 #   aspects: [design]
-#   subjects: [job.product]
-#   subjects_description: jobs of gocdnext pipelines
-#   reads: [job.stage]
+#   subjects: [job]
+#   subjects_description: jobs of GitHub Actions and gocdnext
+#   reads: [job.name, job.images]
 #   per: repository
-#   remediation: Add the stage to the job.
+#   remediation: Add a version to the image.
 #   remediation_examples:
-#     gocdnext: "stage: test"
+#     gocdnext: "image: node:22"
+#     GitHub Actions: "container: node:22"
 #   examples:
 #     passes: |
-#       lint: {{stage: test, script: [make lint]}}
+#       image: node:22
 #     fails: |
-#       lint: {{script: [make lint]}}    # no stage
+#       image: node:latest    # can be another image in each run
 #   added_in: "{version}"
 package controls.{family}.{name}
 
-import future.keywords.not
-
-# GitHub Actions has no stages. To evaluate its jobs too, remove the last condition.
+# The resources to evaluate. Both CI systems have the same facts: to list them, run `auditor collect`.
 subjects contains id if {{
-	some id, job in input.job
-	not job.product == "GitHub Actions"
+	some id, _ in input.job
 }}
 
-failures contains {{"subject": id, "message": message, "at": job.at}} if {{
+# One entry for each problem. A resource without an entry passes, or is unknown if a field in `reads` is unread.
+failures contains {{"subject": id, "message": message, "at": image.at}} if {{
 	some id in subjects
 	job := input.job[id]
-	not _named[id]
-	message := "The job does not specify a stage."
-}}
-
-# A value that could not be read is null. It must not cause a finding.
-_named contains id if {{
-	some id, job in input.job
-	job.stage != ""
+	is_array(job.images) # an unread value can be null, and must not cause a finding
+	some image in job.images
+	image.role in {{"image", "service"}}
+	image.digest == ""
+	image.tag in {{"", "latest"}}
+	message := sprintf("Job `%v` runs `%v`, which names no version.", [job.name, image.reference])
 }}
 """
 
@@ -63,28 +61,25 @@ _TEST = """package controls.{family}.{name}_test
 
 _at := {{"source": "s1", "line": 1, "column": 1, "pointer": ""}}
 
-_document(stage) := {{"job": {{"repo#pipeline/job": {{"stage": stage, "at": _at}}}}}}
+_node(tag) := {{"reference": sprintf("node:%v", [tag]), "role": "image", "tag": tag, "digest": "", "at": _at}}
 
-test_pass_stage_named if {{
-	doc := _document("build")
-	data.controls.{family}.{name}.subjects == {{"repo#pipeline/job"}} with input as doc
+_document(images) := {{"job": {{"repo#ci/test": {{"name": "test", "images": images, "at": _at}}}}}}
+
+test_pass_version if {{
+	doc := _document([_node("22")])
+	data.controls.{family}.{name}.subjects == {{"repo#ci/test"}} with input as doc
 	count(data.controls.{family}.{name}.failures) == 0 with input as doc
 }}
 
-test_fail_no_stage if {{
-	doc := _document("")
-	count(data.controls.{family}.{name}.failures) == 1 with input as doc
+test_fail_latest if {{
+	doc := _document([_node("latest")])
+	failures := data.controls.{family}.{name}.failures with input as doc
+	{{failure.message | some failure in failures}} == {{"Job `test` runs `node:latest`, which names no version."}}
 }}
 
-test_not_applicable_github_actions if {{
-	doc := {{"job": {{"repo#ci.yml/job": {{"product": "GitHub Actions", "stage": "", "at": _at}}}}}}
-	count(data.controls.{family}.{name}.subjects) == 0 with input as doc
-	count(data.controls.{family}.{name}.failures) == 0 with input as doc
-}}
-
-test_unknown_stage_unread if {{
+test_unknown_images_unread if {{
 	doc := _document(null)
-	data.controls.{family}.{name}.subjects == {{"repo#pipeline/job"}} with input as doc
+	data.controls.{family}.{name}.subjects == {{"repo#ci/test"}} with input as doc
 	count(data.controls.{family}.{name}.failures) == 0 with input as doc
 }}
 """
@@ -95,19 +90,24 @@ _FRAMEWORKS = """#   frameworks:
 """
 
 _REMEDIATION = """{family}.{name}:
-  - {{paste: 1, trap: gocdnext/{folder}, file: .gocdnext/pr.yaml, at: [jobs, lint-go]}}
+  - {{paste: 1, trap: gocdnext/{folder}, file: .gocdnext/prod.yaml, at: [jobs, smoke-prod]}}
+  - {{paste: 2, trap: github_actions/{folder}, file: .github/workflows/GHFILE, at: [jobs, GHJOB]}}
 """
 
-_MISCONFIGURATION = """title: "The stage of a job is missing (`{family}.{name}`)."
-base: gocdnext-0.93
-fails: [{family}.{name}, pipelines.honoured_keys]
-unknown: [{family}.{name}, credentials.not_on_argv, pipelines.pr_never_publishes, pipelines.pr_validates,
-  pipelines.roles, pipelines.scan_blocks]
+_MISCONFIGURATION = """title: "The image of a job has no version (`{family}.{name}`)."
+base: {base}
+fails: [{family}.{name}, digests.plugins_pinned]
 changes:
-  .gocdnext/pr.yaml: {{jobs: {{lint-go: {{stage: null}}}}}}
+  {change}
 """
 
-_GROUP = """    "The stage is missing ({family}.{name})": [{folder}]
+_CHANGES = {
+    "gocdnext": ("gocdnext-0.93", '.gocdnext/prod.yaml: {jobs: {smoke-prod: {image: "node:latest"}}}'),
+    "github_actions": ("github-actions", '.github/workflows/GHFILE: {jobs: {GHJOB: {container: "node:latest"}}}'),
+}
+"""The base and the change of the misconfiguration for each source."""
+
+_GROUP = """    "The image has no version ({family}.{name})": [{folder}]
 """
 
 
@@ -168,7 +168,7 @@ def scaffold(control: str, folder: Path) -> list[Path]:
     an existing file."""
     match = re.fullmatch(r"([a-z][a-z0-9_]*)\.([a-z][a-z0-9_]*)", control)
     if match is None:
-        raise UsageError(f"{control}: not a valid control ID", "Use the form family.name, such as team.stage_named.")
+        raise UsageError(f"{control}: not a valid control ID", "Use the form family.name, such as team.image_versions.")
     family, name = match.groups()
     written = []
     for suffix, text in (("", _POLICY), ("_test", _TEST)):

@@ -13,6 +13,7 @@ from concurrent.futures import BrokenExecutor, CancelledError, Executor, Future
 from typing import Any
 
 from auditor.errors import UsageError, WorkerError
+from auditor.installation import extra_hint
 from auditor.workers import dask_tasks
 
 TIMEOUT = 5.0
@@ -34,7 +35,7 @@ class DaskPool:
         try:
             from distributed import Client
         except ImportError:
-            raise UsageError("--dask needs the extra `dask`.", "Run `pip install distributed`.") from None
+            raise UsageError("--dask needs the extra `dask`.", extra_hint("dask")) from None
         if not log.isEnabledFor(logging.DEBUG):
             logging.getLogger("distributed").setLevel(logging.CRITICAL + 1)
         if address.startswith("tls://"):

@@ -12,7 +12,9 @@ from auditor import package_data
 from auditor.errors import WorkerError
 from auditor.workers.calls import call
 
-SAME_IMAGE = "Install the same build of `auditor[dask]` on all workers, such as from the same container image."
+SAME_IMAGE = (
+    "Install the same build of `auditor` with the extra `dask` on all workers, such as from one container image."
+)
 _READERS = ("dulwich", "helm-python-sdk", "msgspec", "pgparse", "pyyaml", "sqlglot", "tree-sitter", "tree-sitter-ruby")
 """Packages whose version can change the evidence."""
 

@@ -13,6 +13,7 @@ from auditor.analysis import rollouts
 from auditor.collectors import Program
 from auditor.discovery.base import Discovery, Tree
 from auditor.evidence.context import ChartInstallation, CollectContext
+from auditor.installation import extra_hint, stored_hint
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, Record
 from auditor.readers.text.document import Document
@@ -21,7 +22,7 @@ from auditor.readers.text.yaml import Node
 KINDS = ("chart", *rollouts.KINDS)
 NEEDS = ("job",)  # jobs show how a chart is deployed
 ELSEWHERE = {"implementation": "sources.kubernetes.context", "operation": "a cluster"}
-HINT_INSTALL = "Put the `helm` program on the PATH, or run `pip install helm-python-sdk`."
+HINT_INSTALL = stored_hint("helm")
 DEFAULT_NAMESPACE = "default"
 """The namespace that a chart is rendered for if its deployment namespace is unknown."""
 
@@ -82,7 +83,7 @@ def programs() -> Iterator[Program]:
     elif executable := shutil.which("helm"):
         yield Program(there=True, text=f"Helm: {executable}")
     else:
-        yield Program(there=False, text=f"Helm: not installed, so charts cannot be rendered. {HINT_INSTALL}")
+        yield Program(there=False, text=f"Helm: not installed, so charts cannot be rendered. {extra_hint('helm')}")
 
 
 def discover(tree: Tree) -> Discovery:

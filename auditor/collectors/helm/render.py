@@ -21,6 +21,7 @@ from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm import sdk_process, worker
 from auditor.collectors.helm.chart import ChartFiles
 from auditor.collectors.helm.sdk_process import HelmExited
+from auditor.installation import HELM_PROGRAM
 from auditor.readers import inputs
 from auditor.readers.text import memo, redact
 from auditor.readers.text.regex import compile_lazily
@@ -29,7 +30,7 @@ from auditor.words import shorten
 KUBERNETES_VERSION = "v1.36.0"
 """The Kubernetes version that the SDK assumes. The executable uses the same one."""
 NOT_INSTALLED = "Helm is not installed"
-HINT_EXECUTABLE = "Put the `helm` executable on the PATH."
+HINT_EXECUTABLE = f"{HELM_PROGRAM}."
 
 _TEMPLATE_LINE = compile_lazily(
     r"(?P<template>[\w.+-]{1,200}(?:/[\w.+-]{1,200}){0,12}/templates/[\w./+-]{1,300}?):(?P<line>\d{1,7})\b"

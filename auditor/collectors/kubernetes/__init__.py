@@ -34,11 +34,12 @@ from typing import Literal
 from msgspec import structs
 
 from auditor.analysis import rollouts
-from auditor.collectors import Access
+from auditor.collectors import Access, Program
 from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
 from auditor.discovery.base import Discovery, Tree
 from auditor.errors import ConfigurationError
 from auditor.evidence.context import CollectContext
+from auditor.installation import extra_hint, is_installed
 from auditor.model.control import Aspect
 from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap
@@ -103,6 +104,13 @@ class Config(Record, frozen=True, kw_only=True):
     def live(self) -> bool:
         """Return whether a running cluster is read."""
         return self.in_cluster or bool(self.context)
+
+
+def programs() -> Iterator[Program]:
+    """Yield the Kubernetes client if it is missing."""
+    if not is_installed("kubernetes"):
+        text = f"Kubernetes client: not installed, so running clusters cannot be read. {extra_hint('kubernetes')}"
+        yield Program(there=False, text=text)
 
 
 def check(config: Config, node: Node) -> None:

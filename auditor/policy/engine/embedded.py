@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any, Self
 
 from auditor.errors import CompileError, EngineError, EvaluationError
+from auditor.installation import package_hint
 from auditor.policy.engine import Answers, NoValue, Outcome, Policies, QueryFailure, QueryValue
 from auditor.policy.engine.builtins import IMPURE
 from auditor.policy.engine.linking import ANSWERS, Linker
@@ -25,7 +26,6 @@ VERSION = "0.13.0"  # the version in pyproject.toml, whose results were compared
 LOAD_TIMEOUT = 30.0
 BASE_MEMORY = 512 * 1024 * 1024
 MEMORY_PER_BYTE = 32  # regorus needs 8 to 15 bytes for a byte of input; twice that is enough for normal rules
-_HINT = f"Run `pip install --force-reinstall {DISTRIBUTION}=={VERSION}`, or use --engine opa."
 _WHEELS = Path(__file__).with_name("wheels.json")
 
 
@@ -106,7 +106,8 @@ class EmbeddedEngine:
         if not reply.get("passed"):
             process.kill()
             raise EngineError(
-                f"Another package has overwritten the module `regorus` of {DISTRIBUTION} {self._number}.", hint=_HINT
+                f"Another package has overwritten the module `regorus` of {DISTRIBUTION} {self._number}.",
+                hint=_repair_hint(),
             )
         self._untested = None
         self._spare.append(process)
@@ -299,6 +300,10 @@ class _DocumentSession:
         self._drop()
 
 
+def _repair_hint() -> str:
+    return f"{package_hint(f'{DISTRIBUTION}=={VERSION}', reinstall=True)}, or use --engine opa."
+
+
 def open_embedded(*, wait: bool = True) -> EmbeddedEngine:
     """Return the embedded engine. Raises EngineError if it is missing or has the wrong version. `wait`: test it now,
     and not when policies are loaded."""
@@ -309,12 +314,11 @@ def open_embedded(*, wait: bool = True) -> EmbeddedEngine:
     library = Path(spec.origin).parent.parent if spec is not None and spec.origin else None
     number = _installed_version(library) if library is not None else ""
     if library is None or not number:
-        raise EngineError(
-            "The embedded Rego engine is not installed.",
-            hint=f"Run `pip install {DISTRIBUTION}=={VERSION}`, or use --engine opa.",
-        )
+        raise EngineError("The embedded Rego engine is not installed.", hint=_repair_hint())
     if number != VERSION:
-        raise EngineError(f"This release of `auditor` requires {DISTRIBUTION} {VERSION}, not {number}.", hint=_HINT)
+        raise EngineError(
+            f"This release of `auditor` requires {DISTRIBUTION} {VERSION}, not {number}.", hint=_repair_hint()
+        )
     engine = EmbeddedEngine(str(library), number)
     engine.start_self_test()
     if wait:

@@ -15,6 +15,7 @@ import msgspec
 from msgspec import Struct
 
 from auditor.errors import BundleError
+from auditor.installation import extra_hint
 from auditor.runs.bundle import signing
 from auditor.runs.bundle.archive import InvalidBundle
 
@@ -22,7 +23,6 @@ if TYPE_CHECKING:
     from sigstore.models import ClientTrustConfig
 
 MEDIA_TYPE = "application/vnd.dev.sigstore.bundle"
-_INSTALL_HINT = "Run `pip install sigstore`."
 
 
 class Identity(Struct, frozen=True, kw_only=True):
@@ -38,7 +38,7 @@ def _library() -> ModuleType:
     try:
         import sigstore.models
     except ImportError:
-        raise BundleError("Keyless signatures require the extra `keyless`.", _INSTALL_HINT) from None
+        raise BundleError("Keyless signatures require the extra `keyless`.", extra_hint("keyless")) from None
     logging.getLogger("sigstore").setLevel(logging.ERROR)  # it warns if there is no expected signer
     return sigstore.models
 

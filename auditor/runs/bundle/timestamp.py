@@ -13,6 +13,7 @@ from typing import Any
 from msgspec import Struct
 
 from auditor.errors import BundleError
+from auditor.installation import extra_hint
 from auditor.model.run import Run
 from auditor.readers.text.times import format_time
 from auditor.runs.bundle.archive import InvalidBundle
@@ -20,7 +21,6 @@ from auditor.runs.store import VERIFY_HINT, Store, record_path
 from auditor.runs.store.timestamps import read_time, sort_certificates, timestamp_path
 
 SHA256 = "2.16.840.1.101.3.4.2.1"
-_INSTALL_HINT = "Run `pip install rfc3161-client`."
 
 
 class Timestamp(Struct, frozen=True):
@@ -40,7 +40,7 @@ def _library() -> ModuleType:
     try:
         import rfc3161_client
     except ImportError:
-        raise BundleError("Timestamps require the extra `timestamp`.", _INSTALL_HINT) from None
+        raise BundleError("Timestamps require the extra `timestamp`.", extra_hint("timestamp")) from None
     return rfc3161_client
 
 

@@ -11,6 +11,7 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from auditor.errors import StoreError
+from auditor.installation import extra_hint
 from auditor.runs.store import bucket_errors, credentials
 
 if TYPE_CHECKING:
@@ -46,7 +47,7 @@ class Bucket:
         try:
             import obstore
         except ImportError:
-            hint = "Run `pip install obstore`."
+            hint = extra_hint("store")
             raise StoreError(
                 f"Store {self.name}: buckets require the package obstore, which is not installed.", hint
             ) from None

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from auditor.errors import StoreError
+from auditor.installation import package_hint
 
 _SCOPE = "https://www.googleapis.com/auth/cloud-platform"
 _READ_BY_OBSTORE = frozenset({"service_account", "authorized_user"})
@@ -59,7 +60,7 @@ def _provider(file: Path, kind: str) -> Any:
     except ImportError:
         raise StoreError(
             f"{file}: credentials of type {kind} require the package google-auth, which is not installed.",
-            "Run `pip install google-auth requests`.",
+            f"{package_hint('google-auth')}.",
         ) from None
     try:
         loaded, _ = google.auth.load_credentials_from_file(str(file), scopes=[_SCOPE])

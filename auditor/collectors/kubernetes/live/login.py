@@ -23,6 +23,7 @@ import msgspec
 from msgspec import Struct
 
 from auditor import programs
+from auditor.installation import stored_hint
 from auditor.readers.http import address
 from auditor.readers.http.authentication import basic, bearer
 from auditor.readers.http.errors import RequestError
@@ -39,7 +40,7 @@ _CONTEXTS = (
 _PROXY = "Set an HTTP proxy, such as http://proxy.example.com:3128, or use a context that requires none."
 _HEADER_NAME = "!#$&'*+-.^_`|~"
 """Characters besides letters and digits that the name of a header can contain (RFC 9110), without `%`."""
-_INSTALL = "Run `pip install 'auditor[kubernetes]'`."
+_INSTALL = stored_hint("kubernetes")
 
 
 class Login(Struct, frozen=True):
