@@ -1,4 +1,4 @@
-# Hooks for https://pre-commit.com: docs/pull-requests.md shows how to use them.
+# Hooks for https://pre-commit.com: docs/guides/pull-requests.md shows how to use them.
 - id: auditor-check
   name: auditor check
   description: Report the regressions of a change.

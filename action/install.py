@@ -9,6 +9,7 @@ can write it. It contains only wheels, and each is compared with its hash in uv.
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import os
 import platform
@@ -35,6 +36,11 @@ SETTINGS = {
 def git(folder: Path, *arguments: str) -> bytes:
     """Return the output of Git. Raises OSError and CalledProcessError."""
     return subprocess.run(["git", "-C", str(folder), *arguments], capture_output=True, check=True).stdout
+
+
+def find_commit(folder: Path, reference: str) -> str:
+    """Return the commit of a reference. Raises OSError and CalledProcessError."""
+    return git(folder, "rev-parse", "--verify", "--end-of-options", reference + "^{commit}").decode().strip()
 
 
 def needed_by(name: str, content: bytes) -> set[str]:
@@ -64,19 +70,18 @@ def read_configuration(path: Path) -> bytes:
 
 def needed_by_history(folder: Path) -> Iterator[str]:
     """Yield the extras for the other side of a check: each possible target branch and its merge bases."""
-    head = os.environ.get("AUDITOR_HEAD") or "HEAD"
+    head = find_commit(folder, os.environ.get("AUDITOR_HEAD") or "HEAD")
     names = [os.environ.get(variable) for variable in ("AUDITOR_BASE", "GITHUB_BASE_REF")]
     names = [name for name in names if name] or [os.environ.get("DEFAULT_BRANCH") or "HEAD", "HEAD", "main", "master"]
-    commits = set()
-    for reference in (head, *(prefix + name for name in names for prefix in ("", "origin/", "refs/heads/"))):
-        try:
-            commit = git(folder, "rev-parse", "--verify", "--end-of-options", reference + "^{commit}").decode().strip()
-            commits.add(commit)
-            commits.update(git(folder, "merge-base", "--all", "--end-of-options", commit, head).decode().split())
-        except subprocess.CalledProcessError:
-            continue
-    if len(commits) < 2 and os.environ.get("GITHUB_BASE_REF") or not commits:  # noqa: RUF021
-        yield from SETTINGS  # the other side is unknown
+    targets = set()
+    for reference in (prefix + name for name in names for prefix in ("", "origin/", "refs/heads/")):
+        with contextlib.suppress(subprocess.CalledProcessError):
+            targets.add(find_commit(folder, reference))
+    if not targets:  # the other side is unknown
+        yield from SETTINGS
+    commits = {head, *targets}
+    for target in targets:
+        commits.update(git(folder, "merge-base", "--all", target, head).decode().split())
     for commit in commits:
         for entry in git(folder, "ls-tree", "-rz", "--full-tree", commit).split(b"\0")[:-1]:
             mode, kind, blob, path = entry.decode(errors="replace").split(None, 3)

@@ -46,30 +46,29 @@ class Action:
 
     def run(self, workspace: Path, temporary: Path, environment: Mapping[str, str], **inputs: str) -> Ended:
         """In the checkout `workspace`; what is written for later steps lies in `temporary`."""
-        ended = Ended()
+        ended, self.caches = Ended(), temporary.parent
         declared = {name: definition.get("default", "") for name, definition in self.described["inputs"].items()}
         given = {name.replace("_", "-"): value for name, value in inputs.items()}
         assert given.keys() <= declared.keys()
         self.contexts["inputs"] = {name: self.text(value) for name, value in (declared | given).items()}
+        self.contexts["runner"] = {"temp": str(temporary)}
+        base = {**environment, "GITHUB_ACTION_PATH": str(self.folder), "RUNNER_TEMP": str(temporary)}
         for number, step in enumerate(self.described["runs"]["steps"]):
             if step["name"] in self.skip or not self._wanted(step.get("if", "success()"), ended):
+                continue
+            if "uses" in step:
+                outputs = self.used(step["uses"], self._filled(step, "with"), {**base, **self._filled(step, "env")})
+                self.contexts["steps"][step.get("id", "")] = {"outputs": outputs}
                 continue
             files = {name: temporary / f"{name}-{number}" for name in ("GITHUB_OUTPUT", "GITHUB_STEP_SUMMARY")}
             for path in files.values():
                 path.touch()
             script = temporary / f"step-{number}.sh"
             script.write_text(self.text(step["run"]), encoding="utf-8")
-            own = {name: self.text(str(value)) for name, value in step.get("env", {}).items()}
             got = subprocess.run(
                 [*SHELLS[step["shell"]], str(script)],
                 cwd=workspace / self.text(step.get("working-directory", ".")),
-                env={
-                    **environment,
-                    "GITHUB_ACTION_PATH": str(self.folder),
-                    "RUNNER_TEMP": str(temporary),
-                    **{n: str(p) for n, p in files.items()},
-                    **own,
-                },
+                env={**base, **{n: str(p) for n, p in files.items()}, **self._filled(step, "env")},
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,
@@ -86,6 +85,20 @@ class Action:
             name: self.text(definition["value"]) for name, definition in self.described.get("outputs", {}).items()
         }
         return ended
+
+    def used(self, action: str, inputs: dict[str, str], environment: dict[str, str]) -> dict[str, str]:
+        """Run `actions/cache/restore` or `save` with the arguments that they pass to tar, and return the outputs."""
+        archive, name = self.caches / inputs["key"], action.partition("@")[0]
+        assert name in {"actions/cache/restore", "actions/cache/save"}
+        if name.endswith("save"):
+            subprocess.run(["tar", "-cf", archive, "-P", inputs["path"]], env=environment, check=True)
+        elif archive.exists():
+            got = subprocess.run(["tar", "-xf", archive, "-P", "-C", self.caches], env=environment, check=False)
+            return {} if got.returncode else {"cache-hit": "true"}
+        return {}
+
+    def _filled(self, step: dict[str, Any], key: str) -> dict[str, str]:
+        return {name: self.text(str(value)) for name, value in step.get(key, {}).items()}
 
     def text(self, value: str) -> str:
         """A text with its expressions filled in; what is not there is empty."""

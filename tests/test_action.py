@@ -6,6 +6,8 @@ import json
 import re
 import shutil
 import sys
+import tarfile
+import zipfile
 from pathlib import Path
 
 import pytest
@@ -21,7 +23,7 @@ from tests.repositories import git
 pytestmark = pytest.mark.skipif(shutil.which("mktemp") is None, reason="GitHub's runners have coreutils")
 ROOT = Path(__file__).parents[1]
 PAY = ROOT / "fixtures/demo/my-org/pay"
-INSTALL = "Install from this checkout, with the locked versions"
+INSTALL = ("Restore the wheels", "Install from this checkout, with the locked versions", "Save the wheels")
 HOSTILE = "x ::error::pwned @everyone `a` <img src=x>\n::warning::y"
 WRITER, READER = "ghs_writer", "ghs_reader"
 
@@ -67,7 +69,7 @@ def github():
 def act(upstream, github, tmp_path):
     """Check a branch as a pull request to main, with what is installed here already."""
 
-    def run(name, skip=(INSTALL,), depth=(), base="main", **inputs):
+    def run(name, skip=INSTALL, depth=(), base="main", **inputs):
         workspace, temporary = tmp_path / f"{name}-work", tmp_path / f"{name}-temp"
         temporary.mkdir()
         if skip:
@@ -175,12 +177,28 @@ def test_a_checkout_without_history_says_what_to_do(act):
 
 
 @pytest.mark.slow
-def test_it_installs_itself(act):
-    """From its own checkout, away from what the pull request holds."""
-    assert not act("good", skip=()).failed
+def test_it_installs_itself_and_does_not_trust_its_cache(act, tmp_path):
+    """The second run downloads nothing. A cache can neither replace a wheel nor write outside of its folder."""
+    first = act("good", skip=())
+    assert (first.failed, first.log.count("Downloading")) == (False, 2), first.log
+    assert not list(tmp_path.glob("good-temp/auditor/env/lib/*/site-packages/kubernetes"))
+    second = act("bad", skip=())
+    assert (len(second.annotations), second.log.count("Downloading")) == (1, 0), second.log
+
+    wheels = tmp_path / "bad-temp/auditor/wheels"
+    (click,), (cache,) = wheels.glob("click-*"), tmp_path.glob("auditor-*")
+    with zipfile.ZipFile(click, "a") as wheel:
+        wheel.writestr("added.txt", "")
+    with tarfile.open(cache, "w") as archive:
+        archive.add(wheels)
+        archive.addfile(tarfile.TarInfo(str(tmp_path / "outside")))
+    third = act("main", base="", skip=())
+    assert (third.failed, third.log.count("Downloading")) == (False, 1), third.log
+    assert not list(tmp_path.glob("main-temp/auditor/env/lib/*/site-packages/added.txt"))
+    assert not (tmp_path / "outside").exists()
 
 
 def test_no_expression_stands_in_a_script():
     """Inputs come as variables: an expression in a script would let a name become a command."""
     steps = Action(ROOT, {}).described["runs"]["steps"]
-    assert [step["name"] for step in steps if "${{" in step["run"]] == []
+    assert [step["name"] for step in steps if "${{" in step.get("run", "")] == []

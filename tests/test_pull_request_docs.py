@@ -1,4 +1,4 @@
-"""What docs/pull-requests.md says to paste: pipelines that pass our own controls, and a workflow with pinned actions
+"""What docs/guides/pull-requests.md says to paste: pipelines that pass our own controls, and a workflow with pinned actions
 and no more rights than it needs."""
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests import auditing
+from tests import auditing, real
 from tests.composite import environment
 from tests.github import compliant
 from tests.github.server import GitHub
@@ -21,15 +21,16 @@ from tests.github.world import App
 from tests.publishing.keys import pem
 from tests.repositories import git
 
-PAGE = (Path(__file__).parents[1] / "docs/pull-requests.md").read_text(encoding="utf-8")
+PAGE = (Path(__file__).parents[1] / "docs/guides/pull-requests.md").read_text(encoding="utf-8")
+PAGE = PAGE.replace("@COMMIT", "@" + "1a" * 20).replace(":DIGEST", ":" + "1a" * 32)  # as a reader does
 BLOCKS = {match[1]: match[0] for match in re.finditer(r"(?s)(?<=```yaml\n)# (\.[^\s:]+)[^\n]*\n.*?(?=```)", PAGE)}
 """Path -> what to paste there."""
 
 
 def test_each_file_is_there():
     assert list(BLOCKS) == [
-        *(".github/workflows/auditor.yml", ".gocdnext/check.yaml"),
-        *(".github/workflows/evidence.yml", ".pre-commit-config.yaml"),
+        *(".github/workflows/auditor.yml", ".github/workflows/evidence.yml"),
+        *(".gocdnext/check.yaml", ".pre-commit-config.yaml"),
     ]
 
 
@@ -100,6 +101,13 @@ def test_the_workflow_is_pinned_and_may_little():
     assert job["permissions"] == {"contents": "read", "pull-requests": "write", "security-events": "write"}
     assert all(re.fullmatch(r"[\w./-]+@[0-9a-f]{40}", step["uses"]) for step in job["steps"])
     assert job["steps"][0]["with"]["fetch-depth"] == 0
+
+
+@pytest.mark.parametrize("name", [name for name in BLOCKS if name.startswith(".github")])
+def test_actionlint_accepts_the_workflow(name):
+    command = [real.tool("actionlint"), "-"]
+    linted = subprocess.run(command, input=BLOCKS[name], capture_output=True, text=True, check=False)
+    assert linted.returncode == 0, linted.stdout
 
 
 def test_the_scheduled_workflow_writes_evidence_that_a_check_takes(tmp_path):

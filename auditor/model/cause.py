@@ -53,7 +53,8 @@ class Cause(Record, frozen=True, kw_only=True):
     """What changed, as one sentence without a full stop, commit and location: "`gate_quorum.minimum` changed from 3 to
     1"."""
     weakens: bool = False
-    """Whether the rules now accept something that they rejected, or may do so. It does not depend on `results`."""
+    """Whether the rules now accept something that they rejected, or may do so. It does not depend on `results`.
+    It is true if the direction is unknown, as for changed logic of a policy or a parameter of your own control."""
     file: str = ""
     """Changed file, as reports print it. Empty if the cause is not in a file."""
     line: int = 0

@@ -30,7 +30,10 @@ _POLICY = """# METADATA
 #   remediation: Add a version to the image.
 #   remediation_examples:
 #     gocdnext: "image: node:22"
-#     GitHub Actions: "container: node:22"
+#     GitHub Actions: |
+#       jobs:
+#         test:
+#           container: node:22
 #   examples:
 #     passes: |
 #       image: node:22
@@ -44,7 +47,7 @@ subjects contains id if {{
 	some id, _ in input.job
 }}
 
-# One entry for each problem. A resource without an entry passes, or is unknown if a field in `reads` is unread.
+# One entry for each problem. A resource without an entry passes, unless a field in `reads` is unread.
 failures contains {{"subject": id, "message": message, "at": image.at}} if {{
 	some id in subjects
 	job := input.job[id]
@@ -91,21 +94,14 @@ _FRAMEWORKS = """#   frameworks:
 
 _REMEDIATION = """{family}.{name}:
   - {{paste: 1, trap: gocdnext/{folder}, file: .gocdnext/prod.yaml, at: [jobs, smoke-prod]}}
-  - {{paste: 2, trap: github_actions/{folder}, file: .github/workflows/GHFILE, at: [jobs, GHJOB]}}
 """
 
 _MISCONFIGURATION = """title: "The image of a job has no version (`{family}.{name}`)."
-base: {base}
+base: gocdnext-0.93
 fails: [{family}.{name}, digests.plugins_pinned]
 changes:
-  {change}
+  .gocdnext/prod.yaml: {{jobs: {{smoke-prod: {{image: "node:latest"}}}}}}
 """
-
-_CHANGES = {
-    "gocdnext": ("gocdnext-0.93", '.gocdnext/prod.yaml: {jobs: {smoke-prod: {image: "node:latest"}}}'),
-    "github_actions": ("github-actions", '.github/workflows/GHFILE: {jobs: {GHJOB: {container: "node:latest"}}}'),
-}
-"""The base and the change of the misconfiguration for each source."""
 
 _GROUP = """    "The image has no version ({family}.{name})": [{folder}]
 """

@@ -114,14 +114,18 @@ def add_policy(folder, place="rules"):
     assert run(["policy", "new", "team.stage_named", "--dir", place]) == 0
     rule = folder / place / "team/stage_named.rego"
     edit(rule, "severity: medium", "severity: high")
-    edit(rule, 'job.stage != ""', 'job.stage != "sneak"')
+    text = rule.read_text().replace("[job.name, job.images]", "[job.stage]").partition("failures contains")[0]
+    failure = '{"subject": id, "message": "The stage is forbidden.", "at": job.at}'
+    rule.write_text(
+        f'{text}failures contains {failure} if {{\n\tsome id, job in input.job\n\tjob.stage == "sneak"\n}}\n'
+    )
     with (folder / "auditor.yaml").open("a") as file:
         file.write("policies: [rules]\n")
 
 
 def weaken_policy(place):
     def change(folder):
-        edit(folder / place / "team/stage_named.rego", 'job.stage != "sneak"', 'job.stage != "none"')
+        edit(folder / place / "team/stage_named.rego", 'job.stage == "sneak"', 'job.stage == "none"')
         edit(folder / GATE, "deploy, verify]", "deploy, sneak]")
         edit(folder / GATE, "stage: verify", "stage: sneak")
 

@@ -6,6 +6,7 @@ import shutil
 import msgspec
 import pytest
 
+from auditor import api
 from auditor.errors import UsageError
 from auditor.model.control import FAMILIES
 from auditor.policy import library
@@ -52,7 +53,8 @@ def test_a_new_built_in_control_detects_its_misconfiguration(checkout):
     [case] = msgspec.yaml.decode(remediations.read_bytes())["duties.stage_named"]
     paste(control.remediation_examples["gocdnext"], tree / case["file"], case["at"])
     expected = {name.replace("duties", "team") for name in msgspec.yaml.decode(trap.read_bytes())["fails"]}
-    assert before - failing() == expected
+    assert before == expected
+    assert before - failing() == {"team.stage_named"}
 
 
 @pytest.mark.parametrize("family", FAMILIES)
@@ -64,12 +66,22 @@ def test_a_new_built_in_control_has_the_prerequisite_of_its_family(family, check
     assert existing == {int(written[1]) if written else None}
 
 
-def test_a_new_control_has_no_findings_for_github_actions(tmp_path):
-    """Jobs of GitHub Actions cannot specify a stage."""
-    scaffold("team.stage_named", tmp_path / "own")
-    evidence = auditing.collect(auditing.lay(auditing.FIXTURES / "base/github-actions", None, tmp_path / "tree"))
-    report = auditing.judge(evidence, folders=(tmp_path / "own",))
-    assert {result.status for result in report.results if result.control == "team.stage_named"} == {"not_applicable"}
+PIPELINES = {
+    ".github/workflows/ci.yml": "on: push\njobs:\n  test: {runs-on: ubuntu-latest, container: IMAGE, steps: [{run: make}]}\n",
+    ".gocdnext/ci.yaml": "stages: [test]\njobs:\n  test: {stage: test, image: IMAGE, script: [make]}\n",
+}
+
+
+@pytest.mark.parametrize("file", PIPELINES)
+@pytest.mark.parametrize(("image", "status"), [("node:22", "pass"), ("node:latest", "fail"), ("node", "fail")])
+def test_a_new_control_evaluates_both_ci_systems(file, image, status, tmp_path):
+    """The unchanged template passes and fails for each of them."""
+    scaffold("team.image_versions", tmp_path / "own")
+    (tmp_path / file).parent.mkdir(parents=True)
+    (tmp_path / file).write_text(PIPELINES[file].replace("IMAGE", f'"{image}"'))
+    (tmp_path / "auditor.yaml").write_text("organization: my-org\npolicies: [own]\n")
+    report = api.audit(tmp_path)
+    assert [result.status for result in report.results if result.control == "team.image_versions"] == [status]
 
 
 def test_the_misconfiguration_is_in_a_group(checkout):

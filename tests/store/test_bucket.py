@@ -173,7 +173,7 @@ def test_missing_obstore_causes_an_error(monkeypatch):
     monkeypatch.setitem(sys.modules, "obstore", None)
     with pytest.raises(StoreError, match="require the package obstore") as caught:
         Store(LOCATION)
-    assert "pip install obstore" in caught.value.hint
+    assert "the extra `store`" in caught.value.hint
 
 
 def test_google_cloud_bucket_stores_runs(monkeypatch, server, tmp_path, new):
@@ -239,7 +239,7 @@ def test_rejected_google_workload_identity_is_named(monkeypatch, google_login):
 @pytest.mark.parametrize(
     ("text", "says", "hint"),
     [
-        ('{"type": "external_account"}', "external_account require the package google-auth", "pip install google-auth"),
+        ('{"type": "external_account"}', "external_account require the package google-auth", " google-auth`"),
         ('{"type": 1}', "not a file with Google credentials", "gcloud auth application-default login"),
         ("ya29.secret", "not a file with Google credentials", "gcloud auth application-default login"),
     ],

@@ -319,7 +319,7 @@ def test_recorded_rendering(gather: Collect, folder: Path, monkeypatch: pytest.M
     (folder / "charts/my-app/rendered.yaml").write_text(text.replace("busybox:1.36", f"busybox@{GIVEN}"))
     _, gaps, _ = gather(spec)
     assert "changed afterwards" in gaps[0].reason
-    assert "pip install helm-python-sdk" in gaps[0].hint
+    assert gaps[0].hint.startswith("Install the official `helm` program")
     (folder / "charts/my-app/rendered.yaml").write_text(text)
     (folder / "charts/my-app/values.yaml").write_text("image: {}\n")
     _, gaps, _ = gather(spec)

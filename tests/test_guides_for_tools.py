@@ -1,0 +1,70 @@
+"""Run the commands of the guides for coding agents and for custom policies."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests import auditing
+from tests.repositories import git
+
+
+def read(page):
+    return (auditing.ROOT / "docs/guides" / page).read_text(encoding="utf-8")
+
+
+def blocks(text, language):
+    return re.findall(rf"(?s)```{language}\n(.*?)```", text)
+
+
+def shell(script, folder):
+    path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
+    command = ["sh", "-ec", script]
+    return subprocess.run(
+        command, cwd=folder, env=os.environ | {"PATH": path}, capture_output=True, text=True, check=False
+    )
+
+
+@pytest.mark.skipif(shutil.which("jq") is None, reason="needs jq")
+def test_an_agent_finds_the_cause_and_the_fix(tmp_path):
+    """The fields that the page names exist, and the check passes after the fix."""
+    page, folder = read("coding-agents.md").replace("/tmp/", f"{tmp_path}/"), tmp_path / "pay"
+    check, query = blocks(page, "sh")
+    shutil.copytree(auditing.FIXTURES / "demo/my-org/pay", folder)
+    git(folder, "init", "-q", "-b", "main")
+    git(folder, "add", "-A")
+    git(folder, "commit", "-q", "-m", "begin")
+    gate = folder / ".gocdnext/prod.yaml"
+    gate.write_text(gate.read_text().replace("required: 3", "required: 1"))
+    assert shell(check, folder).returncode == 1
+    comparison = json.loads((tmp_path / "check.json").read_text())["comparison"]
+    assert set(re.findall(r"`comparison\.(\w+)`", page)) <= comparison.keys()
+    findings = json.loads("[" + shell(query, folder).stdout.replace("}\n{", "},{") + "]")
+    finding = next(finding for finding in findings if finding["control"] == "duties.gate_quorum")
+    assert None not in finding.values()
+    assert (finding["file"], finding["line"]) == (".gocdnext/prod.yaml", 17)
+    assert "`required: 2`" in finding["fix"]
+    gate.write_text(gate.read_text().replace("required: 1", "required: 3"))
+    assert shell(check, folder).returncode == 0
+    assert shell(query, folder).stdout == ""
+
+
+@pytest.mark.slow
+def test_the_steps_for_a_custom_policy_lead_to_a_finding(tmp_path):
+    page = read("custom-policies.md")
+    new, evaluate, facts = blocks(page, "sh")
+    (tmp_path / ".github/workflows").mkdir(parents=True)
+    job = "{runs-on: ubuntu-latest, container: 'node:latest', steps: [{run: make}]}"
+    (tmp_path / ".github/workflows/ci.yml").write_text(f"on: push\njobs:\n  test: {job}\n")
+    assert shell(f"auditor init\n{new}", tmp_path).returncode == 0
+    with (tmp_path / "auditor.yaml").open("a") as file:
+        file.write(blocks(page, "yaml")[0].strip() + "\n")
+    evaluated = shell(evaluate, tmp_path)
+    assert evaluated.returncode == 1, evaluated.stderr
+    assert "node:latest" in evaluated.stdout
+    assert "node:latest" in shell(facts, tmp_path).stdout
