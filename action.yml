@@ -52,7 +52,7 @@ runs:
     - name: Restore the wheels
       id: cache
       if: inputs.cache == 'true' && steps.plan.outputs.key != ''
-      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
+      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       env:
         # A cache is an archive with absolute paths, so it could replace any file. This keeps its files in one folder.
         TAR_OPTIONS: >-
@@ -69,7 +69,7 @@ runs:
 
     - name: Save the wheels
       if: inputs.cache == 'true' && steps.plan.outputs.key != '' && steps.cache.outputs.cache-hit != 'true'
-      uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
+      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: ${{ runner.temp }}/auditor/wheels
         key: ${{ steps.plan.outputs.key }}

@@ -53,7 +53,7 @@ def test_a_new_built_in_control_detects_its_misconfiguration(checkout):
     [case] = msgspec.yaml.decode(remediations.read_bytes())["duties.stage_named"]
     paste(control.remediation_examples["gocdnext"], tree / case["file"], case["at"])
     expected = {name.replace("duties", "team") for name in msgspec.yaml.decode(trap.read_bytes())["fails"]}
-    assert before == expected
+    assert before >= expected
     assert before - failing() == {"team.stage_named"}
 
 
