@@ -169,7 +169,9 @@ class DeclaredWaiver(Record, frozen=True, kw_only=True):
     control: str
     """ID of the control."""
     subject: str = ""
-    """Resource exactly as the report prints it."""
+    """Resource exactly as the report prints it. This covers all deployments of a chart, all files that define a
+    Kubernetes object, and all providers of a pool in Google Cloud. To cover only one, add its file, as in
+    `my-org/shop/chart (chart/values-eu.yaml)`, or add `@PROVIDER`."""
     subjects: list[str] = []
     """Several resources, as names or globs."""
     authors: list[str] = []
