@@ -47,7 +47,7 @@ runs:
         COMMAND: ${{ inputs.command }}
         DEFAULT_BRANCH: ${{ github.event.repository.default_branch }}
         EXTRAS: ${{ inputs.extras }}
-      run: python3 -I "$GITHUB_ACTION_PATH/action/install.py" plan
+      run: python3 -I "$GITHUB_ACTION_PATH/.ci/action/install.py" plan
 
     - name: Restore the wheels
       id: cache
@@ -65,7 +65,7 @@ runs:
       shell: bash
       env:
         EXTRAS: ${{ steps.plan.outputs.extras }}
-      run: python3 -I "$GITHUB_ACTION_PATH/action/install.py" install
+      run: python3 -I "$GITHUB_ACTION_PATH/.ci/action/install.py" install
 
     - name: Save the wheels
       if: inputs.cache == 'true' && steps.plan.outputs.key != '' && steps.cache.outputs.cache-hit != 'true'

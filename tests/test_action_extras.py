@@ -9,7 +9,7 @@ import pytest
 from auditor import installation
 from tests.repositories import git
 
-SCRIPT = runpy.run_path(str(Path(__file__).parents[1] / "action/install.py"))
+SCRIPT = runpy.run_path(str(Path(__file__).parents[1] / ".ci/action/install.py"))
 CLUSTER = {"auditor.yaml": "sources: {kubernetes: {context: prod}}"}
 CHART = {"deploy/a b/Chart.yaml": "name: shop"}
 STORE = {"auditor.yml": "store: {place: 's3://runs', timestamp_url: 'https://tsa.example.com'}"}

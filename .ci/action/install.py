@@ -20,7 +20,7 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 EXTRAS = ("dask", "helm", "keyless", "kubernetes", "store", "timestamp")
 CONFIGURATIONS = ("auditor.yaml", "auditor.yml")
 BUCKET = r"\b(s3|gs|az)://"
@@ -123,7 +123,7 @@ def select_extras() -> list[str]:
 def plan() -> None:
     """Write the outputs `extras` and `key`. Without GNU tar, which restricts the restore, the key is empty."""
     extras = select_extras()
-    locks = hashlib.sha256((ROOT / "uv.lock").read_bytes() + (ROOT / "action/uv.txt").read_bytes()).hexdigest()
+    locks = hashlib.sha256((ROOT / "uv.lock").read_bytes() + (ROOT / ".ci/action/uv.txt").read_bytes()).hexdigest()
     key = "-".join(["auditor", platform.machine(), platform.python_version(), *extras, locks[:32]])
     tar = shutil.which("tar") if sys.platform == "linux" else None
     if not tar or b"GNU tar" not in subprocess.run([tar, "--version"], capture_output=True, check=False).stdout:
@@ -172,7 +172,7 @@ def install() -> None:
             path.unlink()
     run(sys.executable, "-I", "-m", "venv", "--clear", tools)
     pip: list[str | Path] = [tools / "bin/python", "-I", "-m", "pip", "install", "--disable-pip-version-check"]
-    install_verified(pip, ROOT / "action/uv.txt", tools / "bin/python")
+    install_verified(pip, ROOT / ".ci/action/uv.txt", tools / "bin/python")
     uv: list[str | Path] = [tools / "bin/uv", "--no-cache"]
     extras = [f"--extra={extra}" for extra in os.environ["EXTRAS"].split()]
     run(*uv, "export", "--quiet", "--frozen", "--no-emit-project", *extras, "--output-file", locked)
