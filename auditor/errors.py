@@ -3,6 +3,7 @@
     AuditorError                exit code 2
     ├── UsageError              an option or argument
     ├── ConfigurationError      auditor.yaml, with file and line
+    │   └── SettingError        before its line is added
     ├── EvidenceError           an evidence file or a report that cannot be used
     ├── StoreError              a run store that cannot be read or written
     ├── BundleError             an evidence bundle that cannot be read, written or signed
@@ -33,6 +34,14 @@ class UsageError(AuditorError):
 
 class ConfigurationError(AuditorError):
     """An invalid `auditor.yaml`. The message starts with `FILE:LINE:`."""
+
+
+class SettingError(ConfigurationError):
+    """A setting that does not fit the controls. `keys` lead to it in `auditor.yaml`, so that its line can be added."""
+
+    def __init__(self, message: str, hint: str = "", keys: tuple[str | int, ...] = ()) -> None:
+        super().__init__(message, hint)
+        self.keys = keys
 
 
 class EvidenceError(AuditorError):

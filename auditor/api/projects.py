@@ -15,11 +15,11 @@ from auditor.collect import settings
 from auditor.collect.defaults import assume, with_detected_sources
 from auditor.collect.runner import create_tasks
 from auditor.config import Configuration
-from auditor.errors import ConfigurationError, UsageError
+from auditor.errors import UsageError
 from auditor.model.configuration import Resolved
 from auditor.model.evidence import Assumed
 from auditor.policy import library as policies
-from auditor.policy import parameters, selection
+from auditor.policy import selection
 from auditor.policy.library import Library
 from auditor.readers.text.files import git_root
 
@@ -108,23 +108,10 @@ def policy_folders(runtime: Runtime) -> list[Path]:
 def override(configuration: Configuration, library: Library, runtime: Runtime) -> Configuration:
     """Return the configuration with the options of the runtime. Raises UsageError and ConfigurationError for unknown
     controls."""
-    _check_names(configuration, library)
+    settings.check_names(configuration, library)
     resolved = override_settings(configuration.resolved, library, runtime)
     settings.check_selection(resolved, library, configuration.path)
     return replace(configuration, resolved=resolved)
-
-
-def _check_names(configuration: Configuration, library: Library) -> None:
-    """Check the names of controls and parameters in auditor.yaml. Raises ConfigurationError with the name of the
-    file."""
-    resolved = configuration.resolved
-    try:
-        selection.check(resolved.controls, library.controls)
-        parameters.resolve(library.controls, resolved.controls.parameters)
-        for pattern in resolved.allow_unknown:
-            selection.check_pattern(pattern, library.controls, "allow_unknown")
-    except ConfigurationError as error:
-        raise ConfigurationError(f"{configuration.path}: {error}", error.hint) from None
 
 
 def override_settings(resolved: Resolved, library: Library, runtime: Runtime) -> Resolved:

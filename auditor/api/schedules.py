@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 from collections.abc import Sequence
+from importlib import metadata
 from pathlib import Path
 from typing import Any
 
@@ -12,12 +14,14 @@ from auditor.api.runtime import Runtime
 from auditor.collect.runner import create_tasks
 from auditor.config import Configuration, schedules
 from auditor.errors import UsageError
+from auditor.model.configuration import StoreSettings
 from auditor.readers.git.repository import git_info, git_root
 from auditor.readers.text.durations import parse_duration
 from auditor.readers.text.flow_style import flow_style
 from auditor.runs.store import objects
 
 _IMAGE = re.compile(r"[\w.:/-]+@sha256:[0-9a-f]{64}")
+_GITHUB_COMMIT = re.compile(r"\w+://(?:[^/@]*@)?github\.com/([\w-]+/[\w.-]+?)(?:\.git)?/? ([0-9a-f]{40})")
 _PLAIN = re.compile(r"[\w./:@~+-]*")
 """Text that needs no quotes in YAML and in a shell."""
 
@@ -35,31 +39,43 @@ def create_job_files(
 ) -> dict[Path, str]:
     """Return the path and the content of the file for each scheduler. Raises UsageError."""
     top = Path(os.path.relpath(git_root(configuration.root) or configuration.root))
-    setup = _setup(configuration, top, image, runtime)
+    store = configuration.store
+    if store is None and needs_store(names):
+        raise UsageError(
+            f"{configuration.path}: a scheduled job requires a run store",
+            "Add this line to the file: store: {place: s3://my-bucket/audits, every: 24h}",
+        )
+    setup = _setup(configuration, top, image)
+    texts = {top / schedules.scheduler(name).PATH: _text(name, setup) for name in names}
+    for module in map(schedules.scheduler, names):
+        for line in module.advice(setup).splitlines() if hasattr(module, "advice") else ():
+            runtime.note(line)
+    if list(names) == [schedules.CHECK]:
+        return texts
+    if store is None or not store.every:
+        step = "`every: 24h` to `store`" if store else "`store: {place: audit-runs, every: 24h}`"
+        runtime.note(f"{configuration.path}: to detect missing runs, add {step}.")
     for context in filter(None, (cluster.get("context") for cluster in _clusters(configuration))):
         runtime.note(
             f"The job cannot read the cluster with the context {context}, because it has no kubeconfig. To read the cluster"
             " that a CronJob runs in, replace `context` in auditor.yaml with `in_cluster: true`."
         )
-    return {top / schedules.scheduler(name).PATH: _text(name, setup) for name in names}
+    return texts
 
 
-def _setup(configuration: Configuration, top: Path, image: str, runtime: Runtime) -> schedules.Setup:
-    """Return the settings for the job files. Raises UsageError if the configuration has no run store, or if a value is
-    invalid."""
-    store = configuration.store
-    if store is None:
-        raise UsageError(
-            f"{configuration.path}: a scheduled job requires a run store",
-            "Add this line to the file: store: {place: s3://my-bucket/audits, every: 24h}",
-        )
+def needs_store(names: Sequence[str]) -> bool:
+    """Return whether one of the jobs requires `store` in auditor.yaml."""
+    return not set(names) <= {"github-workflow", schedules.CHECK}
+
+
+def _setup(configuration: Configuration, top: Path, image: str) -> schedules.Setup:
+    """Return the settings for the job files. Raises UsageError if a value is invalid."""
+    store = configuration.store or StoreSettings(place="")
     if image and not _IMAGE.fullmatch(image):
         raise UsageError(
             f"--image {image}: the image needs a digest",
             "Use the format NAME@sha256:DIGEST. `podman push --digestfile FILE` prints the digest.",
         )
-    if not store.every:
-        runtime.note(f"{configuration.path}: to detect missing runs, add `every: 24h` to `store`.")
     folder = configuration.root.resolve().relative_to(top.resolve()).as_posix().removeprefix(".")
     if not _PLAIN.fullmatch(folder):
         raise UsageError(
@@ -74,11 +90,22 @@ def _setup(configuration: Configuration, top: Path, image: str, runtime: Runtime
         repository=f"https://{remote}" if remote and _PLAIN.fullmatch(remote) else "",
         folder=folder,
         image=image,
+        action=_find_action(),
         github=any(entry.collector == "github" for entry in configuration.sources),
         wait=_max_wait(configuration),
         gocdnext_tokens=_gocdnext_tokens(configuration),
         in_cluster=any(cluster.get("in_cluster") for cluster in _clusters(configuration)),
     )
+
+
+def _find_action() -> str:
+    """Return `OWNER/NAME@COMMIT` if `auditor` was installed from a repository on github.com, otherwise ""."""
+    try:
+        origin = json.loads(metadata.distribution("auditor").read_text("direct_url.json") or "{}")
+    except (metadata.PackageNotFoundError, ValueError):
+        return ""
+    found = _GITHUB_COMMIT.fullmatch(f"{origin.get('url')} {origin.get('vcs_info', {}).get('commit_id')}")
+    return f"{found[1]}@{found[2]}" if found and not origin.get("subdirectory") else ""
 
 
 def _max_wait(configuration: Configuration) -> int:

@@ -6,7 +6,7 @@ import platform
 import posixpath
 import re
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 import click
@@ -14,29 +14,43 @@ import click
 from auditor import collectors, config
 from auditor.api.projects import load_policies
 from auditor.api.register.location import load_configuration
-from auditor.api.runtime import Runtime
+from auditor.api.runtime import Runtime, current_folder
 from auditor.api.store.default_place import default_place
 from auditor.cli import common, terminal
 from auditor.collect import archives, runner, settings
-from auditor.collect.defaults import with_detected_sources
+from auditor.collect.defaults import detect_source_lines, with_detected_sources
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import Task
 from auditor.collectors import Access, Notice
 from auditor.config import Configuration
 from auditor.errors import AuditorError
 from auditor.evidence.context import CollectContext
+from auditor.model.configuration import Scope
 from auditor.model.evidence import can_be_in_files
 from auditor.model.gap import contains_kind
 from auditor.policy import selection
 from auditor.policy.engine import open_engine
 from auditor.policy.library import Library
 from auditor.readers.text import globs
+from auditor.readers.text.yaml import parse
 from auditor.reports.common.words import escape_controls
 from auditor.version import full_version
 from auditor.words import inflect, plural
 
 _SIGNS = {"ok": "✓", "note": "·", "problem": "✕"}
 _URGENT = "!"
+_EXAMPLES = {
+    "sources.github": "github: {repositories: [FILL_IN_OWNER/FILL_IN_REPOSITORY]}",
+    "sources.gocdnext.url": "gocdnext: {url: https://FILL_IN_HOST}",
+    "sources.helm": "helm: {charts: [{path: FILL_IN_FOLDER}]}",
+    "sources.kubernetes": "kubernetes: {manifests: [FILL_IN_FOLDER]}",
+    "sources.kubernetes.context": "kubernetes: {context: FILL_IN_CONTEXT}",
+    "sources.kubernetes.manifests": "kubernetes: {manifests: [FILL_IN_FOLDER]}",
+    "sources.registry": "registry: {}",
+    "sources.repository": "repository: {path: .}",
+    "sources.terraform": "terraform: {paths: [FILL_IN_FOLDER]}",
+}
+"""Missing setting -> its line below `sources:`, if the folder does not contain the source."""
 
 
 @click.command("doctor")
@@ -91,12 +105,13 @@ def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
             "·",
             "There is no auditor.yaml, so `auditor audit` evaluates what it finds. To create one, run `auditor init`.",
         )
+        yield from _credentials_without_configuration()
         yield from _retention_without_configuration(runtime)
         return
     try:
         configuration, _ = with_detected_sources(config.load(path))
         library = load_policies(configuration.policies)
-        settings.check_selection(configuration.resolved, library, path)
+        settings.check_controls(configuration, library)
         run = runner.create_tasks(configuration)
     except AuditorError as error:
         yield "✕", _with_hint(error)
@@ -110,6 +125,7 @@ def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
         yield from _register_without_store(configuration)
     for task in run:
         yield from _access(task, configuration, library, runtime)
+        yield from (("·", step) for step in task.collector.credential_steps(task.options))
     assessable, readable = runner.group_collectors_by_aspect(run), runner.readable_kinds(run)
     if any(task.collector.has_files(task.options) for task in run):
         assessable["design"] += archives.file_collectors()
@@ -124,16 +140,41 @@ def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
             skip = selection.find_skip(control, aspect, configuration.resolved.controls, assessable, readable)
             if skip := skip and skip.without(other_systems):
                 missing.setdefault(skip, set()).add(control.id)
+    detected = detect_source_lines(configuration.root) if missing else {}
     for skip, controls in sorted(missing.items(), key=lambda item: -len(item[1])):
         needed = " or ".join(skip.missing)
         step = " in auditor.yaml" if re.search(r"sources\.\S+$", needed) else ""
         step += f": {', '.join(sorted(controls))}" if re.fullmatch(r"sources\.\w+\.url", needed) else ""
         subject = plural(len(controls), "control")
         if needed:
+            lines = _lines_to_paste(skip.missing, detected, {task.name for task in run})
             verb = inflect(len(controls), "requires", "require")
-            yield "·", f"Not fully evaluated: {subject} that {verb} {needed}{step}"
+            yield "·", f"Not fully evaluated: {subject} that {verb} {needed}{step}{lines}"
         else:
             yield "·", f"Not evaluated: {subject} {skip.reason}"
+
+
+def _lines_to_paste(missing: Sequence[str], detected: Mapping[str, list[str]], configured: set[str]) -> str:
+    """Return the lines that add one of the missing settings to auditor.yaml, with their place. "" if there are none."""
+    for setting in sorted(missing, key=lambda setting: setting.removeprefix("sources.") not in detected):
+        name = setting.removeprefix("sources.").partition(".")[0]
+        example = _EXAMPLES.get(setting, "")
+        if name in configured:
+            if "." in setting.removeprefix("sources.") and example:
+                return f"\n  Add this option to `sources.{name}`: {example.partition(' {')[2].removesuffix('}')}"
+        elif lines := detected.get(setting.removeprefix("sources.")) or (example and [f"  {example}"]):
+            return "\n".join(["", "  Add below `sources:`", *map(escape_controls, lines)])
+        elif "`store`" in setting:
+            return "\n  Add at the top level: store: {place: FILL_IN_FOLDER_OR_BUCKET, every: 24h}"
+    return ""
+
+
+def _credentials_without_configuration() -> Iterator[tuple[str, str]]:
+    """Yield how to create credentials for the server that `auditor init` would configure."""
+    root = current_folder()
+    for sources in parse("\n".join(detect_source_lines(root).get("github", ()))):
+        for task in runner.create_tasks(config.from_sources(root, sources.plain(), Scope())):
+            yield from (("·", step) for step in task.collector.credential_steps(task.options))
 
 
 def _retention_without_configuration(runtime: Runtime) -> Iterator[tuple[str, str]]:

@@ -329,7 +329,8 @@ def _print_waivers(report: Report, results: list[Result]) -> int:
     ]
     common.print_document(entry.encode() for entry in entries)
     common.print_note(
-        "Add this to `waivers` in auditor.yaml, and replace each TODO. Another person must approve the waiver."
+        "Add this below the line `waivers:` in auditor.yaml (not `waivers: []`), and replace each TODO. Another person "
+        "must approve the waiver."
     )
     return 0
 

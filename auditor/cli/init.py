@@ -10,9 +10,10 @@ import click
 from auditor import collectors
 from auditor.api.files import write_file
 from auditor.api.runtime import current_folder
-from auditor.api.schedules import store_line
+from auditor.api.schedules import needs_store, store_line
 from auditor.cli import common, scheduling
-from auditor.collect.defaults import initial_text, initial_text_hosted
+from auditor.collect.defaults import initial_text
+from auditor.collect.initial import format_hosted
 from auditor.collect.runner import create_tasks
 from auditor.config import NAME, OTHER_NAME, find, load, schedules
 from auditor.errors import UsageError
@@ -46,8 +47,8 @@ def command(
 ) -> int:
     """Create auditor.yaml for this folder or for repositories on GitHub.
 
-    To run the audit every night, add --cronjob, --github-workflow or --gocdnext. These options do not change an existing
-    auditor.yaml. With --kubernetes, the command only prints a manifest to apply.
+    To run the audit every night, add --cronjob, --github-workflow or --gocdnext. To check pull requests, add
+    --github-check. These options do not change an existing auditor.yaml. With --kubernetes, the command only prints a manifest to apply.
     """
     if role:
         click.echo(_probe_role() if probe else collectors.load("kubernetes").grants(secrets=secrets), nl=False)
@@ -56,13 +57,15 @@ def command(
         raise UsageError("--with-secrets requires --kubernetes.", "Run `auditor init --kubernetes --with-secrets`.")
     if probe and _is_given("probe"):
         raise UsageError("--probe requires --kubernetes.", "Run `auditor init --kubernetes --probe`.")
-    names = [name for name in schedules.SCHEDULERS if chosen[name.replace("-", "_")]]
+    names = [name for name in (*schedules.SCHEDULERS, schedules.CHECK) if chosen[name.replace("-", "_")]]
     if image and not names:
         raise UsageError("--image requires --cronjob or --gocdnext.", "Add one of these options.")
     path = find(current_folder(), common.setting("config")) if names else None
     if path is None:
         path = common.setting("config") or Path(OTHER_NAME if Path(OTHER_NAME).exists() else NAME)
-        if names and (stdout or not store):
+        if names and stdout and not needs_store(names):
+            raise UsageError("--stdout requires an auditor.yaml to print a workflow.", "Run `auditor init` first.")
+        if needs_store(names) and (stdout or not store):
             raise UsageError(
                 "A scheduled job requires an auditor.yaml with a run store.",
                 "To create it, run `auditor init --store s3://my-bucket/audits`.",
@@ -94,19 +97,18 @@ def _is_given(option: str) -> bool:
 
 def _write(path: Path, repositories: str | None, store: str | None, *, force: bool, stdout: bool) -> None:
     """Write or print an auditor.yaml."""
+    line = store_line(store) if store else ""
     try:
-        text = initial_text_hosted(collectors.load("github"), repositories) if repositories else ""
+        text = format_hosted(repositories, line) if repositories else ""
     except ValueError as error:
         raise UsageError(f"--github: {error}") from None
-    text = text or initial_text(current_folder())
-    if store:
-        text += store_line(store)
+    text = text or initial_text(current_folder(), line)
     if stdout:
         click.echo(text, nl=False)
         return
     if path.exists() and not force:
         step = (
-            f"To configure the run store, add this line to the file: {store_line(store).strip()}"
+            f"To configure the run store, add this line to the file: {line.strip()}"
             if store
             else "To print the new file, add --stdout. To replace the existing file, add --force."
         )
@@ -115,10 +117,11 @@ def _write(path: Path, repositories: str | None, store: str | None, *, force: bo
     write_file(path, [text.encode()])
     if above is not None and above != path and path == Path(NAME):
         common.print_note(f"In this folder, the new file replaces {above}.")
-    if load(path).sources:
-        common.print_note(
-            f"Wrote {path}. Check what it lists as production, then run `auditor {'doctor' if repositories else 'audit'}`."
+    if sources := {entry.collector for entry in load(path).sources}:
+        step = (
+            "`auditor doctor`, which helps you create a token for GitHub" if "github" in sources else "`auditor audit`"
         )
+        common.print_note(f"Wrote {path}. Check what it lists as production, then run {step}.")
     else:
         common.print_note(
             f"Wrote {path} without sources, because this folder has no files that `auditor` can evaluate. For repositories on "

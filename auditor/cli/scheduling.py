@@ -14,8 +14,9 @@ from auditor.words import inflect
 
 _TITLES = {
     "cronjob": "Kubernetes CronJob",
-    "github-workflow": "GitHub Actions workflow",
+    "github-workflow": "scheduled workflow for GitHub Actions",
     "gocdnext": "gocdnext pipeline",
+    schedules.CHECK: "workflow that checks pull requests",
 }
 """Scheduler -> what is created."""
 
@@ -25,7 +26,7 @@ def options(command: Callable[..., Any]) -> Callable[..., Any]:
     command = common.option(
         "--image", metavar="IMAGE", help="Container image of `auditor` for the scheduled job, with its digest."
     )(command)
-    for name in reversed(schedules.SCHEDULERS):
+    for name in reversed(_TITLES):
         path = schedules.scheduler(name).PATH
         command = common.option(f"--{name}", is_flag=True, help=f"Create a {_TITLES[name]}: {path}.")(command)
     return command

@@ -18,37 +18,16 @@ from auditor.analysis.production.mentions import UNDECLARED
 from auditor.collect.discover import DiscoveryResult, notes, sources
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import create_tasks, find_file_server
-from auditor.collectors import Collector
 from auditor.config import Configuration, baseline
 from auditor.evidence.collected import Output
 from auditor.evidence.context import CollectContext
-from auditor.model.configuration import Production, Scope, Stage
+from auditor.model.configuration import Scope, Stage
 from auditor.model.evidence import Assumed
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
 from auditor.model.record import ORGANIZATION, Fact
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.flow_style import flow_style
-
-_HEAD = """\
-# The values in this file were detected or assumed. Check them, especially the ones below `production`.
-# To enable completion in your editor, run: auditor schema config > auditor.schema.json
-# yaml-language-server: $schema=auditor.schema.json
-"""
-
-# Examples of `builder.id` by source.
-_BUILDERS = {
-    "github_actions": "https://github.com/my-org/my-app/.github/workflows/release.yml@refs/heads/main",
-    "gocdnext": "https://gocdnext.example.com/builders/gocdnext-agent",
-}
-
-_PEOPLE = "  # people: {dana: [dana@example.com, dana-gh]}  # all accounts of a person in Git, gocdnext and GitHub"
-
-# Instead of namespaces and environments, if the files are read only later.
-_UNNAMED = (
-    "    # Production namespaces and environments are detected in the files of these repositories.",
-    "    # To configure them, copy the lines that each report lists under its assumptions.",
-)
 
 
 def assume(root: Path, answers: ResponseStore | None = None) -> tuple[Configuration, list[Assumed]]:
@@ -179,83 +158,24 @@ def _pipeline_facts(configuration: Configuration, answers: ResponseStore | None)
     return [item for item in items if not isinstance(item, Output)]
 
 
-def initial_text(root: Path) -> str:
-    """Return the text of an auditor.yaml for the contents of `root`."""
+def initial_text(root: Path, store: str = "") -> str:
+    """Return the text of an auditor.yaml for the contents of `root`. `store`: the line for the run store."""
+    from auditor.collect.initial import format_configuration, format_sources
+
     discovered = DiscoveryResult(root)
+    remotes = _list_remotes(discovered)
     place = repository_at(root, root.absolute(), ORGANIZATION, named=True)
     organization = place.name.split("/", maxsplit=1)[0] if "/" in place.name else place.name
-    owners = {remote.split("/")[1] for remote in _list_remotes(discovered) if remote.count("/") > 1}
+    owners = {remote.split("/")[1] for remote in remotes if remote.count("/") > 1}
     if not place.remote and len(owners) == 1:
         organization = owners.pop()
-    lines: list[str] = []
-    unanswered: dict[str, str] = {}
-    for name, options in sources(discovered).items():
-        discovery = discovered.by_collector[name]
-        lines += [f"  # {comment}" for comment in discovery.comments]
-        unanswered |= collectors.load(name).UNANSWERED
-        if isinstance(options, list):
-            lines += [f"  {name}:", *[f"    - {flow_style(item)}" for item in options]]
-        elif name == "github_actions" and isinstance(options, dict):  # reports suggest lines to add below it
-            lines += [f"  {name}:", *[f"    {key}: {flow_style(value)}" for key, value in options.items()]]
-        else:
-            lines.append(f"  {name}: {flow_style(options)}")
-    for name, left_out in discovered.left_out.items():
-        lines += [
-            f"  # {name}: these paths are ignored, because they look like examples, tests or archives:",
-            *[f"  #   {flow_style(discovered.tree.relative_path(path))}" for path in left_out],
-        ]
-    return _configuration_text(organization, _configuration(discovered).scope, lines, unanswered)
+    lines = format_sources(discovered, remotes)
+    return format_configuration(organization, _configuration(discovered).scope, lines, store)
 
 
-def initial_text_hosted(server: Collector, repositories: str) -> str:
-    """Return the text of an auditor.yaml for the files and settings of hosted repositories, such as `my-org/*`."""
-    template = server.template(repositories)
-    unanswered = {
-        control: reason
-        for collector in collectors.load_all().values()
-        for control, reason in collector.UNANSWERED.items()
-    }
-    return _configuration_text(
-        template.organization,
-        Scope(production=Production(images=template.images)),
-        template.lines,
-        unanswered,
-        named=False,
-    )
+def detect_source_lines(root: Path) -> dict[str, list[str]]:
+    """Return the lines below `sources:` that `auditor init` writes for `root`, by source."""
+    from auditor.collect.initial import format_sources
 
-
-def _configuration_text(
-    organization: str, scope: Scope, sources: list[str], unanswered: Mapping[str, str], *, named: bool = True
-) -> str:
-    production, stage = scope.production, scope.stage
-    has_gocdnext = any(line.startswith("  gocdnext:") for line in sources)
-    builder = _BUILDERS["gocdnext" if has_gocdnext else "github_actions"]
-    lines = [
-        _HEAD + f"organization: {flow_style(organization)}",
-        "scope:",
-        "  production:",
-        *(_format_production_names(production) if named else _UNNAMED),
-        f"    images: {flow_style(production.images)}"
-        if production.images
-        else "    # images: [ghcr.io/my-org/*]  # first-party images that production can run; [] if there are none",
-        f"    secrets: {flow_style(production.secrets)}",
-        f"  stage: {flow_style({'namespaces': stage.namespaces, 'environments': stage.environments})}",
-        "  signers: []               # trusted signers, such as {name: release, public_key: keys/cosign.pub}",
-        f"  builders: []              # trusted builders: the builder.id of their provenance, such as {builder}",
-        "  machine_accounts: []      # GitHub accounts used by programs, such as my-org-bot: their approvals do not count",
-        *([_PEOPLE] if has_gocdnext else []),
-        "  hotfix_labels: [hotfix]",
-        "sources:",
-        *sources,
-        "waivers: []",
-        "fail_on: high",
-    ]
-    if unanswered:
-        lines += [f"# {line}" for why in unanswered.values() for line in why.splitlines()]
-        lines.append(f"allow_unknown: {flow_style(list(unanswered))}")
-    return "\n".join(lines) + "\n"
-
-
-def _format_production_names(production: Production) -> tuple[str, str]:
-    namespaces = f"    namespaces: {flow_style(production.namespaces)}  # assumed; names or patterns. Remove those that do not exist"
-    return namespaces, f"    environments: {flow_style(production.environments)}  # assumed"
+    discovered = DiscoveryResult(root)
+    return format_sources(discovered, _list_remotes(discovered))

@@ -9,7 +9,7 @@ from typing import Any, Literal
 import msgspec
 from msgspec import Struct, field
 
-from auditor import collectors, config
+from auditor import collectors
 from auditor.collect import resolve
 from auditor.collect.unread_files import UnreadFiles
 from auditor.collectors import Collector
@@ -121,10 +121,9 @@ def create_tasks(configuration: Configuration, only: Sequence[str] = (), *, prob
     loaded: dict[str, Collector] = {}
     options_by_collector: dict[str, list[Any]] = {}
     for entry in configuration.sources:
-        place = config.node_location(configuration, entry.options)
         if entry.collector not in known:
             raise ConfigurationError(
-                f"{place}: unknown source `{entry.collector}`",
+                f"{configuration.locate('sources', entry.collector)}: unknown source `{entry.collector}`",
                 did_you_mean(entry.collector, known) or f"Supported sources: {', '.join(known)}.",
             )
         collector = loaded.setdefault(entry.collector, collectors.load(entry.collector))
@@ -135,11 +134,12 @@ def create_tasks(configuration: Configuration, only: Sequence[str] = (), *, prob
             raise ConfigurationError(f"{configuration.path}:{trouble.line}: {trouble.message}", trouble.hint) from None
         if not only or entry.collector in only:
             options_by_collector.setdefault(entry.collector, []).append(options)
-    out = [
-        Task(loaded[name], options)
-        for name, entries in options_by_collector.items()
-        for options in loaded[name].merge(entries)
-    ]
+    out: list[Task] = []
+    for name, entries in options_by_collector.items():
+        try:
+            out += [Task(loaded[name], options) for options in loaded[name].merge(entries)]
+        except ConfigurationError as error:
+            raise ConfigurationError(f"{configuration.locate('sources', name)}: {error}", error.hint) from None
     if not probe:
         out = [_without_probe(task) for task in out]
     elif not any(getattr(task.options, "probe", None) for task in out):

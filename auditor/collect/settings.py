@@ -11,7 +11,7 @@ from auditor.collect import baseline_evidence
 from auditor.collect.repositories import expand_subject as meant_subject
 from auditor.collect.repositories import repository_at
 from auditor.config import Configuration
-from auditor.errors import ConfigurationError
+from auditor.errors import ConfigurationError, SettingError
 from auditor.model.configuration import Known, Resolved, Scope
 from auditor.model.evidence import Evidence
 from auditor.policy import selection, waivers
@@ -34,8 +34,8 @@ def check_selection(chosen: Resolved, library: Library, path: Path | None = None
     Raises ConfigurationError.
     """
     selection.check(chosen.controls, library.controls)
-    for pattern in chosen.allow_unknown:
-        selection.check_pattern(pattern, library.controls, "allow_unknown")
+    for number, pattern in enumerate(chosen.allow_unknown):
+        selection.check_pattern(pattern, library.controls, "allow_unknown", number)
     known = {*library.controls, *(alias for control in library.controls.values() for alias in control.aliases)}
     for waiver in chosen.waivers:
         place = f"{path}:{waiver.at.line if waiver.at else 0}: " if path is not None else "waivers: "
@@ -56,9 +56,18 @@ def check_selection(chosen: Resolved, library: Library, path: Path | None = None
             )
 
 
+def check_names(configuration: Configuration, library: Library) -> None:
+    """Check the controls and parameters in auditor.yaml. Raises ConfigurationError with the line."""
+    try:
+        check_selection(configuration.resolved, library, configuration.path)
+        resolve(library.controls, configuration.resolved.controls.parameters)
+    except SettingError as error:
+        raise ConfigurationError(f"{configuration.locate(*error.keys)}: {error}", error.hint) from None
+
+
 def check_controls(configuration: Configuration, library: Library) -> None:
     """Check that the configuration and the baseline name only existing controls. Raises ConfigurationError."""
-    check_selection(configuration.resolved, library, configuration.path)
+    check_names(configuration, library)
     known = {*library.controls, *aliases(library.controls)}
     for finding in configuration.known:
         if finding.control not in known:
@@ -93,7 +102,7 @@ def reconfigure(evidence: Evidence, configuration: Configuration, library: Libra
     for name, value in _read_with(configuration.scope, configuration.resolved, library).items():
         if before[name] != value:
             raise ConfigurationError(
-                f"{configuration.path}: the evidence was collected with a different `{name}`",
+                f"{configuration.locate(*name.split('.'))}: the evidence was collected with a different `{name}`",
                 "Collect the evidence again with this configuration.",
             )
     return msgspec.structs.replace(

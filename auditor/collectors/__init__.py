@@ -80,8 +80,6 @@ class Template(Struct, frozen=True):
     """The content of a new auditor.yaml for repositories on a server."""
 
     organization: str
-    images: list[str]
-    """Patterns of first-party images."""
     lines: list[str]
     """The lines below `sources:`."""
 
@@ -189,6 +187,10 @@ class Collector(Struct, frozen=True):
     template: Callable[[str], Template] = _no_template
     """Returns a new auditor.yaml for repositories with a name or glob (`my-org/*`). Raises ValueError for an invalid
     name."""
+    source_lines: Callable[[Collection[str]], Iterable[str]] = _no_items
+    """Returns the lines below `sources:` that read the settings of repositories, such as `github.com/my-org/pay`."""
+    credential_steps: Callable[[Any], Iterable[str]] = _no_items
+    """Returns how to create credentials for the server, for `auditor doctor`. It makes no request."""
     UNANSWERED: Mapping[str, str] = {}
     """Controls for which its files never contain enough data, with the reason. A new auditor.yaml allows `unknown` for
     them."""

@@ -100,6 +100,17 @@ class Configuration(Struct, frozen=True):
     responses: list[ManagementResponse] = []
     """Management's responses to deviations. Only `auditor export` uses them."""
     leavers: Leavers | None = None
+    document: Node | None = None
+    """Content of `auditor.yaml` with the position of each setting."""
+
+    def locate(self, *keys: str | int) -> str:
+        """Return `FILE:LINE` of a setting for messages. If it is missing, return that of the closest key above it."""
+        node, line = self.document, 1
+        for key in keys:
+            if node is None or (inner := node.get(key)) is None:
+                break
+            node, line = inner, node.keys[key][0] if isinstance(key, str) else inner.line
+        return f"{self.path or NAME}:{line}"
 
     def has_reviews(self) -> bool:
         """Return whether access is reviewed: there is a review, or `access.reviewed` has parameters."""
@@ -258,6 +269,7 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         changes=root.changes,
         responses=check_responses(root.responses, node),
         leavers=leavers,
+        document=node,
     )
 
 
@@ -354,7 +366,7 @@ def _expand_patterns(declared: _Patterns, node: Node) -> _Patterns:
         if any(len(names) > MAX_ALTERNATIVES for names in alternatives):
             raise Mismatch(
                 f"a pattern in `{key}` has more than {MAX_ALTERNATIVES} alternatives",
-                node.get("scope") or node,
+                node.get("scope", type(declared).__name__.lower(), key) or node,
                 "Use `*` instead of `{...}`.",
             )
         expanded[key] = list(dict.fromkeys(name for names in alternatives for name in names))
@@ -396,11 +408,12 @@ def _check_values(root: _Root, node: Node) -> None:
             raise Mismatch(
                 "a waiver requires either `subject` (exact) or `subjects` (patterns)", location, _WAIVER_HINT
             )
-        for author in waiver.authors:
-            if not _ACCOUNT_NAME.fullmatch(author):
-                raise Mismatch(f"`{author}` is not a valid account name", location, _ACCOUNT_HINT)
+        for author in location.children("authors"):
+            if not _ACCOUNT_NAME.fullmatch(author.text):
+                raise Mismatch(f"`{author.text}` is not a valid account name", author, _ACCOUNT_HINT)
         if waiver.expires and not baseline.is_date(waiver.expires):
-            raise Mismatch(f"expires must be a date such as 2027-06-30, not `{waiver.expires}`", location)
+            message = f"expires must be a date such as 2027-06-30, not `{waiver.expires}`"
+            raise Mismatch(message, location.get("expires") or location)
 
 
 def _setting_locations(node: Node, identity: str) -> Iterator[tuple[str, At]]:
@@ -475,8 +488,3 @@ def missing_sources(path: Path) -> ConfigurationError:
         f"{path}: there are no `sources`, so no file or system is read",
         "To print `sources` for this folder, run `auditor init --stdout`.",
     )
-
-
-def node_location(configuration: Configuration, node: Node) -> str:
-    """Return `FILE:LINE` of a setting, for messages."""
-    return f"{configuration.path or NAME}:{node.line}"

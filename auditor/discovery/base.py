@@ -189,6 +189,10 @@ class Discovery:
         options = [{"path": path, **self.defaults} for path in paths]
         return options[0] if len(options) == 1 else options
 
+    def initial_sources(self) -> object:
+        """Return `sources` as `auditor init` writes them."""
+        return self.sources()
+
     def see(self, file: File) -> None:
         """Check a file. Its content is read on first use, and shared by all collectors."""
         if self in file.owners:

@@ -8,43 +8,48 @@ from typing import Any
 
 import msgspec
 
-from auditor.errors import ConfigurationError
+from auditor.errors import SettingError
 from auditor.model.control import Control
 from auditor.policy.engine.schema import mismatch
 from auditor.readers.text.decode import did_you_mean
+from auditor.readers.text.scalars import unquote
 
 TEXTS = ("title", "risk", "summary", "description", "remediation")
 """The texts of a control that can contain `{parameter}`."""
 
 
 def resolve(controls: Mapping[str, Control], overrides: Mapping[str, Mapping[str, Any]]) -> dict[str, dict[str, Any]]:
-    """Return the value of each parameter by control ID and name. Raises ConfigurationError for unknown controls and
+    """Return the value of each parameter by control ID and name. Raises SettingError for unknown controls and
     parameters, and for invalid values."""
     values = {
         identity: {name: parameter.default for name, parameter in control.parameters.items()}
         for identity, control in controls.items()
     }
     for identity, configured in overrides.items():
+        keys = ("controls", "parameters", identity)
         if identity not in controls:
-            raise ConfigurationError(
+            raise SettingError(
                 f"controls.parameters: there is no control `{identity}`",
                 did_you_mean(identity, controls) or "To list the controls, run `auditor controls`.",
+                keys,
             )
         for name, value in configured.items():
             parameter = controls[identity].parameters.get(name)
             if parameter is None:
                 names = ", ".join(controls[identity].parameters)
-                raise ConfigurationError(
+                raise SettingError(
                     f"controls.parameters: {identity} has no parameter `{name}`",
                     f"Its parameters are: {names}." if names else "Remove the entry. The control has no parameters.",
+                    (*keys, name),
                 )
             problem = mismatch(value, parameter.schema)
-            if problem:
-                raise ConfigurationError(
+            if problem and mismatch(unquote(value), parameter.schema):
+                raise SettingError(
                     f"controls.parameters: invalid value for {identity}.{name}: {problem}",
                     f"To see the valid values, run `auditor explain {identity}`.",
+                    (*keys, name),
                 )
-            values[identity][name] = value
+            values[identity][name] = unquote(value) if problem else value
     return values
 
 

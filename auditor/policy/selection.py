@@ -9,7 +9,7 @@ from typing import Literal
 from msgspec import Struct
 
 from auditor import sources
-from auditor.errors import ConfigurationError
+from auditor.errors import SettingError
 from auditor.model.configuration import Selection
 from auditor.model.control import Aspect, Control
 from auditor.model.facts.services import DERIVED_KINDS
@@ -46,18 +46,21 @@ def matches_any(identity: str, patterns: Iterable[str]) -> bool:
 
 
 def check(selection: Selection, controls: Mapping[str, Control]) -> None:
-    """Raise ConfigurationError for a glob that matches no control."""
+    """Raise SettingError for a glob that matches no control."""
     for key in ("select", "ignore", "advise", "require"):
-        for pattern in getattr(selection, key):
-            check_pattern(pattern, controls, f"controls.{key}")
+        for number, pattern in enumerate(getattr(selection, key)):
+            check_pattern(pattern, controls, f"controls.{key}", number)
 
 
-def check_pattern(pattern: str, controls: Mapping[str, Control], where: str) -> None:
-    """Raise ConfigurationError if a glob matches no control."""
+def check_pattern(pattern: str, controls: Mapping[str, Control], where: str, number: int = 0) -> None:
+    """Raise SettingError if a glob matches no control. It is the entry `number` of the list `where`."""
     if pattern != "*" and not any(fnmatchcase(identity, pattern) for identity in controls):
-        raise ConfigurationError(
+        is_family = any(identity.startswith(f"{pattern}.") for identity in controls)
+        raise SettingError(
             f"{where}: there is no control `{pattern}`",
-            did_you_mean(pattern, controls) or "To list the controls, run `auditor controls`.",
+            did_you_mean(pattern, [f"{pattern}.*"] if is_family else controls)
+            or "To list the controls, run `auditor controls`.",
+            (*where.split("."), number),
         )
 
 

@@ -14,7 +14,7 @@ from msgspec.structs import replace
 from auditor import config
 from auditor.api.documents import read_evidence, read_report
 from auditor.api.runtime import Runtime
-from auditor.errors import UsageError
+from auditor.errors import StoreError, UsageError
 from auditor.model.configuration import ManagementResponse, StoreSettings
 from auditor.model.evidence import Evidence
 from auditor.model.record import ORGANIZATION
@@ -22,7 +22,7 @@ from auditor.model.report import Report
 from auditor.model.run import Run
 from auditor.readers.text.times import seconds_between
 from auditor.runs.store import Store
-from auditor.runs.store.objects import SCHEME
+from auditor.runs.store.objects import BUCKETS, SCHEME, open_objects
 
 if TYPE_CHECKING:
     from auditor.model.register import RegisterSettings
@@ -45,6 +45,11 @@ def configured_store(configuration: config.Configuration | None, store_option: s
     if configuration is None or configured is None:
         return None
     place = os.path.expanduser(configured.place)  # noqa: PTH111 - Path would take the second / from s3://
+    if not place.startswith(BUCKETS) and SCHEME.match(place):
+        try:
+            open_objects(place)
+        except StoreError as error:
+            raise StoreError(f"{configuration.locate('store', 'place')}: {error}", error.hint) from None
     return replace(configured, place=place if SCHEME.match(place) else os.path.relpath(configuration.root / place))
 
 

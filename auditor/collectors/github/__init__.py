@@ -207,7 +207,21 @@ def template(repositories: str) -> Template:
         ),
         f"  github: {{repositories: [{json.dumps(repositories)}], files: true, since: 28d}}",
     ]
-    return Template(owner, [f"ghcr.io/{owner.lower()}/*"], lines)
+    return Template(owner, lines)
+
+
+def source_lines(remotes: Collection[str]) -> Iterator[str]:
+    """Yield the lines below `sources:` for the remotes of checkouts."""
+    from auditor.collectors.github import setup
+
+    return setup.format_sources(remotes)
+
+
+def credential_steps(config: Config) -> Iterator[str]:
+    """Yield the links that create a token or an App for each owner."""
+    from auditor.collectors.github import setup
+
+    return setup.describe_credentials(config)
 
 
 def for_checkouts(remotes: Collection[str], answers: ResponseStore) -> Mapping[str, Any] | None:

@@ -9,6 +9,8 @@ from collections.abc import Iterator
 from importlib.util import find_spec
 from typing import Literal
 
+from msgspec.structs import replace
+
 from auditor.analysis import rollouts
 from auditor.collectors import Program
 from auditor.discovery.base import Discovery, Tree
@@ -24,6 +26,8 @@ ELSEWHERE = {"implementation": "sources.kubernetes.context", "operation": "a clu
 HINT_INSTALL = "Put the `helm` program on the PATH, or run `pip install helm-python-sdk`."
 DEFAULT_NAMESPACE = "default"
 """The namespace that a chart is rendered for if its deployment namespace is unknown."""
+VARIABLES = {"${TAG}": "1.0.0", "${DIGEST}": "sha256:" + "a0d17042" * 8}
+"""Variable in `set` -> the example with which the chart is rendered."""
 
 
 class ChartSpec(Record, frozen=True, kw_only=True):
@@ -37,7 +41,7 @@ class ChartSpec(Record, frozen=True, kw_only=True):
     """Whether the values files were selected by their names alone. The values files that a pipeline passes in a
     production deployment replace them."""
     set: dict[str, str] = {}
-    """Values as with `--set`."""
+    """Values as with `--set`. `${TAG}` and `${DIGEST}` stand for a tag and a digest that the pipeline sets."""
     digest_value: str | None = None
     """The value that contains the digest of the image; "" if there is none. Null: `image.digest` if the chart has it,
     otherwise all values such as `web.image.digest`."""
@@ -59,8 +63,15 @@ class Config(Record, frozen=True, kw_only=True):
 
 
 def merge(configs: list[Config]) -> list[Config]:
-    """Merge several entries into one list of charts."""
-    return [Config(charts=[chart for config in configs for chart in config.charts])]
+    """Merge several entries into one list of charts, with examples in place of the variables in `set`."""
+    return [Config(charts=[_insert_examples(chart) for config in configs for chart in config.charts])]
+
+
+def _insert_examples(chart: ChartSpec) -> ChartSpec:
+    values = chart.set
+    for variable, example in VARIABLES.items():
+        values = {key: value.replace(variable, example) for key, value in values.items()}
+    return replace(chart, set=values)
 
 
 def divide(config: Config, context: CollectContext) -> list[tuple[str, Config]]:

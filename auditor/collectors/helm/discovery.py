@@ -10,6 +10,7 @@ from pathlib import Path
 
 from auditor.analysis.kubernetes.installation import is_helmfile
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, folder_contents
+from auditor.collectors.helm import VARIABLES
 from auditor.collectors.helm.app_of_apps import find_rendered_deliveries, renders_deployments
 from auditor.collectors.helm.command_charts import ChartCommand, build_deliveries, find_commands, is_script
 from auditor.collectors.helm.defaults import default_entries
@@ -185,6 +186,13 @@ class Charts(Discovery):
     def sources(self) -> object:
         charts = [entry for path in sorted(self.found) for entry in self._entries(path, self.tree.base)]
         return {"charts": charts} if charts else None
+
+    def initial_sources(self) -> object:
+        """Return `sources` with variables in place of the examples for values that a pipeline sets."""
+        text = json.dumps(self.sources())
+        for variable, example in VARIABLES.items():
+            text = re.sub(rf'(?<=[":@]){re.escape(example)}(?=")', variable, text)
+        return json.loads(text)
 
     def _entries(self, chart: Path, base: Path) -> list[dict[str, object]]:
         return default_entries(

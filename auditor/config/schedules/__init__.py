@@ -1,7 +1,8 @@
 """Generate the files of scheduled audits. There is a module for each scheduler that `auditor init` supports.
 
 Each module has `PATH`, the path of the file; `PLACES`, the types of run stores that the job can use without long-lived
-credentials; and `text(setup)`. The comment `TODO:` marks each value that the user must replace.
+credentials; `text(setup)`; and optionally `advice(setup)`, which is printed.
+The comment `TODO:` marks each value that the user must replace.
 """
 
 from __future__ import annotations
@@ -14,11 +15,18 @@ from msgspec import Struct
 
 SCHEDULERS = ("cronjob", "github-workflow", "gocdnext")
 """Names in the options of `auditor init`."""
+CHECK = "github-check"
+"""The option for the workflow that checks pull requests. Its module has the same form."""
 TODO = "# TODO:"
 NIGHTLY = 24 * 3600
 START_MINUTE = "17"
 """Minute in which jobs start. Many jobs start at the full hour, which delays them."""
 REGION = "eu-central-1"
+CHECKOUT = """\
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
+        with:
+          fetch-depth: 0
+          persist-credentials: false"""
 ROLE = "arn:aws:iam::123456789012:role/auditor"
 
 
@@ -27,7 +35,7 @@ class Setup(Struct, frozen=True, kw_only=True):
 
     organization: str
     place: str
-    """Location of the run store."""
+    """Location of the run store. Empty if there is none."""
     every: int
     """Seconds between runs."""
     repository: str = ""
@@ -36,6 +44,8 @@ class Setup(Struct, frozen=True, kw_only=True):
     """Folder of `auditor.yaml` in the repository. Empty for the root."""
     image: str = ""
     """Image of `auditor`, by digest. Empty if it is unknown."""
+    action: str = ""
+    """`OWNER/NAME@COMMIT` of the copy of `auditor` on GitHub. Empty if it is unknown."""
     github: bool = False
     """Whether GitHub is a source."""
     wait: int = 0
@@ -55,6 +65,14 @@ class Setup(Struct, frozen=True, kw_only=True):
     def owner(self) -> str:
         """Return the organization as a valid name for registries and GitHub."""
         return re.sub("[^a-z0-9]+", "-", self.organization.partition("/")[0].lower()).strip("-") or "my-org"
+
+    def action_step(self) -> str:
+        """Return the beginning of the step that runs `auditor` in a workflow, up to its first input."""
+        action = (
+            self.action or f"{self.owner}/auditor@{'0' * 40}  {TODO} your copy of auditor on GitHub, and its commit"
+        )
+        path = f"\n          path: {self.folder}" if self.folder else ""
+        return f"      - id: auditor\n        uses: {action}\n        with:{path}"
 
     def image_line(self, built: str = "") -> str:
         """Return the line with the image. `built` lists the options with which the image must be built."""

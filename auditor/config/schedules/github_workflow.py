@@ -2,10 +2,50 @@
 
 from __future__ import annotations
 
-from auditor.config.schedules import REGION, ROLE, TODO, Setup, cron_expression
+from auditor.config.schedules import CHECKOUT, REGION, ROLE, TODO, Setup, cron_expression
 
 PATH = ".github/workflows/audit.yml"
-PLACES = ("s3",)
+PLACES = ("s3", "folder")
+RETENTION_DAYS = 30
+_UPLOAD = "actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02  # v4.6.2"
+_ASSUME_ROLE = f"""\
+      - uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c  # v6.2.3
+        with:
+          role-to-assume: {ROLE}  {TODO} a role that can read and write the bucket
+          aws-region: {REGION}  {TODO} the region of the bucket"""
+_DOWNLOAD_RUNS = """\
+      - id: runs
+        name: Download the earlier runs
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          private=$(gh api "repos/$GITHUB_REPOSITORY" --jq .private)
+          if [ "$private" != true ]; then
+            echo "::error::Anyone could download the evidence. Use a private repository or a bucket."
+            exit 1
+          fi
+          # Other events are excluded, because a pull request could provide its own artifact.
+          runs=$(gh run list --workflow audit.yml --branch "$GITHUB_REF_NAME" --limit 1000 --json databaseId,event \\
+            --jq '.[] | select(.event == "schedule" or .event == "workflow_dispatch") | .databaseId')
+          for run in $runs; do
+            count=$(gh api "repos/$GITHUB_REPOSITORY/actions/runs/$run/artifacts?name=audit-runs" \\
+              --jq '[.artifacts[] | select(.expired | not)] | length')
+            if [ "$count" != 0 ]; then
+              gh run download "$run" --name audit-runs --dir "$RUNNER_TEMP/audit-runs"
+              break
+            fi
+          done"""
+_UPLOAD_RUNS = f"""\
+      - if: always() && steps.runs.outcome == 'success'
+        uses: {_UPLOAD}
+        with:
+          name: audit-runs
+          path: |
+            ${{{{ runner.temp }}}}/audit-runs
+            !${{{{ runner.temp }}}}/audit-runs/cache
+          overwrite: true
+          retention-days: {RETENTION_DAYS}
+"""
 
 
 def text(setup: Setup) -> str:
@@ -18,9 +58,15 @@ def text(setup: Setup) -> str:
     variables = "".join(
         f"          {name}: ${{{{ secrets.{name} }}}}  {TODO} create this secret\n" for name in setup.gocdnext_tokens
     )
-    path = f"          path: {setup.folder}\n" if setup.folder else ""
+    if setup.cloud == "s3":
+        place, permission = setup.place, "id-token: write  # to assume the role below without a long-lived credential"
+        before, after = _ASSUME_ROLE, ""
+    else:
+        place, permission = "the artifact `audit-runs`", "actions: read  # to download the earlier runs"
+        before, after = _DOWNLOAD_RUNS, _UPLOAD_RUNS
+        variables += "          AUDITOR_STORE: ${{ runner.temp }}/audit-runs\n"
     return f"""\
-# Audits this repository on a schedule, and saves each run in {setup.place}.
+# Audits this repository on a schedule, and saves each run in {place}.
 name: audit
 on:
   schedule:
@@ -34,25 +80,29 @@ jobs:
     timeout-minutes: {60 + setup.wait // 60}
     permissions:
       contents: read
-      id-token: write  # to assume the role below without a long-lived credential
+      {permission}
     steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
-        with:
-          fetch-depth: 0
-          persist-credentials: false
-      - uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c  # v6.2.3
-        with:
-          role-to-assume: {ROLE}  {TODO} a role that can read and write the bucket
-          aws-region: {REGION}  {TODO} the region of the bucket
-      - id: auditor
-        uses: {setup.owner}/auditor@{"0" * 40}  {TODO} the commit of your copy of auditor
-        with:
+{CHECKOUT}
+{before}
+{setup.action_step()}
           command: audit
-{path}{token}        env:
+{token}        env:
 {variables}          AUDITOR_NOTIFY_URL: ${{{{ secrets.AUDITOR_NOTIFY_URL }}}}
-      - if: always() && steps.auditor.outputs.report != ''
-        uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02  # v4.6.2
+{after}      - if: always() && steps.auditor.outputs.report != ''
+        uses: {_UPLOAD}
         with:
           name: audit
           path: ${{{{ steps.auditor.outputs.report }}}}
 """
+
+
+def advice(setup: Setup) -> str:
+    """Return the limits of runs that are not kept in a bucket."""
+    if setup.cloud != "folder":
+        return ""
+    return f"""\
+Without a bucket, the runs are kept in the artifact `audit-runs`. This has these costs:
+- Everyone who can read the repository can read the evidence, so the workflow fails in a public repository.
+- Everyone with write access can delete or replace the runs.
+- All runs are lost if the workflow does not run for {RETENTION_DAYS} days, or for a shorter retention period of your repository.
+- Each artifact contains all runs, and counts toward your storage on GitHub."""

@@ -8,12 +8,13 @@ from __future__ import annotations
 import functools
 import types
 import typing
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from typing import Any
 
 import msgspec
 
 from auditor.readers.text import yaml_mistakes
+from auditor.readers.text.scalars import unquote
 from auditor.readers.text.yaml import Node
 
 
@@ -87,9 +88,9 @@ def _fits(kind: Any, node: Node) -> bool:
         return node.items is not None
     if origin is dict or (isinstance(kind, type) and issubclass(kind, msgspec.Struct)):
         return node.entries is not None
-    return (
-        node.kind == "scalar" and {bool: "bool", int: "int"}.get(kind, node.tag) == node.tag and kind is not type(None)
-    )
+    if node.kind != "scalar" or kind is type(None):
+        return False
+    return kind not in _SCALARS or type(_scalar_value(node)) in _SCALARS[kind][1]
 
 
 def _decode_list(kind: Any, node: Node, where: str) -> list[Any]:
@@ -148,10 +149,10 @@ def _reject_duplicate_keys(node: Node, where: str) -> None:
         )
 
 
-_SCALARS: dict[Any, tuple[str, Callable[[Node], bool]]] = {
-    bool: ("true or false", lambda node: node.tag == "bool"),
-    int: ("an integer", lambda node: node.tag == "int"),
-    float: ("a number", lambda node: node.tag in {"int", "float"}),
+_SCALARS: dict[Any, tuple[str, set[type]]] = {
+    bool: ("true or false", {bool}),
+    int: ("an integer", {int}),
+    float: ("a number", {int, float}),
 }
 
 
@@ -172,10 +173,15 @@ def _decode_scalar(kind: Any, node: Node, where: str) -> Any:
                 else "Remove this character.",
             )
         return node.text
-    expected, is_valid = _SCALARS[kind]
-    if not is_valid(node):
+    expected, accepted = _SCALARS[kind]
+    if type(value := _scalar_value(node)) not in accepted:
         raise Mismatch(f"{where} must be {expected}, not `{node.text}`", node)
-    return node.plain()
+    return value
+
+
+def _scalar_value(node: Node) -> Any:
+    """Return the value of a scalar. Quotes around a number, `true` or `false` are ignored."""
+    return unquote(node.plain())
 
 
 def _describe(node: Node) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 import yaml
@@ -24,6 +25,15 @@ def parse_scalar(tag: str, text: str) -> Any:
     except (ValueError, OverflowError):
         return text
     return text
+
+
+def unquote(value: Any) -> Any:
+    """Return the decimal number, `true` or `false` that a text contains, also in lists. Other values stay the same."""
+    if isinstance(value, list):
+        return [unquote(item) for item in value]
+    if isinstance(value, str) and re.fullmatch(r"-?[0-9]{1,18}(\.[0-9]{1,18})?", value.strip()):
+        return float(value) if "." in value else int(value)
+    return {"true": True, "false": False}.get(value.lower(), value) if isinstance(value, str) else value
 
 
 def _parse_integer(text: str) -> int:

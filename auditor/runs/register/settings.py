@@ -6,6 +6,7 @@ from auditor.config import Configuration
 from auditor.model.configuration import ChangeSettings
 from auditor.model.register import RegisterSettings
 from auditor.policy.run_controls import DEFAULT_MAXIMUM_DAYS, WAIVER_CONTROL
+from auditor.readers.text.scalars import unquote
 
 
 def register_settings(configuration: Configuration | None) -> RegisterSettings:
@@ -13,7 +14,7 @@ def register_settings(configuration: Configuration | None) -> RegisterSettings:
     if configuration is None:
         return RegisterSettings()
     changes = configuration.changes or ChangeSettings()
-    days = configuration.resolved.controls.parameters.get(WAIVER_CONTROL, {}).get("maximum_days")
+    days = unquote(configuration.resolved.controls.parameters.get(WAIVER_CONTROL, {}).get("maximum_days"))
     return RegisterSettings(
         ticket=changes.ticket,
         standard=changes.standard,

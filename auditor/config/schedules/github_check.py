@@ -1,0 +1,39 @@
+"""Generate the GitHub Actions workflow that checks pull requests."""
+
+from __future__ import annotations
+
+from auditor.config.schedules import CHECKOUT, Setup
+
+PATH = ".github/workflows/auditor.yml"
+PLACES = ("s3", "gs", "az", "folder")
+_SETTINGS = "".join(f"      {name}: read\n" for name in ("actions", "checks", "deployments", "statuses"))
+
+
+def text(setup: Setup) -> str:
+    """Return a workflow that needs no secret."""
+    return f"""\
+# Reports what a pull request makes worse. Existing findings do not fail it.
+name: auditor
+on:
+  pull_request:
+permissions: {{}}
+jobs:
+  check:
+    runs-on: ubuntu-latest
+    timeout-minutes: {20 + setup.wait // 60}
+    permissions:
+      contents: read
+{_SETTINGS if setup.github else ""}      pull-requests: write  # for the comment
+    steps:
+{CHECKOUT}
+{setup.action_step()}
+          comment: "true"
+"""
+
+
+def advice(_: Setup) -> str:
+    """Return how to make the check mandatory."""
+    return (
+        "Under Settings > Rules, require the status check `check` and a review from code owners. Give `.github/` and "
+        "auditor.yaml a code owner, because a pull request can edit them."
+    )
