@@ -1,4 +1,5 @@
-"""Writes the committed generated files anew: `python -m tests.regenerate docs|schemas|demo|answers|reports|picture|all`."""
+"""Writes the committed generated files anew:
+`python -m tests.regenerate docs|tutorial|schemas|demo|answers|reports|picture|all`."""
 
 from __future__ import annotations
 
@@ -8,6 +9,7 @@ import re
 import shutil
 import subprocess
 import sys
+import tempfile
 from collections import Counter
 from pathlib import Path
 from unittest import mock
@@ -151,6 +153,11 @@ def files(what: str) -> dict[Path, str]:
             ROOT / "docs/facts.md": fact_table.page(),
             ROOT / "policies/README.md": catalogue.docs(auditing.library().controls, vocabulary),
         }
+    if what == "tutorial":
+        from tests import tutorial
+
+        with tempfile.TemporaryDirectory() as folder:
+            return {tutorial.PAGE: tutorial.follow(Path(folder))}
     if what == "demo":
         return renderings()
     if what == "answers":
@@ -168,7 +175,7 @@ def main(arguments: list[str]) -> int:
     if arguments == ["picture"]:
         picture()
         return 0
-    for what in ["docs", "schemas", "demo", "answers", "reports"] if arguments == ["all"] else arguments:
+    for what in ["docs", "schemas", "demo", "answers", "reports", "tutorial"] if arguments == ["all"] else arguments:
         made = files(what)
         if what == "answers":
             shutil.rmtree(auditing.FIXTURES / "demo" / package_data.RESPONSES, ignore_errors=True)

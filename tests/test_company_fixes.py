@@ -59,7 +59,7 @@ class Company:
         subprocess.run([sys.executable, "-m", "auditor", "init"], cwd=self.folder, check=True)
         path = self.folder / "auditor.yaml"
         settings = yaml.safe_load(path.read_text())
-        settings["sources"]["github"] = {"repositories": [f"acme/{name}" for name in NAMES], "api_url": url}
+        settings["sources"]["github"]["api_url"] = url
         path.write_text(yaml.safe_dump(settings))
 
     def audit(self) -> Report:

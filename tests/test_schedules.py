@@ -154,12 +154,61 @@ def test_time_limits_include_max_wait(tmp_path, monkeypatch):
     assert "activeDeadlineSeconds: 14400" in texts["cronjob"]
 
 
-def test_actionlint_accepts_the_workflow(tmp_path, monkeypatch):
-    folder = repository(tmp_path / "here")
-    generate(folder, monkeypatch, "--github-workflow")
-    linted = [str(real.tool("actionlint")), str(folder / schedules.scheduler("github-workflow").PATH)]
+@pytest.mark.parametrize("place", [BUCKET, "runs"])
+def test_actionlint_accepts_the_workflows(place, tmp_path, monkeypatch):
+    folder = repository(tmp_path / "here", place)
+    generate(folder, monkeypatch, "--github-workflow", "--github-check")
+    linted = [real.tool("actionlint"), *(folder / ".github/workflows" / name for name in ("audit.yml", "auditor.yml"))]
     result = subprocess.run(linted, capture_output=True, text=True, check=False)
     assert result.returncode == 0, result.stdout
+
+
+FAKE_GH = """#!/bin/sh
+for last; do :; done
+case "$1 $2" in
+  "api repos/o/r") echo "$PRIVATE" ;;
+  "run list") echo 9 8 7 ;;
+  "api "*/runs/9/*) echo 0 ;;
+  "api "*) echo 1 ;;
+  "run download") echo "run $3 to $last"; exit "$DOWNLOAD" ;;
+esac
+"""
+
+
+@pytest.mark.parametrize(
+    ("private", "download", "code", "output"),
+    [("true", "0", 0, "run 8 to /t/audit-runs\n"), ("true", "1", 1, "run 8"), ("false", "0", 1, "::error::")],
+)
+def test_workflow_without_bucket_continues_the_latest_runs(
+    private, download, code, output, tmp_path, monkeypatch, capsys
+):
+    """It stops if they cannot be downloaded, or if the repository is public. `auditor init` prints the costs."""
+    monkeypatch.chdir(tmp_path)
+    assert run(["init", "--github-workflow"]) == 0
+    assert "Everyone with write access can delete or replace the runs." in capsys.readouterr().err
+    steps = yaml.safe_load(Path(".github/workflows/audit.yml").read_text())["jobs"]["audit"]["steps"]
+    (tmp_path / "gh").write_text(FAKE_GH)
+    (tmp_path / "gh").chmod(0o755)
+    given = {"GITHUB_REPOSITORY": "o/r", "RUNNER_TEMP": "/t", "PRIVATE": private, "DOWNLOAD": download}
+    result = run_in_shell(["bash", "-ec", f"PATH={tmp_path}:$PATH\n{steps[1]['run']}"], tmp_path, **given)
+    assert (result.returncode, result.stdout[: len(output)]) == (code, output)
+    assert "run 7" not in result.stdout
+
+
+@pytest.mark.parametrize(
+    ("url", "action"),
+    [
+        ("https://github.com/acme/auditor.git", "acme/auditor@" + "c" * 40),
+        ("ssh://git@github.com/acme/audit", "acme/audit@" + "c" * 40),
+        ("https://git.example.com/acme/auditor", "my-org/auditor@" + "0" * 40),
+    ],
+)
+def test_workflows_use_the_installed_commit(url, action, tmp_path, monkeypatch):
+    origin = json.dumps({"url": url, "vcs_info": {"commit_id": "c" * 40}})
+    monkeypatch.setattr("importlib.metadata.PathDistribution.read_text", lambda _, name: origin * ("direct" in name))
+    folder = repository(tmp_path / "here")
+    generate(folder, monkeypatch, "--github-check")
+    assert f"uses: {action}" in (folder / ".github/workflows/auditor.yml").read_text()
 
 
 @pytest.fixture
@@ -232,7 +281,7 @@ def test_schedule_matches_the_store(every, expected, tmp_path, monkeypatch):
     ("options", "store", "said"),
     [
         (["--cronjob"], "", "requires a run store"),
-        (["--github-workflow"], STORE % "runs", "is deleted when the job ends"),
+        (["--gocdnext"], STORE % "runs", "is deleted when the job ends"),
         (["--gocdnext"], STORE % "gs://runs", "requires a long-lived credential"),
         (
             ["--cronjob"],
@@ -265,7 +314,7 @@ def test_init_creates_all_files(tmp_path, monkeypatch, capsys):
     assert run(["init", "--store", BUCKET]) == 2
     assert f'add this line to the file: store: {{place: "{BUCKET}"' in capsys.readouterr().err
     settings = tmp_path / "auditor.yaml"
-    assert settings.read_text().endswith('store: {place: "s3://my-bucket/audits", every: "24h"}\n')
+    assert '\nstore: {place: "s3://my-bucket/audits", every: "24h"}\n' in settings.read_text()
     settings.write_text(settings.read_text() + "# mine\n")
     assert run(["init", "--cronjob", "--gocdnext"]) == 2
     assert not (tmp_path / ".gocdnext").exists()

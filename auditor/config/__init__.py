@@ -254,6 +254,8 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
     )
     policies = [] if alone else [folder / entry for entry in root.policies]
     _check_policy_folders(policies, node)
+    if not alone and (folder / root.baseline).is_dir():
+        raise Mismatch("baseline must be a file, not a folder", node.get("baseline") or node)
     return Configuration(
         path,
         folder,
@@ -402,6 +404,9 @@ def _check_values(root: _Root, node: Node) -> None:
             node.get("store", "timestamp_url") or node,
             "Use the URL of a timestamp authority, such as https://timestamp.example.com/tsr.",
         )
+    if root.store is not None and re.fullmatch(r"\w+://+", root.store.place):
+        hint = "Add the bucket: `s3://BUCKET/PATH`."
+        raise Mismatch("store.place names no bucket", node.get("store", "place") or node, hint)
     for number, waiver in enumerate(root.waivers):
         location = node.get("waivers", number) or node
         if (waiver.subject and waiver.subjects) or not (waiver.subject or waiver.subjects or waiver.authors):

@@ -43,13 +43,16 @@ def resolve(controls: Mapping[str, Control], overrides: Mapping[str, Mapping[str
                     (*keys, name),
                 )
             problem = mismatch(value, parameter.schema)
-            if problem and mismatch(unquote(value), parameter.schema):
+            is_quoted = bool(problem) and unquote(value) != value
+            if is_quoted:
+                problem = mismatch(unquote(value), parameter.schema)
+            if problem:
                 raise SettingError(
                     f"controls.parameters: invalid value for {identity}.{name}: {problem}",
                     f"To see the valid values, run `auditor explain {identity}`.",
                     (*keys, name),
                 )
-            values[identity][name] = unquote(value) if problem else value
+            values[identity][name] = unquote(value) if is_quoted else value
     return values
 
 

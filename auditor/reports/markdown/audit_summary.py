@@ -89,8 +89,7 @@ def _limits(report: Report, rows: list[services.Row]) -> list[str]:
 
 
 def _prerequisites(report: Report) -> str:
-    statuses = {number: prerequisite.status for number, prerequisite in report.prerequisites.items()}
-    names = (f"{SIGNS[statuses.get(number) or 'not_applicable']} {name}" for number, name in _PREREQUISITES.items())
+    names = (f"{SIGNS[view.prerequisite_status(report, number)]} {name}" for number, name in _PREREQUISITES.items())
     return f"**Prerequisites:** {' · '.join(names)}"
 
 

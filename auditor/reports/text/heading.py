@@ -32,7 +32,7 @@ def prerequisites(report: Report) -> Line:
     """Return the status of each prerequisite. `–` stands for not applicable, or not evaluated."""
     text = Text("Prerequisites")
     for number, name in _PREREQUISITES.items():
-        status = (report.prerequisites[number].status if number in report.prerequisites else None) or "not_applicable"
+        status = view.prerequisite_status(report, number)
         text.append(f"  {SIGNS[status]}", COLORS[status]).append(f" {name}", "dim" * (status == "not_applicable"))
     return Line(text, 2, 2)
 
