@@ -16,7 +16,7 @@ from auditor.policy.baseline import with_baseline
 from auditor.reports import json as json_format
 from auditor.reports.common.baseline import mark_existing
 from auditor.reports.text import render as render_text
-from tests.checking.test_check import PAY, commit, edit, git, weaken
+from tests.checking.test_check import PAY, commit, edit, git, init_for_files, weaken
 from tests.reports import minimal
 
 AUDIT = ("audit", "--offline", "--allow-unknown", "-q")
@@ -175,7 +175,7 @@ ENTRY = 'known:\n  - {control: duties.gate_quorum, subject: ".#a", since: 2026-1
 @pytest.mark.parametrize("declared", [False, True])
 def test_invalid_baseline_causes_an_error(pay, capfd, text, said, declared):
     if declared:
-        assert run(["init"]) == 0
+        init_for_files()
     (pay / baseline.NAME).write_text(text)
     assert run(["audit", "--offline"]) == 2
     result = capfd.readouterr().err
@@ -198,7 +198,7 @@ def test_special_characters_are_preserved(tmp_path):
 
 
 def test_baseline_path_can_be_configured(pay):
-    assert run(["init"]) == 0
+    init_for_files()
     with (pay / "auditor.yaml").open("a") as file:
         file.write("baseline: audit/known.yaml\n")
     (pay / "audit").mkdir()
@@ -212,7 +212,7 @@ def test_change_cannot_extend_the_baseline(pay, capfd, declared):
     """The previous baseline applies, and the report lists the new entries."""
     edit(pay / ".gocdnext/prod.yaml", "required: 1", "required: 3")
     if declared:
-        assert run(["init"]) == 0
+        init_for_files()
     commit(pay, "sound")
     git(pay, "switch", "-q", "-c", "work")
     weaken(pay)
@@ -227,7 +227,7 @@ def test_change_cannot_extend_the_baseline(pay, capfd, declared):
 def test_new_baseline_causes_no_new_finding(pay):
     """The baseline requires a code owner. If it has none, this is an existing finding from the start."""
     (pay / ".github/CODEOWNERS").write_text("/.gocdnext/ @my-org/release-engineering\n")
-    assert run(["init"]) == 0
+    init_for_files()
     assert run(["baseline", "--offline", "-q"]) == 0
     known = {entry.subject for entry in baseline.load(pay / baseline.NAME) if entry.control == "audit.rules_owned"}
     assert known >= {"./auditor.yaml", "./auditor-baseline.yaml"}

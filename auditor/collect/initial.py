@@ -71,7 +71,7 @@ def format_configuration(organization: str, scope: Scope | None, sources: Mappin
         f"organization: {flow_style(organization)}",
         "scope:",
         "  production:",
-        *_format_production(scope and scope.production),
+        *_format_production(scope.production if scope else None),
         *_format_stage(scope.stage if scope else Stage()),
         "  # signers: [{name: release, public_key: keys/cosign.pub}]  # trusted signers of images",
         f"  # builders: [{builder}]  # trusted builders",

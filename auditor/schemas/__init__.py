@@ -55,7 +55,14 @@ def generate(name: str) -> str:
         _describe(generated["$defs"][record.__name__]["properties"], descriptions(record))
     if name == "config":
         generated["$defs"]["_Root"]["properties"]["sources"] = _sources(generated["$defs"])
+        for record, key in (("_Root", "waivers"), ("_Scope", "production")):  # `auditor init` can leave them empty
+            _allow_null(generated["$defs"][record]["properties"][key])
     return _encode(name, _normalize(generated))
+
+
+def _allow_null(schema: dict[str, Any]) -> None:
+    form = {key: schema.pop(key) for key in ("$ref", "type", "items") if key in schema}
+    schema["anyOf"] = [form, {"type": "null"}]
 
 
 def _encode(name: str, schema: dict[str, Any]) -> str:

@@ -34,6 +34,14 @@ def pay(tmp_path, monkeypatch):
     return folder
 
 
+def init_for_files():
+    """Run `auditor init`, and remove the source that would read github.com."""
+    assert run(["init"]) == 0
+    path = Path("auditor.yaml")
+    path.write_text(path.read_text().replace("  github: {repositories: [my-org/pay]}\n", ""))
+    assert "\n  github:" not in path.read_text()
+
+
 def commit(folder, message):
     git(folder, "add", "-A")
     git(folder, "commit", "-q", "--allow-empty", "-m", message)
@@ -99,7 +107,7 @@ def test_new_job_has_no_new_unknown_results(pay, capfd):
 
 def test_extended_allow_unknown_is_reported(pay, capfd):
     git(pay, "switch", "-q", "main")
-    assert run(["init"]) == 0
+    init_for_files()
     commit(pay, "declare")
     git(pay, "switch", "-q", "-c", "later")
     edit(pay / "auditor.yaml", "allow_unknown: [", "allow_unknown: [duties.gate_quorum, ")
@@ -108,7 +116,7 @@ def test_extended_allow_unknown_is_reported(pay, capfd):
 
 def test_rules_of_the_base_apply(pay, capfd):
     git(pay, "switch", "-q", "main")
-    assert run(["init"]) == 0
+    init_for_files()
     commit(pay, "declare")
     git(pay, "switch", "-q", "-c", "later")
     weaken(pay)
@@ -122,7 +130,7 @@ def test_rules_of_the_base_apply(pay, capfd):
 
 def test_invalid_new_rules_are_reported(pay, capfd):
     git(pay, "switch", "-q", "main")
-    assert run(["init"]) == 0
+    init_for_files()
     commit(pay, "declare")
     git(pay, "switch", "-q", "-c", "later")
     with (pay / "auditor.yaml").open("a") as file:
@@ -135,7 +143,7 @@ def test_invalid_new_rules_are_reported(pay, capfd):
 
 def test_new_rules_apply_if_the_base_is_invalid(pay, capfd):
     git(pay, "switch", "-q", "main")
-    assert run(["init"]) == 0
+    init_for_files()
     sound = (pay / "auditor.yaml").read_text()
     (pay / "auditor.yaml").write_text("nonsense: [\n")
     commit(pay, "break")
@@ -186,7 +194,7 @@ def test_change_without_new_timestamp_is_detected(pay, capfd):
 
 def test_check_does_not_change_files(pay, capfd):
     """The copies of both sides contain links to the files in the work tree."""
-    assert run(["init"]) == 0
+    init_for_files()
     commit(pay, "declare")
     before = {path: path.read_bytes() for path in pay.rglob("*") if path.is_file() and ".git" not in path.parts}
     check(capfd)

@@ -9,7 +9,7 @@ import pytest
 
 from auditor.cli import run
 from tests import real
-from tests.checking.test_check import GATE, PAY, check, commit, edit, git, weaken
+from tests.checking.test_check import GATE, PAY, check, commit, edit, git, init_for_files, weaken
 
 
 @pytest.fixture(scope="session")
@@ -25,7 +25,7 @@ def repositories(tmp_path_factory):
             before = Path.cwd()
             os.chdir(folder)
             try:
-                assert run(["init"]) == 0
+                init_for_files()
             finally:
                 os.chdir(before)
         commit(folder, "begin")

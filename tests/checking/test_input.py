@@ -7,7 +7,7 @@ import time
 import pytest
 
 from auditor.cli import run
-from tests.checking.test_check import PAY, check, commit, edit, git, weaken
+from tests.checking.test_check import PAY, check, commit, edit, git, init_for_files, weaken
 
 
 @pytest.fixture
@@ -115,7 +115,7 @@ def test_submodules_are_not_evaluated(origin, monkeypatch, capfd):
 
 def add_configuration(folder):
     git(folder, "switch", "-q", "main")
-    assert run(["init"]) == 0
+    init_for_files()
     commit(folder, "declare")
 
 
@@ -151,7 +151,7 @@ def test_configuration_with_only_a_scope(origin, capfd):
 def test_new_configuration_is_listed(origin, capfd):
     git(origin, "switch", "-q", "main")
     git(origin, "switch", "-q", "-c", "later")
-    assert run(["init"]) == 0
+    init_for_files()
     code, output = check(capfd)
     assert code == 0
     assert "`auditor.yaml` relaxes the audit in 1 way\n    Added." in output.out

@@ -101,12 +101,13 @@ def _by_status(counts: Iterable[tuple[tuple[Status, bool], int]]) -> dict[str, i
     return {status: totals[status] for status in ALL_STATUSES if totals[status]}
 
 
-def prerequisite_status(report: Report, number: str) -> str:
+def prerequisite_status(report: Report, number: str) -> Status:
     """Return the status to show for a prerequisite. Findings that are only advice are shown as well."""
     prerequisite = report.prerequisites.get(number)
     if prerequisite is None:
         return "not_applicable"
-    return prerequisite.status or next((s for s in ("fail", KNOWN) if prerequisite.counts.get(s)), "not_applicable")
+    findings: tuple[Status, ...] = ("fail", KNOWN)
+    return prerequisite.status or next(filter(prerequisite.counts.get, findings), "not_applicable")
 
 
 def sections(report: Report) -> list[Section]:
