@@ -16,6 +16,7 @@ import subprocess
 from difflib import SequenceMatcher
 from pathlib import Path
 from unittest import mock
+from urllib.parse import parse_qsl
 
 import yaml
 
@@ -29,6 +30,7 @@ from tests.github.world import App, Organization, Ruleset, Team, Token, World
 
 PAGE = auditing.ROOT / "docs/tutorial.md"
 _CHECKS = ("check", "test")
+_TOKEN = "github_pat_tutorial"
 _YESTERDAY = "2026-11-23T10:00:00Z"
 _STEP = re.compile(r"(?ms)^```(console|diff)\n(.*?)^```$|^<!-- on GitHub: ([a-z ]+) -->$")
 
@@ -110,11 +112,14 @@ class Reader:
         history.push(self.shop, "main", change.sha, "ada", date)
 
     def _run_workflow(self, name: str) -> None:
-        """Run the command of the workflow, with the parent folder in place of the runner's temporary folder."""
+        """Run the command of the workflow, with the token that the link of `auditor doctor` creates."""
         [job] = yaml.safe_load(Path(".github/workflows", name).read_text())["jobs"].values()
         [step] = [step for step in job["steps"] if step.get("id") == "auditor"]
         store = step["env"]["AUDITOR_STORE"].replace("${{ runner.temp }}", str(Path.cwd().parent))
-        with mock.patch.dict(os.environ, AUDITOR_STORE=store):
+        link = re.findall(r"personal-access-tokens/new\?(\S+)", self.printed)[-1]
+        permissions = {name: level for name, level in parse_qsl(link) if level == "read"}
+        self.github.world.tokens[_TOKEN] = Token(_TOKEN, "ada", permissions=permissions)
+        with mock.patch.dict(os.environ, AUDITOR_STORE=store, GITHUB_TOKEN=_TOKEN):
             assert "exit code 0" in self._run_auditor([step["with"]["command"]])
 
     def create_the_ruleset(self) -> None:
@@ -135,6 +140,7 @@ class Reader:
             self.shop.commits[pull.head].checks.append(result)
         history.review(self.shop, pull, "bo", _YESTERDAY.replace("T10", "T11"))
         history.merge(self.shop, pull, "ada", _YESTERDAY.replace("T10", "T12"))
+        history.delete(self.shop, pull.branch, "ada", _YESTERDAY.replace("T10", "T13"))
 
     def require_the_check(self) -> None:
         checks = [{"context": name, "integration_id": 15368} for name in _CHECKS]

@@ -55,8 +55,11 @@ def generate(name: str) -> str:
         _describe(generated["$defs"][record.__name__]["properties"], descriptions(record))
     if name == "config":
         generated["$defs"]["_Root"]["properties"]["sources"] = _sources(generated["$defs"])
-        for record, key in (("_Root", "waivers"), ("_Scope", "production")):  # `auditor init` can leave them empty
-            _allow_null(generated["$defs"][record]["properties"][key])
+        for name_of_record, key in (
+            ("_Root", "waivers"),
+            ("_Scope", "production"),
+        ):  # `auditor init` can leave them empty
+            _allow_null(generated["$defs"][name_of_record]["properties"][key])
     return _encode(name, _normalize(generated))
 
 

@@ -62,7 +62,7 @@ def describe_credentials(config: Config) -> Iterator[str]:
         yield (
             f"GitHub: to create a read-only token for {owner}, open this link, choose the repositories, and set {TOKENS[0]}:\n"
             f"  {site}/settings/personal-access-tokens/new?{urlencode(token)}\n"
-            f"  Only an App can also read checks. Create and install one, then set {APP} and {KEY}:\n"
+            f"  Only an App can also read checks and recorded bypasses. Create and install one, then set {APP} and {KEY}:\n"
             f"  {site}/organizations/{owner}/settings/apps/new?{urlencode(app)}\n"
             f"  For a personal account, remove `/organizations/{owner}` from this link."
         )

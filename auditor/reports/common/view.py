@@ -107,7 +107,7 @@ def prerequisite_status(report: Report, number: str) -> Status:
     if prerequisite is None:
         return "not_applicable"
     findings: tuple[Status, ...] = ("fail", KNOWN)
-    return prerequisite.status or next(filter(prerequisite.counts.get, findings), "not_applicable")
+    return prerequisite.status or next((name for name in findings if prerequisite.counts.get(name)), "not_applicable")
 
 
 def sections(report: Report) -> list[Section]:
