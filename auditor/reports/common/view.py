@@ -106,8 +106,9 @@ def prerequisite_status(report: Report, number: str) -> Status:
     prerequisite = report.prerequisites.get(number)
     if prerequisite is None:
         return "not_applicable"
-    findings: tuple[Status, ...] = ("fail", KNOWN)
-    return prerequisite.status or next((name for name in findings if prerequisite.counts.get(name)), "not_applicable")
+    if prerequisite.status is not None:
+        return prerequisite.status
+    return "fail" if prerequisite.counts.get("fail") else KNOWN if prerequisite.counts.get(KNOWN) else "not_applicable"
 
 
 def sections(report: Report) -> list[Section]:
