@@ -1,4 +1,5 @@
-"""Writes the committed generated files anew: `python -m tests.regenerate docs|schemas|demo|answers|reports|picture|all`."""
+"""Writes the committed generated files anew:
+`python -m tests.regenerate docs|tutorial|schemas|demo|answers|reports|picture|all`."""
 
 from __future__ import annotations
 
@@ -7,6 +8,7 @@ import os
 import re
 import shutil
 import sys
+import tempfile
 from pathlib import Path
 from unittest import mock
 
@@ -139,6 +141,11 @@ def files(what: str) -> dict[Path, str]:
             ROOT / "docs/reference/controls.md": controls(),
             ROOT / "docs/reference/facts.md": fact_table.page(),
         }
+    if what == "tutorial":
+        from tests import tutorial
+
+        with tempfile.TemporaryDirectory() as folder:
+            return {tutorial.PAGE: tutorial.follow(Path(folder))}
     if what == "demo":
         return renderings()
     if what == "answers":
@@ -156,7 +163,7 @@ def main(arguments: list[str]) -> int:
     if arguments == ["picture"]:
         picture()
         return 0
-    for what in ["docs", "schemas", "demo", "answers", "reports"] if arguments == ["all"] else arguments:
+    for what in ["docs", "schemas", "demo", "answers", "reports", "tutorial"] if arguments == ["all"] else arguments:
         made = files(what)
         if what == "answers":
             shutil.rmtree(auditing.FIXTURES / "demo" / package_data.RESPONSES, ignore_errors=True)
