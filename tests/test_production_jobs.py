@@ -386,3 +386,37 @@ def test_another_environment_uploads_with_the_key_of_production(tmp_path):
         write(tmp_path, {"go": job(upload)}, file=name)
     results = [result for result in auditing.audit(tmp_path).results if result.control == "credentials.scoped"]
     assert ["staging.yml" in result.subject for result in results if result.status == "fail"] == [True]
+
+
+def test_a_site_has_previews_for_pull_requests(tmp_path):
+    write(tmp_path, {"go": job(step("azure/static-web-apps-deploy@v1"))}, on=MAIN | {"pull_request": {}})
+    jobs = auditing.collect(tmp_path).job
+    assert {name.partition("#")[2]: fact.touches[0].environment for name, fact in jobs.items()} == {
+        "main.yml (push)/go": "production",
+        "main.yml (pull_request)/go": "preview",
+    }
+
+
+@pytest.mark.parametrize(("option", "expected"), [("--restart always", "assumed"), ("--rm", "no")])
+def test_a_container_outlives_its_job_on_an_own_runner(tmp_path, option, expected):
+    write(tmp_path, {"go": job(step(f"docker run -d {option} shop", ""), **{"runs-on": "self-hosted"})})
+    assert statuses(tmp_path) == {"go": expected}
+
+
+@pytest.mark.parametrize(("secret", "expected"), [("SSH_KEY", "assumed"), ("OTHER_SSH_KEY", "unknown")])
+def test_a_typed_command_with_the_key_of_production(tmp_path, secret, expected):
+    write(tmp_path, {"ship": job(step("kamal deploy -d production", "SSH_KEY"))})
+    on = {"workflow_dispatch": {"inputs": {"command": {"type": "string"}}}}
+    write(tmp_path, {"go": job(step("${{ inputs.command }}", secret))}, on, "console")
+    assert statuses(tmp_path) == {"ship": "named", "go": expected}
+
+
+def test_an_entry_in_a_change_log_is_no_deployment(tmp_path):
+    entry = step("someone/changes@v1", name="Create a change log", **{"with": {"environment": "prod"}})
+    write(tmp_path, {"go": job(entry)})
+    assert statuses(tmp_path) == {"go": "no"}
+
+
+def test_a_push_to_heroku_waits_for_the_release(tmp_path):
+    write(tmp_path, {"go": job(step("git push https://heroku:$API_TOKEN@git.heroku.com/shop.git HEAD:main"))})
+    assert "rollouts.watched" in auditing.controls_with(auditing.audit(tmp_path), "pass")

@@ -36,13 +36,13 @@ from auditor.analysis.production.purposes import (
     stages_of_name,
     stages_of_title,
 )
-from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns
 from auditor.model.configuration import Production, Scope
 from auditor.model.evidence import PRODUCTION_JOB, Assumed
 from auditor.model.facts.actions import Touch
 from auditor.readers.text.word_lists import WordLists
 
-_GENERAL_TOOLS = WordLists(__file__, "decision.yaml").words("general_tools")
+_GENERAL_TOOLS = WordLists(__file__, "decision.yaml").words("general_tools") | {TYPED_COMMAND}
 _DEPLOYING_COMMANDS = WordLists(__file__, "decision.yaml").words("deploying_commands")
 _REGISTRIES = frozenset({"acr", "artifacts", "codeartifact", "ecr", "ecr-public", "registry"})
 _PAGES_TOOLS = frozenset({"gh-pages", "github-pages"})

@@ -28,6 +28,7 @@ _DOCUMENTATION = _LISTS.words("documentation")
 _LAUNCHERS = _LISTS.words("launchers")
 
 _WORD = compile_lazily(r"e2e|E2E|i18n|[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
+_CHANGELOG = compile_lazily(r"(?i)change[ _-]log")
 _ACTIVITIES = frozenset({"acceptance", "ci", "int", "integration", "review", "test", "testing", "tests"})
 """Words that name an environment or an activity."""
 _PREPARATIONS = frozenset({"assemble", "build", "compile", "install", "test"})
@@ -47,7 +48,7 @@ _PULL_REQUEST = compile_lazily(r"(?i)head[_.]ref|pull_request\.(?:number|head\.r
 
 
 def _words(text: str) -> list[str]:
-    return [word.lower() for word in _WORD.findall(text)]
+    return [word.lower() for word in _WORD.findall(_CHANGELOG.sub("changelog", text))]
 
 
 def _is_deployment_word(word: str) -> bool:

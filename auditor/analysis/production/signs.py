@@ -20,6 +20,8 @@ from auditor.analysis.steps.context import Clues, JobContext
 from auditor.model.configuration import Scope
 from auditor.model.place import At
 
+TYPED_COMMAND = "a command from an input"
+"""The tool of a change whose command the person who starts the job types."""
 _RELEASING = frozenset({"manual", "push", "tag", "upstream", "poll", "dispatch", "release"})
 
 

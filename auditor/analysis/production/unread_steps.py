@@ -23,8 +23,8 @@ from auditor.analysis.production.purposes import (
     stages_of_arguments,
     stages_of_name,
 )
-from auditor.analysis.production.signs import JobSigns, Question
-from auditor.analysis.steps.context import Actions
+from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns, Question
+from auditor.analysis.steps.context import Actions, Clues
 from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.leaked_secrets import is_public_name
@@ -36,6 +36,8 @@ _PAGES = compile_lazily(r"gh-deploy|gh-pages|github-pages")
 _REQUEST = compile_lazily(r"(?i)^curl$|webhook|http-?request")
 _ACTION = compile_lazily(r"[\w.-]+/[\w./-]+@\S+")
 _DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![a-z])(?:db|pg)(?![a-z])")
+_RESTART = compile_lazily(r"--restart[ =](?:always|unless-stopped)")
+_TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
 _MAX_CREDENTIALS = 3
 _IDENTITY = "an OIDC token"
 
@@ -61,13 +63,22 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
         return [step._replace(deploys=True) for step in candidates[-1:]]
     if declaration == "excluded":
         return []
-    if not changes and job.has_own_runner and _is_deployment_job(job):
-        started = (UnknownCommand(message="", at=at, command="docker") for at in actions.started_containers)
-        steps += [UnreadStep(effect, [""], True) for effect in started]
+    if not changes and job.has_own_runner:  # a container that Docker restarts outlives the job
+        started = [at for at in actions.started_containers if _is_deployment_job(job) or _restarts(job.clues(at))]
+        steps += [UnreadStep(UnknownCommand(message="", at=at, command="docker"), [""], True) for at in started]
     if changes:
         steps = [step for step in steps if _adds_to(changes, step, job, scope)]
     deploying = _select_deployments([step for step in steps if step.deploys], job)
     return deploying or sorted(steps, key=lambda step: not _is_named_deployment(step.effect, job))[:1]
+
+
+def _restarts(clues: Clues) -> bool:
+    return _RESTART.search(" ".join(clues.arguments)) is not None
+
+
+def _is_typed(effect: UnknownCommand) -> bool:
+    """Return whether the person who starts the job types the whole command."""
+    return _TYPED.match(effect.command) is not None
 
 
 def _select_deployments(steps: list[UnreadStep], job: JobSigns) -> list[UnreadStep]:
@@ -93,8 +104,8 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
                 limit_question(context.actions, [*texts, *credentials], may_deploy=not names_maintenance(nearest))
             reason = f"{effect.message}, and the job receives {credentials[0] or _IDENTITY}"
             return job.ask(reason, effect.at, job.clues(effect.at).hint)
-        verb = "change" if names_maintenance(nearest) else "deploy"
-        tool = find_program(effect.command)
+        verb = "change" if names_maintenance(nearest) or _is_typed(effect) else "deploy"
+        tool = TYPED_COMMAND if _is_typed(effect) else find_program(effect.command)
         record_touch(context, effect.at, verb, tool, credentials=credentials[:_MAX_CREDENTIALS], unread=True)
         if verb == "deploy":
             _mark_later_probes(effect, context.actions)
@@ -152,7 +163,8 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     if effect.runs == "deployment":  # another system deploys, and may have its own approval gate
         return None if job.is_elsewhere(effect.at) else UnreadStep(effect, credentials, False)
     names_production = "production" in stages_of_arguments(clues.arguments)
-    if not is_other_work and (is_named or is_in_deployment or names_production):
+    is_typed = _is_typed(effect) and any(map(is_for_infrastructure, credentials))
+    if not is_other_work and (is_named or is_in_deployment or names_production or is_typed):
         return UnreadStep(effect, credentials, not clues.is_possible)
     if declared and "other" not in stages_of_name(context.environment) and not names_other_work(effect.command):
         return UnreadStep(effect, credentials, False)

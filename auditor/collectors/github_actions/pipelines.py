@@ -26,6 +26,7 @@ from auditor.readers.github_expressions import (
     known,
 )
 
+_WITH_PREVIEWS = frozenset({"azure/static-web-apps-deploy", "cloudflare/pages-action", "nwtgck/actions-netlify"})
 _SWITCHES = frozenset({"push", "load", "publish", "dry-run", "dry_run", "skip", "prod", "production", "deploy"})
 """Inputs of actions whose value changes what a step does."""
 _JobSignature = tuple[str, tuple[tuple[int, tuple[str, ...]], ...], str]
@@ -182,7 +183,11 @@ def _is_combined_switch(name: str) -> bool:
 
 
 def _switches(step: Step, lookup: Lookup) -> tuple[str, ...]:
-    """Return the values of inputs such as `push`, if they are expressions."""
+    """Return the values of inputs such as `push`, if they are expressions. Some actions have a switch of their own, which
+    deploys a preview for pull requests."""
+    action = step.uses.text.partition("@")[0].lower() if step.uses is not None else ""
+    if action in _WITH_PREVIEWS and all(event.name == "pull_request" for event in lookup.run.events):
+        return ("preview",)
     return tuple(
         f"{name}={lookup.fill(text.text)}"
         for name, text in step.inputs.items()

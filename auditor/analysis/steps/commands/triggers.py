@@ -8,6 +8,8 @@ from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 
 _PLATFORM = compile_lazily(r"(?i)heroku|dokku|scalingo|clever-?cloud|wpengine|azurewebsites|platform\.sh|pantheon|piku")
+_WAITING = frozenset({"dokku", "heroku"})
+"""Platforms that build and release the application before the push returns."""
 _HOOK = compile_lazily(
     r"(?i)(?:DEPLOY|BUILD|RENDER|COOLIFY|PORTAINER|FORGE|DOKPLOY|EASYPANEL|CAPROVER)\w*(?:HOOK|TRIGGER)|HOOK\w*DEPLOY"
     r"|(?:^|_)(?:FORGE|ENVOYER|PLOI|WATCHTOWER)_\w*(?:URL|TOKEN)"
@@ -20,8 +22,10 @@ def record_platform_push(command: Command, remote: str, context: JobContext) -> 
     url = context.actions.current.get(f"remote {remote}", remote)
     platform = _PLATFORM.search(url.partition("github.com")[0])
     if platform is not None:
-        credentials = context.secrets_in(url)
-        record_touch(context, command.at, "deploy", platform[0].lower(), credentials=credentials, unread=True)
+        tool, credentials = platform[0].lower(), context.secrets_in(url)
+        waits = "deployment" if tool in _WAITING else ""
+        why = command.why if waits and not command.fails else ""
+        record_touch(context, command.at, "deploy", tool, credentials=credentials, unread=True, waits=waits, why=why)
     return platform is not None
 
 
