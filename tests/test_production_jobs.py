@@ -420,3 +420,18 @@ def test_an_entry_in_a_change_log_is_no_deployment(tmp_path):
 def test_a_push_to_heroku_waits_for_the_release(tmp_path):
     write(tmp_path, {"go": job(step("git push https://heroku:$API_TOKEN@git.heroku.com/shop.git HEAD:main"))})
     assert "rollouts.watched" in auditing.controls_with(auditing.audit(tmp_path), "pass")
+
+
+@pytest.mark.parametrize(
+    ("command", "expected"),
+    [
+        ("rsync -a dist/ ${{ secrets.USER }}@${{ vars.HOST }}:${{ vars.FOLDER }}/", "assumed"),
+        ("rsync -a dist/ ${{ secrets.TARGET }}", "assumed"),
+        ("sftp -b commands shop", "assumed"),
+        ("rsync -a dist/ $RUNNER_TEMP", "no"),
+        ("rsync -a dist/ site/", "no"),
+    ],
+)
+def test_a_copy_to_a_server(tmp_path, command, expected):
+    write(tmp_path, {"go": job(step(command, "SSH_KEY"))})
+    assert statuses(tmp_path) == {"go": expected}

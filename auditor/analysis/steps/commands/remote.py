@@ -18,6 +18,7 @@ from auditor.analysis.steps.workspace import join_path
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.references import is_reference, mask_references
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
@@ -36,6 +37,7 @@ _VERCEL_LOCAL = frozenset({"build", "dev", "link", "pull", "whoami"})
 _SSH = compile_lazily(r"SSH|DEPLOY.*KEY|ID_RSA|PRIVATE_KEY", re.IGNORECASE)
 _CLOUD = compile_lazily(r"GCP|GCLOUD|GOOGLE|AWS|AZURE|ARM_|CLOUD|TF_|TERRAFORM|PULUMI|DEPLOY", re.IGNORECASE)
 _HOST = compile_lazily(r"[^/:\s]+@[^/:\s]+:|[A-Za-z0-9._${}-]+:(?!//)")
+_LOCAL_FOLDER = compile_lazily(r"(?i)te?mp|workspace|\$\{?(?:HOME|PWD)\b|cache")
 _READ_VERBS = compile_lazily(
     r"describe.*|list.*|get.*|show.*|info|status|wait|logs?|help|version|config|login|auth|configure|sts"
     r"|components|ls|account|head.*|tail|print.*|read|query|tokens?"
@@ -63,13 +65,21 @@ _LOCAL = _LISTS.words("local_cloud_commands")
 
 def ssh(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], SSH_OPTIONS)
-    if command.name in {"scp", "rsync", "sftp"} and not any(_HOST.match(word) for word in arguments.positional):
+    if command.name in {"scp", "rsync"} and not _copies_to_host(arguments.positional, command, context):
         return
     key = arguments.last("-i")
     secrets = context.secrets_in(key + command.files.get(key, ""))
     details = servers.describe_deployment(nested_commands(command), context)
     verb = "deploy" if details else "change"
     record_touch(context, command.at, verb, command.name, credentials=secrets or context.secrets_like(_SSH), **details)
+
+
+def _copies_to_host(paths: list[str], command: Command, context: JobContext) -> bool:
+    """Return whether a path is on another machine. A secret or variable can contain the whole target."""
+    if any(_HOST.match(mask_references(path)) for path in paths):
+        return True
+    is_unknown = bool(paths) and is_reference(paths[-1]) and not _LOCAL_FOLDER.search(paths[-1])
+    return is_unknown and (command.name == "scp" or bool(context.secrets_like(_SSH)))
 
 
 def ansible(command: Command, context: JobContext) -> None:
