@@ -141,8 +141,8 @@ class _Root(Record, frozen=True, kw_only=True):
     scope: _Scope = msgspec.field(default_factory=_Scope)
     """What counts as production, and which people, accounts and signers belong to it."""
     sources: dict[str, Any] = {}
-    """The folders and servers to read. Each source takes one mapping or a list of them. Without this key, the files in
-    the folder of `auditor.yaml` are detected. Servers are read only if they are listed here."""
+    """The folders and servers to read. Each source takes one mapping or a list of them. Without this key, `auditor`
+    searches the folder of `auditor.yaml` for supported files. Servers are read only if they are listed here."""
     policies: list[str] = []
     """Folders with your own controls."""
     controls: Selection = msgspec.field(default_factory=Selection)

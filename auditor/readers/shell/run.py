@@ -403,7 +403,7 @@ def _run_branch(
     state, (condition, body) = fork.state, node.branches[index]
     is_last = index == len(node.branches) - 1
     on_failure = is_last and _fails_job(node.otherwise, context, state, failed=True)
-    reason = "its failure only decides which command runs next"
+    reason = "the script uses its exit code only as a condition"
     condition_context = Context(
         run_nested,
         strict=False,

@@ -256,7 +256,7 @@ def _assumption_lines(report: Report) -> Iterator[Line]:
         return
     yield EMPTY
     yield Line(
-        Text.assemble(("Assumed", "bold"), ", because auditor.yaml does not declare it. Add a line to change it:"), 0, 2
+        Text.assemble(("Assumed", "bold"), " (each entry ends with the way to replace the assumption):"), 0, 2
     )
     for assumption in report.assumed:
         description = (

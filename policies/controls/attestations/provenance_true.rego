@@ -63,8 +63,8 @@
 #     a new release, because provenance cannot be corrected afterwards. If the builder is trusted, add it to
 #     `scope.builders` in auditor.yaml.
 #
-#     If the commit differs from that of the tag, find out whether the tag was moved. If a release commits its
-#     version, it must tag this commit first and then build the tag.
+#     If the commit differs from that of the tag, find out whether the tag was moved. If your release job
+#     commits a new version number, it must tag that commit first and then build the tag.
 #   examples:
 #     passes: |
 #       "buildDefinition": {"externalParameters": {"source": "https://github.com/my-org/my-app"},
