@@ -14,7 +14,7 @@ def main() -> None:
         sys.stdout.write(f"auditor {full_version()}\n")
         return
     # Nearly all objects are kept until the end, so frequent searches only cost time. A small audit needs none.
-    gc.set_threshold(100_000, 10)
+    gc.set_threshold(500_000, 10)
     try:
         from auditor.cli import run
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from auditor.analysis import rollouts
+from auditor.analysis.rollouts.evaluation import rollout_facts
 from auditor.model.facts.rollouts import Analysis, Rollout
 from auditor.model.gap import Gap
 from auditor.model.place import At
@@ -26,7 +27,7 @@ def items(text: str) -> list[rollouts.Item]:
 
 def read(text: str) -> tuple[dict[str, object], list[Gap]]:
     facts, gaps = {}, []
-    for item in rollouts.facts(items(text)):
+    for item in rollout_facts(items(text)):
         if isinstance(item, Gap):
             gaps.append(item)
         else:

@@ -4,7 +4,8 @@ import copy
 
 import pytest
 
-from auditor.analysis.rollouts.analysis_runs import Run, find_undecided, fingerprint
+from auditor.analysis.rollouts.analysis_runs import find_undecided, fingerprint
+from auditor.analysis.rollouts.past_runs import Run
 from auditor.analysis.rollouts.templates import Templates
 from auditor.analysis.rollouts.values import Item
 from auditor.model.place import At

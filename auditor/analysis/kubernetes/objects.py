@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from msgspec import Struct, field
 from msgspec.structs import replace
 
-from auditor.analysis.rollouts import PastRuns
+from auditor.analysis.rollouts.past_runs import PastRuns
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.readers.text.document import Document

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-from auditor.analysis.migrations import python, ruby
+from auditor.analysis.migrations import python
 from auditor.analysis.migrations.dumps import is_too_large
 from auditor.analysis.migrations.encoding import text_of
 from auditor.analysis.migrations.finding import dialect_in
@@ -152,6 +152,8 @@ def _script(folder: Folder, file: str, document: Document, text: str, identity: 
     script: python.Script | ruby.Script
     after: tuple[str, ...] = ()
     if name.endswith(".rb"):
+        from auditor.analysis.migrations import ruby
+
         script = ruby.read(text, folder.dialect)
         version = stem.partition("_")[0]
     else:

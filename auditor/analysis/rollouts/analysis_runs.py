@@ -7,11 +7,9 @@ import json
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from msgspec import Struct
-
+from auditor.analysis.rollouts.past_runs import Run
 from auditor.analysis.rollouts.templates import MAX_TEMPLATES, Templates, read_arguments, template_references
 from auditor.analysis.rollouts.values import Item, find_node, mappings
-from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.yaml import Node
 
@@ -27,37 +25,6 @@ _PARTS = {
     "PostPromotion": ("post-promotion", ("blueGreen", "postPromotionAnalysis")),
 }
 """Label `rollout-type` of a run -> name of the analysis, and its path in the Rollout."""
-
-
-class Run(Struct, frozen=True):
-    """An analysis run that has ended."""
-
-    rollout: str
-    """NAMESPACE/NAME."""
-    part: str
-    revision: str
-    """The hash of the Pod template that was analyzed."""
-    phase: str
-    measured: int
-    """The number of successful and failed measurements."""
-    metrics: str
-    """The `fingerprint` of its metrics."""
-    arguments: dict[str, str]
-    at: At
-
-
-class PastRuns(Struct, frozen=True):
-    """The analysis runs in a cluster."""
-
-    runs: list[Run] = []
-    unread: str = ""
-    """Why the runs are unknown, or ""."""
-    hint: str = ""
-    """How to make them known."""
-
-
-NO_RUNS = PastRuns()
-"""For sources without a cluster."""
 
 
 def part_of(labels: Mapping[str, str]) -> str:

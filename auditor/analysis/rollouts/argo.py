@@ -21,8 +21,6 @@ from auditor.readers.text.yaml import Node
 
 _CANNOT_STOP = "The analysis cannot stop the rollout"
 
-GROUP, KIND = "argoproj.io", "Rollout"
-
 
 def build_rollout(item: Item, templates: Templates, scaling: ScalingIndex) -> tuple[Rollout, dict[str, Analysis]]:
     """Return the fact of a Rollout, and those of its analyses by ID."""

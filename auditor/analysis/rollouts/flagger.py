@@ -12,7 +12,6 @@ from auditor.analysis.rollouts.values import Defects, Item, find_node, find_vers
 from auditor.model.facts.rollouts import Analysis, Metric, Rollout, Step
 from auditor.readers.text.yaml import Node, text_of
 
-GROUP, KIND = "flagger.app", "Canary"
 DEFAULT_PROVIDER = "istio"
 """The default of Flagger's controller."""
 SUCCESS_RATE = "request-success-rate"

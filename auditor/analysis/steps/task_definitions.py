@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 from auditor.analysis.steps import file_text
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import reference_setting
@@ -11,11 +9,12 @@ from auditor.model.facts.actions import ImageSetting
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import split_words
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, parse
 
 # The assignment of an image in a program of jq, such as `.containerDefinitions[0].image = $image`.
-_ASSIGNMENT = re.compile(r"\.image\s*\|?=\s*(?:\$([A-Za-z_]\w*)(?!\w)|\"?([^\s\"|)]+))")
-_VARIABLE = re.compile(r"\.image\s*\|?=\s*(?:env\.|\$ENV\.|env\[\")([A-Za-z_]\w*)")
+_ASSIGNMENT = compile_lazily(r"\.image\s*\|?=\s*(?:\$([A-Za-z_]\w*)(?!\w)|\"?([^\s\"|)]+))")
+_VARIABLE = compile_lazily(r"\.image\s*\|?=\s*(?:env\.|\$ENV\.|env\[\")([A-Za-z_]\w*)")
 
 
 def find_images(path: str, command: Command, context: JobContext) -> list[ImageSetting]:

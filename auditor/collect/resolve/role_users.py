@@ -21,10 +21,11 @@ from auditor.collect.resolve.oidc_tokens import ANY_BRANCH, PULL_REQUEST, Accept
 from auditor.model.configuration import Scope
 from auditor.model.facts.federation import CloudLogin, CloudRole, FederationTrust
 from auditor.model.facts.pipelines import Job, Pipeline
+from auditor.readers.text.regex import compile_lazily
 
 PRODUCT = "GitHub Actions"
-_COMMIT = re.compile(r"[0-9a-f]{40}")
-_EXPRESSION = re.compile(r"\$\{\{.*?\}\}|\$\{?\w+\}?")
+_COMMIT = compile_lazily(r"[0-9a-f]{40}")
+_EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}|\$\{?\w+\}?")
 _NAMES = {
     "role": re.compile(r"(?:arn:[^:]*:iam::(?P<account>[^:]*):role/)?(?:.*/)?(?P<name>[^/]*)"),
     "service account": re.compile(r"(?P<name>[^@]*)(?:@(?P<account>[^.]*)\.iam\.gserviceaccount\.com|@.*)?"),

@@ -7,7 +7,6 @@ from typing import Any
 
 from auditor.model.configuration import Scope
 from auditor.model.gap import Gap
-from auditor.readers.oci.trust import may_be_github
 
 HINT = (
     "Add the repository to `sources.github.repositories` in auditor.yaml, and set GITHUB_TOKEN. With `--replay`, record "
@@ -21,7 +20,11 @@ def find_unread_attestations(facts: Mapping[str, Any], gaps: Collection[Gap], sc
     unread = {
         identity: image for identity, image in facts["image"].items() if not (image.github_read or identity in unknown)
     }
-    if not unread or (scope.signers and not any(may_be_github(signer.issuer) for signer in scope.signers)):
+    if not unread:
+        return
+    from auditor.readers.oci.trust import may_be_github
+
+    if scope.signers and not any(may_be_github(signer.issuer) for signer in scope.signers):
         return
     attested = {
         (attestation.image, attestation.predicate_type)

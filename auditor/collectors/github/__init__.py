@@ -213,16 +213,21 @@ def template(repositories: str) -> Template:
 def for_checkouts(remotes: Collection[str], answers: ResponseStore) -> Mapping[str, Any] | None:
     """Return the options that read the settings of repositories on github.com. None if no token is set, or if the
     recorded responses contain none of the repositories."""
-    from auditor.collectors.github.auth import TOKENS, is_set
+    if not answers.replay and (answers.offline or not _has_token()):
+        return None
     from auditor.collectors.github.repositories import find_error
 
     parts = [remote.partition("/") for remote in remotes]
     names = [name for host, _, name in parts if host == "github.com" and not find_error(name)]
     if answers.replay:
         names = [name for name in names if answers.find(f"GET /repos/{name}") is not None]
-    elif answers.offline or not is_set(*TOKENS):
-        return None
     return {"repositories": names} if names else None
+
+
+def _has_token() -> bool:
+    from auditor.collectors.github.auth import TOKENS, is_set
+
+    return is_set(*TOKENS)
 
 
 def has_files(config: Config) -> bool:

@@ -9,10 +9,8 @@ from pathlib import Path
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_production
-from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.gitops import Delivery, find_deliveries
-from auditor.collectors.helm.prepare import MAX_VALUES_SIZE
-from auditor.collectors.helm.render import RenderError, Request, render
+from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE
 from auditor.readers.text import files
 from auditor.readers.text.yaml import TextError, decode
 
@@ -32,6 +30,8 @@ def find_rendered_deliveries(
     """Yield the deployments that a chart renders, with the values of each installation that may be production, or with
     its default values. Yield nothing if it cannot be rendered. Add the output of each template to `outputs`, unless it
     is for another environment."""
+    from auditor.collectors.helm.render import RenderError
+
     production = [item for item in installations if item.production]
     chosen = production or [item for item in installations if item.production is None]
     for installation in (*chosen, *([] if chosen else [None, *installations])):
@@ -50,6 +50,9 @@ def find_rendered_deliveries(
 
 def _render_templates(chart: Path, installation: Delivery | None, root: Path) -> Iterator[tuple[Path, bytes]]:
     """Yield each template that creates deployments, with its output."""
+    from auditor.collectors.helm import chart as charts
+    from auditor.collectors.helm.render import Request, render
+
     loaded = charts.load(chart)
     charts.remove_external_schemas(loaded)
     if schema_error := charts.find_external_schema(loaded):

@@ -12,6 +12,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis import rollouts
+from auditor.analysis.rollouts.evaluation import rollout_facts
 from auditor.analysis.rollouts.rolled_out import rollout_mode
 from auditor.collectors.helm import DEFAULT_NAMESPACE, KINDS, ChartSpec, Config
 from auditor.collectors.helm import chart as charts
@@ -172,7 +173,7 @@ def _chart_facts(
             rollout_needs=result.needs,
         ),
     )
-    yield from rollouts.facts(result.rollout_items, error_reason)
+    yield from rollout_facts(result.rollout_items, error_reason)
 
 
 def _normalize_digest(value: str) -> str:

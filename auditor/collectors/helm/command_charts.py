@@ -17,47 +17,47 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment
-from auditor.analysis.steps.commands import helm_images, helm_settings
 from auditor.analysis.steps.options import Options
 from auditor.collectors.helm.action_charts import find_action_arguments
 from auditor.collectors.helm.defaults import is_production_name
 from auditor.collectors.helm.gitops import Delivery
-from auditor.collectors.helm.prepare import PLACEHOLDER_DIGEST, UNREAD_VALUES
+from auditor.collectors.helm.value_entries import PLACEHOLDER_DIGEST, UNREAD_VALUES
 from auditor.readers.text import redact
+from auditor.readers.text.regex import compile_lazily
 
 _SCRIPTS = frozenset({".sh", ".bash", ".mk", ".ps1", ".just"})
-_SCRIPT_NAMES = re.compile(
+_SCRIPT_NAMES = compile_lazily(
     r"(?i)makefile|jenkinsfile(?:\..*)?|.*\.jenkinsfile|justfile|taskfile\.ya?ml|skaffold\.ya?ml"
 )
-_PIPELINE = re.compile(
+_PIPELINE = compile_lazily(
     r"(?:^|/)(?:\.github/(?:workflows|actions)/.*|\.gitlab-ci\.yml|\.gitlab/.*|\.circleci/.*|azure-pipelines.*|\.azure-pipelines/.*"
     r"|bitbucket-pipelines\.yml|\.buildkite/.*|cloudbuild.*|buildspec.*|\.tekton/.*|\.travis\.yml|\.drone\.yml|\.woodpecker.*)$"
 )
-_EXPRESSION = re.compile(r"\$\{\{([^{}]*)\}\}")
-_COMMAND = re.compile(
+_EXPRESSION = compile_lazily(r"\$\{\{([^{}]*)\}\}")
+_COMMAND = compile_lazily(
     r"\bhelm3?[ \t]+(?:(?:secrets|-[\w-]+(?:[= ](?!secrets\b)[^\s-]\S*)?)[ \t]+){0,20}(?:upgrade|install)\b[^\n;&|]*"
 )
-_CONTINUATION = re.compile(r"(?<![ \t])[ \t]*(?:\\\r?\n|\r?\n(?=[ \t]+--?[a-zA-Z]))[ \t]*")
+_CONTINUATION = compile_lazily(r"(?<![ \t])[ \t]*(?:\\\r?\n|\r?\n(?=[ \t]+--?[a-zA-Z]))[ \t]*")
 """A line break within a command: after a backslash, or before an option, as in folded YAML text."""
-_CHART_SETTING = re.compile(
+_CHART_SETTING = compile_lazily(
     r"^[ \t-]*chart[-_]?(?:path|folder|dir)?[ \t]*:[ \t]*[\"']?((?:[\w.${}-]+)?/[\w./${}-]+)",
     re.MULTILINE | re.IGNORECASE,
 )
 """The chart in a step that deploys it without a command, such as an action or Skaffold."""
-_LOCAL_CLUSTER = re.compile(
+_LOCAL_CLUSTER = compile_lazily(
     r"\bkind create cluster\b|helm/kind-action|\bk3d cluster create\b|\bminikube start\b|setup-minikube"
 )
 """The creation of a cluster for tests."""
-_EDITOR = re.compile(r"\b(?:yq|sed)\b")
-_PATH = re.compile(r"[\w./${}-]+")
-_COMMIT = re.compile(
+_EDITOR = compile_lazily(r"\b(?:yq|sed)\b")
+_PATH = compile_lazily(r"[\w./${}-]+")
+_COMMIT = compile_lazily(
     r"^(?>[^\n]*?\bgit\b)[^\n]*\b(?:commit|push)\b|create-pull-request|git-auto-commit|add-and-commit", re.MULTILINE
 )
-_REFERENCE = re.compile(r"\$\{[^{}]*\}|\$\([^()]*\)|\$\w+|<[\w-]+>")
-_DIGEST = re.compile(r"digest|sha256", re.IGNORECASE)
-_TAG = re.compile(r"tag|version|(?<!256)\bsha\b|github\.sha|commit|ref|run_|build|release|revision", re.IGNORECASE)
-_IMAGE_KEY = re.compile(r"image|tag|digest|sha\b|version|registry|repository", re.IGNORECASE)
-_REPOSITORY_KEY = re.compile(r"(?:repository|registry|repo|name)$", re.IGNORECASE)
+_REFERENCE = compile_lazily(r"\$\{[^{}]*\}|\$\([^()]*\)|\$\w+|<[\w-]+>")
+_DIGEST = compile_lazily(r"digest|sha256", re.IGNORECASE)
+_TAG = compile_lazily(r"tag|version|(?<!256)\bsha\b|github\.sha|commit|ref|run_|build|release|revision", re.IGNORECASE)
+_IMAGE_KEY = compile_lazily(r"image|tag|digest|sha\b|version|registry|repository", re.IGNORECASE)
+_REPOSITORY_KEY = compile_lazily(r"(?:repository|registry|repo|name)$", re.IGNORECASE)
 _REUSED = ("--reuse-values", "--reset-then-reuse-values", "--post-renderer", "--set-file", "--set-json")
 
 
@@ -85,6 +85,8 @@ def find_commands(data: bytes, path: Path) -> Iterator[ChartCommand]:
     """Yield the commands that deploy charts from a folder."""
     if b"helm" not in data:
         return
+    from auditor.analysis.steps.commands import helm_images
+
     text = _CONTINUATION.sub(" ", data.decode("utf-8", "replace"))
     is_beside_tests = _LOCAL_CLUSTER.search(text) is not None
     text = _EXPRESSION.sub(lambda match: "${" + re.sub(r"\s+", "", match[1]) + "}", text)
@@ -110,6 +112,8 @@ def _find_edited_values(text: str) -> Iterator[str]:
 
 
 def _parse_command(line: str, path: Path) -> ChartCommand | None:
+    from auditor.analysis.steps.commands import helm_images
+
     try:
         words = shlex.split(line, comments=True)
     except ValueError:  # a quote that belongs to the surrounding text
@@ -144,6 +148,8 @@ def _matches(command: ChartCommand, path: str) -> bool:
 
 
 def _build_delivery(chart: Path, command: ChartCommand, options: Options, root: Path, *, is_edited: bool) -> Delivery:
+    from auditor.analysis.steps.commands import helm_settings
+
     file = command.file
     release, namespace = options.positional[1], options.last("--namespace")
     names = [options.last("--kube-context"), namespace, release, *options.all("-f", "--values"), file.stem]

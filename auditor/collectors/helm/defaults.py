@@ -3,22 +3,22 @@ and folder names."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Sequence
 from os.path import relpath
 from pathlib import Path
 
 from auditor.analysis.production.names import ends_with_other_environment, names_production
 from auditor.collectors.helm.gitops import CHART_FILE, EXTERNAL_FILE, Delivery, find_override_settings
-from auditor.collectors.helm.prepare import MAX_VALUES_SIZE, ONE_OF
+from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE, ONE_OF
 from auditor.readers.text import files
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 _VALUES_FOLDERS = frozenset({"values", "env", "envs", "environment", "environments"})
 """Folders in or beside a chart that contain a values file for each environment."""
 _SUFFIXES = frozenset({".yaml", ".yml"})
 _PRODUCTION_FILES = frozenset({"prod", "production"})
-_NOT_VALUES = re.compile(r"(?i)(?<![a-z])(?:secrets?|examples?|samples?|templates?|schema|enc)(?![a-z])")
+_NOT_VALUES = compile_lazily(r"(?i)(?<![a-z])(?:secrets?|examples?|samples?|templates?|schema|enc)(?![a-z])")
 """Words in file names that show that the file does not contain the values of a deployment."""
 
 

@@ -10,7 +10,8 @@ import msgspec
 
 from auditor.collectors.helm import ChartSpec
 from auditor.collectors.helm.chart import flatten_values
-from auditor.collectors.helm.prepare import MAX_VALUES_SIZE, ONE_OF, resolve_path
+from auditor.collectors.helm.prepare import resolve_path
+from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE, ONE_OF
 from auditor.evidence.context import ChartDeployment, CollectContext
 from auditor.model import Fact, Gap
 from auditor.model.facts.rollouts import Rollout

@@ -16,9 +16,9 @@ from auditor.collectors.helm.defaults import default_entries
 from auditor.collectors.helm.gitops import CHART_FILE, Delivery, find_deliveries
 from auditor.collectors.helm.helmfile_charts import HelmfileListing, find_helmfile_charts, list_helmfile_charts
 from auditor.collectors.helm.kustomize_charts import find_kustomize_charts
-from auditor.collectors.helm.prepare import ONE_OF, UNREAD_VALUES
 from auditor.collectors.helm.terraform_charts import find_terraform_charts
 from auditor.collectors.helm.unused_charts import find_unused_charts
+from auditor.collectors.helm.value_entries import ONE_OF, UNREAD_VALUES
 from auditor.discovery.base import Discovery, File, Tree
 from auditor.model.evidence import Assumed
 from auditor.readers.text.hcl.files import TERRAFORM

@@ -15,8 +15,7 @@ from auditor.analysis.kubernetes.releases import FILE, Layer, Release, releases
 from auditor.analysis.kubernetes.values import is_open
 from auditor.collectors.helm.defaults import folder_names, is_production_name
 from auditor.collectors.helm.gitops import CHART_FILE, Delivery, flatten_settings, layer_settings
-from auditor.collectors.helm.helmfile_templates import render_values
-from auditor.collectors.helm.prepare import UNREAD_VALUES
+from auditor.collectors.helm.value_entries import UNREAD_VALUES
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import Node, TextError, parse
@@ -116,6 +115,8 @@ def build_delivery(release: Release, folder: Path, path: Path, root: Path) -> De
 def _with_rendered_templates(release: Release, path: Path, root: Path) -> list[Layer]:
     """Return the sources of values, with the output of each template instead of its file. The output becomes settings,
     which override all files, so a template stays if another file follows it."""
+    from auditor.collectors.helm.helmfile_templates import render_values
+
     layers = list(release.layers)
     for number, (kind, layer) in reversed(list(enumerate(layers))):
         if kind == "beside" and not _is_skipped(path.parent / layer.text, release.object.node):

@@ -14,23 +14,16 @@ from auditor.collectors.helm import ChartSpec, dependencies, local_dependencies,
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.chart import ChartFiles
 from auditor.collectors.helm.render import Request
+from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE, ONE_OF, PLACEHOLDER_DIGEST, UNREAD_VALUES
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import TextError, decode, decode_utf8, parse
 from auditor.words import inflect, join_quoted
 
-PLACEHOLDER_DIGEST = "a0d17042" * 8
-"""The hexadecimal part of a digest that no image has. It is set if the configuration contains no digest."""
 _TAG_WITH_DIGEST = f"1.0.0@sha256:{PLACEHOLDER_DIGEST}"
 """The digest for a chart that has a single value for tag and digest."""
 DEFAULT_DIGEST_VALUE = "image.digest"
 """The value for the digest of the image, if the configuration names none and the chart has this value."""
-MAX_VALUES_SIZE = 1024 * 1024
-UNREAD_VALUES = "$values of "
-"""Prefix of an entry in `values` that represents values that could not be read."""
-ONE_OF = "one of "
-"""Prefix of an entry in `values` that represents several files, separated by `, `, if it is unknown which of them
-production uses."""
 
 
 class PreparedChart(Struct, frozen=True):

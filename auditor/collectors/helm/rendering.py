@@ -6,15 +6,10 @@ import contextlib
 
 from auditor.collectors.helm import HINT_INSTALL, ChartSpec, cluster_information, dependencies, recordings
 from auditor.collectors.helm import chart as charts
-from auditor.collectors.helm.prepare import (
-    PLACEHOLDER_DIGEST,
-    ChartError,
-    PreparedChart,
-    allowed_root,
-    resolve_path,
-)
+from auditor.collectors.helm.prepare import ChartError, PreparedChart, allowed_root, resolve_path
 from auditor.collectors.helm.render import HINT_EXECUTABLE, RenderError, RenderResult, Request, render
 from auditor.collectors.helm.third_party import runs_only_third_party_images
+from auditor.collectors.helm.value_entries import PLACEHOLDER_DIGEST
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily

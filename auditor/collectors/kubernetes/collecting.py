@@ -10,6 +10,7 @@ from auditor.analysis import rollouts
 from auditor.analysis.kubernetes.objects import Manifests
 from auditor.analysis.kubernetes.releases import mesh_provider
 from auditor.analysis.production.declared import matches_any
+from auditor.analysis.rollouts.evaluation import rollout_facts
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes import KINDS, WORKLOAD_KINDS, Config, excluded_kinds
 from auditor.collectors.kubernetes.admission.namespaces import is_production_assumed, namespaces
@@ -102,7 +103,7 @@ def policy_facts(
             (trouble.reason for trouble in manifests.unread if trouble.workloads and not trouble.spares_rollouts), ""
         )
         items = _rollout_items(manifests, identities)
-        yield from rollouts.facts(items, hidden, mesh_provider(manifests.objects), manifests.past)
+        yield from rollout_facts(items, hidden, mesh_provider(manifests.objects), manifests.past)
 
 
 def is_production(cluster: str, production: Production) -> bool:

@@ -14,8 +14,28 @@ except ImportError:  # PyYAML without libyaml
 
 
 def load_table(file: Path) -> object:
-    """Return the content of a YAML file of this package, without locations. All scalars are strings."""
-    return yaml.load(file.read_bytes(), _Loader)  # noqa: S506 - this loader creates only strings, lists and mappings
+    """Return the content of a YAML file of this package, without locations. All scalars are strings.
+
+    An audit loads about 50 tables, and `yaml.load` takes twice as long.
+    """
+    anchors: dict[str | None, object] = {}
+    levels: list[tuple[str | None, list[object]]] = [(None, [])]
+    for event in iter(_Loader(file.read_bytes()).get_event, None):
+        if isinstance(event, yaml.ScalarEvent):
+            anchor, value = event.anchor, event.value
+        elif isinstance(event, yaml.CollectionEndEvent):
+            anchor, items = levels.pop()
+            is_mapping = isinstance(event, yaml.MappingEndEvent)
+            value = dict(zip(items[::2], items[1::2], strict=True)) if is_mapping else items
+        elif isinstance(event, yaml.AliasEvent):
+            anchor, value = None, anchors[event.anchor]
+        else:
+            if isinstance(event, yaml.CollectionStartEvent):
+                levels.append((event.anchor, []))
+            continue
+        anchors[anchor] = value
+        levels[-1][1].append(value)
+    return levels[0][1][0]
 
 
 class WordLists:

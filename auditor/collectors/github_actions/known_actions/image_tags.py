@@ -18,7 +18,7 @@ from auditor.model.facts.actions import Trace
 from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 
-_TEMPLATE = re.compile(r"(?<!\$)\{\{\s*#?/?\s*(\w+)[^{}]*\}\}")
+_TEMPLATE = compile_lazily(r"(?<!\$)\{\{\s*#?/?\s*(\w+)[^{}]*\}\}")
 _PRIORITIES = {
     "schedule": 1000,
     "semver": 900,
@@ -32,17 +32,17 @@ _PRIORITIES = {
 _DEFAULT_RULES = ("type=schedule", "type=ref,event=branch", "type=ref,event=tag", "type=ref,event=pr")
 _ALL_STARTS = (Start("push", "refs/heads/"), Start("push", "refs/tags/"), Start("pull_request", "refs/pull/"))
 _DEFAULT_BRANCHES = frozenset({"main", "master", "trunk"})
-_VERSION = re.compile(r"v?((\d+)\.(\d+)\.(\d+)(-.+)?)")
+_VERSION = compile_lazily(r"v?((\d+)\.(\d+)\.(\d+)(-.+)?)")
 
 TAGS_VARIABLE = "DOCKER_METADATA_OUTPUT_TAGS"
 """Variable with the references, which later steps can read."""
 _TAG_LOOP = compile_lazily(
     r"while (?:IFS= )?read (?:-r )?(\w+)([;\n](?:(?!\bdone\b|\bwhile\b)[\s\S]){1,4000})done *<<< *\"\$\{?(\w+)\}?\""
 )
-_TAG_OPTIONS = re.compile(
+_TAG_OPTIONS = compile_lazily(
     r"""\$\(\s*jq\b[^\n]*?map\("(?:-t|--tag) "[^\n]*?(?:DOCKER_METADATA_OUTPUT_JSON|\{"tags": \[[^\n\]]*\])[}"']*\s*\)"""
 )
-_ASSIGNED_OPTIONS = re.compile(rf"\b([A-Za-z_]\w{{0,80}})={_TAG_OPTIONS.pattern}")
+_ASSIGNED_OPTIONS = compile_lazily(rf"\b([A-Za-z_]\w{{0,80}})={_TAG_OPTIONS.pattern}")
 
 Attributes = dict[str, str]
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from auditor.analysis.rollouts.analysis_runs import FINISHED, PastRuns, Run, fingerprint, part_of
+from auditor.analysis.rollouts.analysis_runs import FINISHED, fingerprint, part_of
+from auditor.analysis.rollouts.past_runs import PastRuns, Run
 from auditor.collectors.kubernetes.live.pods import owner_of
 from auditor.readers.text.json_locations import ResponseDocument
 

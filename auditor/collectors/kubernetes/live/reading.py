@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
 from auditor.analysis.kubernetes.values import items
-from auditor.analysis.rollouts.analysis_runs import PastRuns
+from auditor.analysis.rollouts.past_runs import PastRuns
 from auditor.collectors.kubernetes.engines import is_any_controller
 from auditor.collectors.kubernetes.live import analysis_runs, roles
 from auditor.collectors.kubernetes.live.api import Api

@@ -13,68 +13,24 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
-from auditor.analysis.kubernetes import helm_release, helmfile
-from auditor.analysis.kubernetes.installation import CHART, CHARTS, HELM_RELEASE, is_helmfile
+from auditor.analysis.kubernetes.installation import CHART, CHARTS
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
 from auditor.analysis.kubernetes.releases import Release, releases
 from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
+from auditor.collectors.kubernetes.manifests.chart_marks import DELIVERY_MARKS, POLICY_MARKS, chart_texts
 from auditor.collectors.kubernetes.manifests.chart_values import Layers, Values
 from auditor.collectors.kubernetes.manifests.kustomization import exists
-from auditor.collectors.kubernetes.policy_kinds import CONTROLLER_GROUPS, NAMESPACED, find_kind
+from auditor.collectors.kubernetes.policy_kinds import NAMESPACED, find_kind
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.evidence.context import ChartInstallation, CollectContext
-from auditor.readers.folders import walk
 from auditor.readers.text import files
-from auditor.readers.text.document import Document
-from auditor.readers.text.hcl.files import TERRAFORM
 from auditor.readers.text.node_builder import parse_embedded
 from auditor.readers.text.yaml import Node, TextError
 
 MAX_CHARTS = 200
 """Maximum number of charts that are rendered for a cluster."""
-POLICY_MARKS = (
-    *(f"{group}/".encode() for group in sorted(CONTROLLER_GROUPS)),
-    b"kind: ValidatingAdmissionPolicy",
-    b"kind: MutatingAdmissionPolicy",
-)
-"""Texts in files that contain admission policies."""
-DELIVERY_MARKS = (b"kind: Application", b"kind: HelmRelease", b"kind: Kustomization")
 _KEPT = CHARTS | {"Kustomization", "GitRepository"}
-_SUFFIXES = (".yaml", ".yml", ".tpl", ".json", ".tgz")
-
-
-def creates_objects(folder: Path) -> bool:
-    """Return whether a chart contains admission policies, or objects through which it installs others."""
-    return any(mark in data for data in _texts(folder) for mark in (*POLICY_MARKS, *DELIVERY_MARKS))
-
-
-def may_declare_releases(path: Path) -> bool:
-    """Return whether a file belongs to Terraform or helmfile, according to its name."""
-    return path.name.endswith(TERRAFORM) or helmfile.has_helmfile_name(path)
-
-
-def installs_policy_chart(data: bytes, path: Path, root: Path) -> bool:
-    """Return whether a file of Terraform or helmfile installs a chart of this repository that contains admission
-    policies. Its values can change these policies."""
-    is_terraform = path.name.endswith(TERRAFORM)
-    if not (HELM_RELEASE.encode() in data if is_terraform else is_helmfile(data)):
-        return False
-    try:
-        document = Document("", path.name, data)
-        read = helmfile.file_reader(path, root)
-        objects = list(helm_release.objects(document) if is_terraform else helmfile.objects(document, read))
-    except TextError:
-        return False
-    paths = {release.possible_path for obj in objects for release in releases(obj, [])} - {""}
-    folders = [Path(posixpath.normpath((path.parent.absolute() / name).as_posix())) for name in paths]
-    return any(
-        mark in text
-        for folder in folders
-        if folder.is_relative_to(root.absolute()) and exists(folder / CHART)
-        for text in _texts(folder)
-        for mark in POLICY_MARKS
-    )
 
 
 def add_rendered_objects(delivering: list[Object], manifests: Manifests, context: CollectContext) -> list[Object]:
@@ -118,7 +74,7 @@ def rendered_objects(
     """
     if not exists(folder / CHART):
         return []
-    marks = {mark for data in _texts(folder) for mark in (*POLICY_MARKS, *DELIVERY_MARKS) if mark in data}
+    marks = {mark for data in chart_texts(folder) for mark in (*POLICY_MARKS, *DELIVERY_MARKS) if mark in data}
     values_text = json.dumps(values.node.plain()) if values.node.entries else "{}"
     if not marks and not any(mark.decode() in values_text for mark in POLICY_MARKS):
         return []
@@ -179,12 +135,3 @@ def _assign_release(obj: Object, release: Release, *, altered: bool) -> Object:
 
 def _is_kept(obj: Object) -> bool:
     return obj.kind in _KEPT or obj.is_a("", "Namespace") or find_kind(obj.group, obj.kind) is not None
-
-
-def _texts(folder: Path) -> Iterator[bytes]:
-    for entry in walk(folder):
-        if isinstance(entry, Path) and entry.name.endswith(_SUFFIXES):
-            try:
-                yield files.read(entry, root=folder)
-            except files.Unreadable:
-                continue

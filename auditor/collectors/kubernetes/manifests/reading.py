@@ -26,7 +26,7 @@ from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
 from auditor.collectors.kubernetes.live.roles import GROUP as RBAC
 from auditor.collectors.kubernetes.manifests.building import Build, Step, Way, parse_file
 from auditor.collectors.kubernetes.manifests.built_objects import built_objects
-from auditor.collectors.kubernetes.manifests.chart_objects import (
+from auditor.collectors.kubernetes.manifests.chart_marks import (
     creates_objects,
     installs_policy_chart,
     may_declare_releases,

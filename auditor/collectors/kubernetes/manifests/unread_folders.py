@@ -11,7 +11,7 @@ from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
 from auditor.analysis.kubernetes.releases import releases
 from auditor.collectors.kubernetes.engines import ADMISSION_KINDS, is_any_controller
 from auditor.collectors.kubernetes.manifests.building import Build, kustomization_of
-from auditor.collectors.kubernetes.manifests.chart_objects import DELIVERY_MARKS, POLICY_MARKS
+from auditor.collectors.kubernetes.manifests.chart_marks import DELIVERY_MARKS, POLICY_MARKS
 from auditor.collectors.kubernetes.manifests.delivered_folders import Delivery, deliveries
 from auditor.collectors.kubernetes.manifests.kustomization import configures_controller
 from auditor.collectors.kubernetes.manifests.unread_file import facts_hidden_by_file, without_definitions

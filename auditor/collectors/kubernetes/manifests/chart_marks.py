@@ -1,0 +1,70 @@
+"""Recognize charts that contain admission policies or install other charts, without rendering them."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator
+from pathlib import Path
+
+from auditor.analysis.kubernetes import helm_release, helmfile
+from auditor.analysis.kubernetes.installation import CHART, HELM_RELEASE, is_helmfile
+from auditor.analysis.kubernetes.releases import releases
+from auditor.collectors.kubernetes.manifests.listed_files import exists
+from auditor.collectors.kubernetes.policy_kinds import CONTROLLER_GROUPS
+from auditor.readers.folders import walk
+from auditor.readers.text import files
+from auditor.readers.text.document import Document
+from auditor.readers.text.hcl.files import TERRAFORM
+from auditor.readers.text.yaml import TextError
+
+POLICY_MARKS = (
+    *(f"{group}/".encode() for group in sorted(CONTROLLER_GROUPS)),
+    b"kind: ValidatingAdmissionPolicy",
+    b"kind: MutatingAdmissionPolicy",
+)
+"""Texts in files that contain admission policies."""
+DELIVERY_MARKS = (b"kind: Application", b"kind: HelmRelease", b"kind: Kustomization")
+_SUFFIXES = (".yaml", ".yml", ".tpl", ".json", ".tgz")
+
+
+def creates_objects(folder: Path) -> bool:
+    """Return whether a chart contains admission policies, or objects through which it installs others."""
+    return any(mark in data for data in chart_texts(folder) for mark in (*POLICY_MARKS, *DELIVERY_MARKS))
+
+
+def may_declare_releases(path: Path) -> bool:
+    """Return whether a file belongs to Terraform or helmfile, according to its name."""
+    return path.name.endswith(TERRAFORM) or helmfile.has_helmfile_name(path)
+
+
+def installs_policy_chart(data: bytes, path: Path, root: Path) -> bool:
+    """Return whether a file of Terraform or helmfile installs a chart of this repository that contains admission
+    policies. Its values can change these policies."""
+    is_terraform = path.name.endswith(TERRAFORM)
+    if not (HELM_RELEASE.encode() in data if is_terraform else is_helmfile(data)):
+        return False
+    try:
+        document = Document("", path.name, data)
+        read = helmfile.file_reader(path, root)
+        objects = list(helm_release.objects(document) if is_terraform else helmfile.objects(document, read))
+    except TextError:
+        return False
+    paths = {release.possible_path for obj in objects for release in releases(obj, [])} - {""}
+    folders = [Path(posixpath.normpath((path.parent.absolute() / name).as_posix())) for name in paths]
+    return any(
+        mark in text
+        for folder in folders
+        if folder.is_relative_to(root.absolute()) and exists(folder / CHART)
+        for text in chart_texts(folder)
+        for mark in POLICY_MARKS
+    )
+
+
+def chart_texts(folder: Path) -> Iterator[bytes]:
+    """Yield the files of a chart that can contain objects."""
+    for entry in walk(folder):
+        if isinstance(entry, Path) and entry.name.endswith(_SUFFIXES):
+            try:
+                yield files.read(entry, root=folder)
+            except files.Unreadable:
+                continue
