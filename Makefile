@@ -4,7 +4,7 @@ export TOOLS
 export PATH := $(TOOLS):$(PATH)
 BIN := .venv/bin
 
-.PHONY: help setup check test test-groups durations coverage policies docs schemas demo cluster reports bench bench-all dist verify-page
+.PHONY: help setup check test test-groups durations coverage policies docs schemas demo cluster reports bench dist verify-page
 
 help:      ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile
@@ -57,11 +57,8 @@ reports:   ## regenerate the sample reports
 	$(BIN)/python -m tests.regenerate reports
 	$(BIN)/python -m tests.regenerate picture || echo "no picture: .ci/tools chromium"
 
-bench:     ## measure audits of up to 10,000 services against their targets
-	$(BIN)/python -m tests.bench_scale
-
-bench-all: ## run all benchmarks
-	$(BIN)/python -m tests.bench
+bench:     ## write reports/bench.md; with SERVICES=10000, only print the figures for this many services
+	$(BIN)/python -m tests.bench $(if $(SERVICES),--services $(SERVICES))
 
 dist:      ## build the wheel and the source archive
 	uv build --quiet --out-dir dist

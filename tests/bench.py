@@ -1,94 +1,142 @@
-"""Measure what commands cost. `python -m tests.bench` runs all benchmarks, and each writes its part of reports/bench.md."""
+"""`make bench`: measure what audits cost, and write reports/bench.md.
+
+With `--services COUNT`, only an organization of this size is measured, and the figures are only printed.
+"""
 
 from __future__ import annotations
 
-import math
+import argparse
 import os
+import platform
+import re
+import shlex
 import shutil
-import statistics
 import subprocess
 import sys
-from dataclasses import dataclass
+import tempfile
+import time
+from collections.abc import Iterator
 from pathlib import Path
 
-from tests import auditing
+from auditor.evidence.chunks import hash_content
+from auditor.runs.store import Store
+from auditor.version import full_version
+from auditor.workers.limits import usable_jobs
+from tests import auditing, bench_migrations, bench_organization, bench_platform
 
-BASE = auditing.FIXTURES / "base/gocdnext-0.93"
-AUDITOR = [sys.executable, "-m", "auditor"]
-ONE_AUDIT = ["audit", "--format", "json=report.json", "-q"]
-PARTS = ("scale", "opa", "github", "check", "migrations", "store", "reports", "registry", "live", "workflows")
-
-
-@dataclass
-class Cost:
-    """Seconds of wall and processor time, and the largest resident size of any one process in MB (1,000,000 bytes)."""
-
-    wall: float
-    cpu: float
-    peak: float
-
-    def row(self, what: str) -> str:
-        return f"| {what} | {self.wall:.2f} s | {self.cpu:.2f} s | {self.peak:.0f} MB |"
+PAGE = auditing.ROOT / "reports/bench.md"
+FEW_SERVICES, MANY_SERVICES, CHANGED_SERVICES = 100, 1_000, 10
+MIGRATIONS, RELEASES = 2_000, 100
+YESTERDAY, TODAY = "2026-11-23T06:00:00Z", "2026-11-24T06:00:00Z"
+HEADER = ("| case | command | runs | elapsed time | processor time | peak memory |", "|---|---|---|---|---|---|")
+_MEASURE = (
+    "import resource, subprocess, sys; code = subprocess.run(sys.argv[1:], stdout=subprocess.DEVNULL).returncode; "
+    "usage = resource.getrusage(resource.RUSAGE_CHILDREN); print(code, usage.ru_utime + usage.ru_stime, usage.ru_maxrss)"
+)
+"""Runs a command. A child of this small process does not inherit the peak memory of the benchmark."""
 
 
-def cost_of(command: list[str], folder: Path, **environment: str) -> tuple[int, Cost]:
-    """Run a program, and return its exit code with what it and its children took."""
-    script = (
-        "import resource, subprocess, sys, time; t = time.perf_counter(); r = subprocess.run(sys.argv[1:], "
-        "stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL).returncode;"
-        "u = resource.getrusage(resource.RUSAGE_CHILDREN); print(r, time.perf_counter() - t, u.ru_utime + "
-        "u.ru_stime, u.ru_maxrss * 1024 / 1e6)"
+def run_once(command: str, folder: Path, as_of: str) -> tuple[float, float, float]:
+    """Run `auditor`, and return its processor time and elapsed time in seconds, and its peak memory in MB."""
+    environment = {name: value for name, value in os.environ.items() if not name.startswith(("PYTHON", "AUDITOR_"))}
+    arguments = [sys.executable, "-S", "-c", _MEASURE, sys.executable, "-m", "auditor", *shlex.split(command)]
+    start = time.perf_counter()
+    done = subprocess.run(
+        arguments, cwd=folder, env=environment | {"AUDITOR_AS_OF": as_of}, capture_output=True, text=True, check=True
     )
-    clean = {
-        name: value for name, value in os.environ.items() if not name.startswith("PYTHON")
-    }  # a user's Python keeps its bytecode
-    out = subprocess.run(
-        [sys.executable, "-c", script, *command],
-        cwd=folder,
-        env=clean | environment,
-        capture_output=True,
-        text=True,
-        check=True,
-    ).stdout.split()
-    return int(out[0]), Cost(float(out[1]), float(out[2]), float(out[3]))
+    elapsed = time.perf_counter() - start
+    code, processor, peak = done.stdout.split()
+    assert int(code) in {0, 1, 3}, f"auditor {command} ended with {code}: {done.stderr}"
+    return float(processor), elapsed, int(peak) * (1 if sys.platform == "darwin" else 1024) / 1e6
 
 
-def run(command: list[str], folder: Path, **environment: str) -> Cost:
-    """Run a command of ours, which must come to a verdict, and say what it and its children took."""
-    code, cost = cost_of([*AUDITOR, *command], folder, **environment)
-    assert code in {0, 1, 3}, f"{command} ended with {code}"
-    return cost
+def measure(case: str, command: str, folder: Path, runs: int = 1, as_of: str = TODAY) -> str:
+    """Return and print the row for the run of a command with the lowest processor time."""
+    processor, elapsed, peak = min(run_once(command, folder, as_of) for _ in range(runs))
+    row = f"| {case} | `auditor {command}` | {runs} | {elapsed:.1f} s | {processor:.1f} s | {peak:.0f} MB |"
+    print(row, flush=True)
+    return row
 
 
-def median(command: list[str], folder: Path, times: int = 5) -> Cost:
-    costs = [run(command, folder) for _ in range(times)]
-    return Cost(*(statistics.median(getattr(cost, name) for cost in costs) for name in ("wall", "cpu", "peak")))
+def measure_repositories(folder: Path) -> Iterator[str]:
+    """Yield the rows for single repositories."""
+    small = auditing.lay(auditing.FIXTURES / "base/flow", None, folder / "small")
+    yield measure("small", "audit --offline", small, 5)
+    large = bench_platform.create(folder / "platform")
+    yield measure("platform", "audit --offline", large, 2)
+    bench_platform.change_one_line(large)
+    yield measure("platform, one changed line", "check --offline", large, 2)
+    releases = bench_migrations.migrations(MIGRATIONS, RELEASES)
+    history = bench_migrations.repository(folder / "migrations", RELEASES, releases)
+    yield measure("migrations", "audit --offline", history, 2, bench_migrations.AS_OF)
 
 
-def lowest(command: list[str], folder: Path, times: int = 10) -> Cost:
-    """The run with the least processor time: what other programs take is not in it."""
-    return min((run(command, folder) for _ in range(times)), key=lambda cost: cost.cpu)
+def measure_services(folder: Path, count: int) -> Iterator[str]:
+    """Yield the rows for an organization. Check that the reuse of the first run does not change the second report."""
+    case, place = f"{count:,} services", bench_organization.create(folder / f"services-{count}", count)
+    yield measure(f"{case}, first run", "audit --store ../store", place, as_of=YESTERDAY)
+    bench_organization.change(place, CHANGED_SERVICES)
+    yield measure(f"{case}, next day with {CHANGED_SERVICES} changed", "audit --store ../store", place)
+    yield measure(f"{case}, without a store", "audit --format json=../report.json", place)
+    run = Store(str(folder / "store")).run(2)
+    assert run.changes, "the changes had no effect"
+    assert run.report.sha256 == hash_content((folder / "report.json").read_bytes()), "reuse changed the report"
 
 
-def services(folder: Path, count: int) -> Path:
-    """A configuration with `count` services below `folder`."""
-    for number in range(count):
-        shutil.copytree(BASE, folder / f"services/s{number:04}", ignore=shutil.ignore_patterns("auditor.yaml"))
-    text = (
-        "organization: my-org\nscope: {production: {images: ['ghcr.io/my-org/*']}}\n"
-        "sources:\n  repository: {path: services/*}\n  gocdnext: {path: services/*/.gocdnext}\n"
+def describe_machine() -> str:
+    """Return the processor and the version of Python."""
+    info = Path("/proc/cpuinfo")
+    match = re.search(r"model name\s*: (.+)", info.read_text()) if info.exists() else None
+    return (
+        f"{usable_jobs()} cores ({match[1] if match else platform.machine()}) with Python {platform.python_version()}"
     )
-    (folder / "auditor.yaml").write_text(text)
-    return folder
 
 
-def exponent(sizes: list[int], costs: list[Cost]) -> float:
-    """How processor time grows between the last two of at least three sizes, that of the first, which is start-up,
-    taken off: 1 is linear."""
-    start = costs[0].cpu
-    return math.log((costs[-1].cpu - start) / (costs[-2].cpu - start)) / math.log(sizes[-1] / sizes[-2])
+def build_page(folder: Path) -> Iterator[str]:
+    """Yield the lines of the page."""
+    yield f"""\
+# Benchmark
+
+`make bench` writes this page. The figures are those of `auditor` {full_version()}
+on {describe_machine()}.
+
+Each row shows the run with the lowest processor time, which includes child processes. Peak memory is that of the
+largest process. Other programs on the machine increase the elapsed time most.
+
+## One repository
+
+- **small:** `fixtures/base/flow`, one service with its pipelines and its `auditor.yaml`.
+- **platform:** `tests/bench_platform.py`, without `auditor.yaml`. It has {bench_platform.MANIFESTS:,} manifests, of \
+which {bench_platform.CRDS} are large CRDs,
+  {bench_platform.CHARTS} Helm charts, and {bench_platform.WORKFLOWS} workflows that use \
+{bench_platform.ACTION_LEVELS} levels of composite actions.
+- **migrations:** `tests/bench_migrations.py`, {MIGRATIONS:,} database migrations over {RELEASES} releases.
+"""
+    yield from (*HEADER, *measure_repositories(folder))
+    yield """
+## Many services
+
+Each service is a Git repository with four pipelines, and one cluster contains all rollouts
+(`tests/bench_organization.py`). To print the figures for another size, run `make bench SERVICES=10000`.
+"""
+    few = bench_organization.create(folder / "few", FEW_SERVICES)
+    yield from HEADER
+    yield measure(f"{FEW_SERVICES} services, without a store", "audit --format json=../report.json", few)
+    yield from measure_services(folder, MANY_SERVICES)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--services", type=int, metavar="COUNT")
+    count = parser.parse_args().services
+    with tempfile.TemporaryDirectory() as temporary:
+        if count:
+            list(measure_services(Path(temporary), count))
+        elif shutil.which("helm") is None:
+            sys.exit("The benchmark renders charts. To install Helm, run `.ci/tools helm`.")
+        else:
+            PAGE.write_text("\n".join(build_page(Path(temporary))) + "\n")
 
 
 if __name__ == "__main__":
-    for part in PARTS:
-        subprocess.run([sys.executable, "-m", f"tests.bench_{part}"], check=True)
+    main()

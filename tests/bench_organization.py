@@ -46,12 +46,17 @@ def create(folder: Path, count: int) -> Path:
         for path, text in files.items():
             (service / path).parent.mkdir(parents=True, exist_ok=True)
             (service / path).write_text(text.replace("my-app", name))
-        _git(service, "init", "--template=", "--initial-branch=main")
-        with (service / ".git/config").open("a") as configuration:
-            configuration.write(f'[remote "origin"]\n\turl = https://github.com/my-org/{name}\n')
-        _commit(service)
+        create_repository(service)
         (folder / f"cluster/{name}.yaml").write_text(bench_cluster.ROLLOUT.replace("NAME", name))
     return folder
+
+
+def create_repository(folder: Path) -> None:
+    """Commit the files of a folder to a new repository of `my-org` with the name of the folder."""
+    _git(folder, "init", "--template=", "--initial-branch=main")
+    with (folder / ".git/config").open("a") as configuration:
+        configuration.write(f'[remote "origin"]\n\turl = https://github.com/my-org/{folder.name}\n')
+    _commit(folder)
 
 
 def change(folder: Path, count: int) -> None:

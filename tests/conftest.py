@@ -46,6 +46,7 @@ def pytest_configure(config: pytest.Config) -> None:
     hypothesis.settings.load_profile("steady")
     for name in ("GITHUB_TOKEN", "GH_TOKEN"):  # with a token, audits of clones would send requests to GitHub
         os.environ.pop(name, None)
+    os.environ.pop("CI", None)  # in CI, a slow audit prints its progress
     os.environ["PATH"] = real.search_path()  # the product looks there too
 
 

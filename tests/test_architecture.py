@@ -126,6 +126,32 @@ def test_a_small_audit_loads_little(tmp_path):
     assert int(patterns) <= 80, "use `compile_lazily` for patterns that few repositories need"
 
 
+def test_discovery_imports_nothing_for_sources_that_it_does_not_find(tmp_path):
+    unused = [
+        "auditor.analysis.rollouts.evaluation",
+        "auditor.analysis.rollouts.templates",
+        "auditor.analysis.steps.commands",
+        "auditor.collectors.github.api",
+        "auditor.collectors.github_actions.collecting",
+        "auditor.collectors.gocdnext.files",
+        "auditor.collectors.helm.prepare",
+        "auditor.collectors.helm.render",
+        "auditor.collectors.kubernetes.manifests.kustomization",
+        "auditor.readers.oci.trust",
+    ]
+    (tmp_path / ".git").mkdir()
+    (tmp_path / ".git/HEAD").write_text("ref: refs/heads/main\n")
+    (tmp_path / "package.json").write_text("{}")
+    (tmp_path / "build.sh").write_text("make\n")
+    code = (
+        "import sys; from auditor.cli import run; run(['audit', '-q', '--format', 'json=report.json'])\n"
+        f"print([name for name in {unused} if name in sys.modules])"
+    )
+    got = subprocess.run([sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True)
+    assert (tmp_path / "report.json").exists()
+    assert got.stdout.strip() == "[]"
+
+
 def test_top_level_folders_are_the_agreed_ones():
     """auditor docs policies fixtures tests reports, and dot-folders."""
     tracked = subprocess.run(["git", "ls-files"], cwd=ROOT, capture_output=True, text=True, check=True).stdout.split()

@@ -10,7 +10,7 @@ from auditor.collect import runner
 from auditor.errors import ConfigurationError
 from auditor.model import Gap
 from auditor.reports import json as json_format
-from tests import auditing, bench
+from tests import auditing
 
 BASE = auditing.FIXTURES / "base/gocdnext-0.93"
 CLUSTER = auditing.FIXTURES / "base/kyverno"
@@ -149,13 +149,26 @@ def test_only_some_sources_can_be_collected(tmp_path):
         runner.create_tasks(config.load(folder / "auditor.yaml"), ["helm"])
 
 
+def _create_services(folder, count):
+    """Write `count` services and their auditor.yaml, and return the folder."""
+    base = auditing.FIXTURES / "base/gocdnext-0.93"
+    for number in range(count):
+        shutil.copytree(base, folder / f"services/s{number:04}", ignore=shutil.ignore_patterns("auditor.yaml"))
+    text = (
+        "organization: my-org\nscope: {production: {images: ['ghcr.io/my-org/*']}}\n"
+        "sources:\n  repository: {path: services/*}\n  gocdnext: {path: services/*/.gocdnext}\n"
+    )
+    (folder / "auditor.yaml").write_text(text)
+    return folder
+
+
 @pytest.mark.slow
 def test_memory_grows_by_about_the_size_of_the_evidence(tmp_path):
     """Collecting, judging and writing the report of more services takes about as much memory for each as the bytes of
     its evidence. Facts as objects would take several times as much."""
 
     def cost(count):
-        folder = bench.services(tmp_path / f"{count}-{len(list(tmp_path.iterdir()))}", count)
+        folder = _create_services(tmp_path / f"{count}-{len(list(tmp_path.iterdir()))}", count)
         tracemalloc.start()
         try:
             document = auditing.collect(folder)

@@ -27,6 +27,7 @@ from auditor.model.report import Report
 from auditor.policy.evaluation import LoadedPolicies
 from auditor.policy.library import Library
 from auditor.readers.git.commits import Commits
+from auditor.readers.git.partial_clone import require_read_files
 from auditor.readers.text import memo
 from auditor.readers.text.files import Unreadable, git_root
 
@@ -73,7 +74,10 @@ def _compare(folder: Path, runtime: Runtime, base: str, head: str, evidence: str
             change = checking.find(commits, base, head)
             earlier = None if evidence is None else _read_earlier_evidence(Path(evidence), as_of, max_age)
             evaluator = _create_evaluator(runtime, as_of, earlier, loaded)
-            return checking.check(commits, change, folder.relative_to(top), Path(workspace).resolve(), evaluator)
+            revisions = [change.base, change.head or commits.resolve("HEAD"), change.target]
+            with require_read_files(commits, revisions), runtime.steps("Reading") as progress:
+                progress("the files before and after the change")
+                return checking.check(commits, change, folder.relative_to(top), Path(workspace).resolve(), evaluator)
         except Unreadable as error:
             message = f"{os.path.relpath(top)}: cannot read the Git history: {error.reason}"
             raise UsageError(message, error.hint) from None

@@ -35,7 +35,11 @@ class Project(Struct, frozen=True):
 def load_project(folder: str | Path | None, runtime: Runtime) -> Project:
     """Return the project in a folder (default: the current one), with the options of the runtime. Raises UsageError,
     ConfigurationError and PolicyError."""
-    configuration, assumed = (_load_demo(folder, runtime), []) if runtime.demo else _load_configuration(folder, runtime)
+    with runtime.steps("Looking for") as progress:
+        progress("sources")
+        configuration, assumed = (
+            (_load_demo(folder, runtime), []) if runtime.demo else _load_configuration(folder, runtime)
+        )
     library = load_policies(configuration.policies)
     return Project(override(configuration, library, runtime), library, assumed)
 

@@ -101,11 +101,22 @@ class Runtime(Struct, kw_only=True, dict=True):
 
     @contextmanager
     def steps(self, verb: str = "") -> Iterator[Callable[[str], None]]:
-        """Return a function that reports the current step of a task. `verb` precedes each step."""
+        """Return a function that reports the current step of a task. `verb` precedes each step. After a task
+        within another one, the step of the outer task is reported again."""
+        outer = self._current_step
+
+        def report(step: str) -> None:
+            self._current_step = step
+            self.on_progress(step)
+
         try:
-            yield lambda step: self.on_progress(f"{verb} {step}".lstrip())
+            yield lambda step: report(f"{verb} {step}".lstrip())
         finally:
-            self.on_progress("")
+            report(outer)
+
+    @cached_property
+    def _current_step(self) -> str:
+        return ""
 
     def find_config(self, folder: Path | None = None) -> Path | None:
         """Return the configuration file of a folder (default: the current one). Raises ConfigurationError."""

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Literal, Self, TextIO, TypeVar
 
 import click
 
+from auditor.cli.progress import open_display
 from auditor.errors import AuditorError
 
 if TYPE_CHECKING:
@@ -183,45 +184,41 @@ def print_document(pieces: Iterable[bytes]) -> None:
 _NOTES = logging.getLogger("auditor.notes")
 
 
-def _terminal_width() -> int:
-    with contextlib.suppress(OSError, ValueError):
-        return os.get_terminal_size(sys.stderr.fileno()).columns or 73
-    return 73
-
-
 class Progress(logging.Handler):
-    """A line on stderr with the current step. It is only shown on a terminal. While it is open, the messages of the
-    logger `auditor.notes` are printed as notes, from any thread."""
+    """Shows the current step on stderr. While it is open, the messages of the logger `auditor.notes` are printed as
+    notes, from any thread."""
 
     def __init__(self) -> None:
         super().__init__(logging.ERROR if setting("quiet") else logging.NOTSET)
-        self._is_on = (
-            sys.stderr.isatty()
-            and not setting("quiet")
-            and not setting("no_progress")
-            and os.environ.get("TERM") != "dumb"
-        )
-        self._is_shown = False
+        self._resources = contextlib.ExitStack()
+        self._display = None if setting("quiet") or setting("no_progress") else open_display(_escape)
 
     def __call__(self, step: str) -> None:
-        """Show a step, or remove the line for ""."""
-        if self._is_on and (step or self._is_shown):
-            self._is_shown = bool(step)
-            text = "".join(character for character in step if character.isprintable())[: _terminal_width() - 3]
-            sys.stderr.write(f"\r\x1b[2K{text} …" if step else "\r\x1b[2K")
-            sys.stderr.flush()
+        """Show a step. "" means that the task has ended."""
+        if self._display is not None:
+            self._display.show_step(step)
+
+    def hide(self) -> None:
+        """Remove the line from the terminal, so that a message can be printed."""
+        if self._display is not None:
+            self._display.hide()
 
     def emit(self, record: logging.LogRecord) -> None:
         with contextlib.suppress(OSError):
-            self("")
+            self.hide()
             _print_line(_escape(record.getMessage()))
 
     def __enter__(self) -> Self:
+        from auditor.readers.text.files import watch_reading
+
+        if self._display is not None:
+            self._resources.enter_context(watch_reading(self._display.show_file))
         _NOTES.addHandler(self)
         _NOTES.propagate = False
         return self
 
     def __exit__(self, *_: object) -> None:
+        self._resources.close()
         _NOTES.removeHandler(self)
         _NOTES.propagate = not _NOTES.handlers
 
@@ -230,7 +227,7 @@ def _remove_progress() -> None:
     """Remove the progress line before a message is printed."""
     context = click.get_current_context(silent=True)
     if context is not None and (progress := context.meta.get("auditor.progress")):
-        progress("")
+        progress.hide()
 
 
 def silence(stream: TextIO) -> None:

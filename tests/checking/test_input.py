@@ -1,5 +1,7 @@
 """`auditor check` in unusual Git repositories."""
 
+import json
+import re
 import shutil
 import subprocess
 import time
@@ -57,11 +59,67 @@ def test_shallow_clone_causes_an_error(origin, monkeypatch, capfd):
     assert check(capfd)[0] == 1
 
 
-def test_partial_clone_causes_an_error(origin, monkeypatch, capfd):
+def add_unread_files(origin, branch):
+    git(origin, "switch", "-q", branch)
+    (origin / "media").mkdir(exist_ok=True)
+    (origin / "media/film.gif").write_text(f"GIF89a {branch}")
+    commit(origin, "film")
+
+
+def run_hint(error):
+    subprocess.run(["sh", "-c", re.search(r"run `(.*)`\.", error)[1]], check=True, capture_output=True)
+
+
+def missing_objects(folder):
+    command = ["git", "rev-list", "--objects", "--all", "--missing=print"]
+    return subprocess.run(command, cwd=folder, check=True, capture_output=True, text=True).stdout.count("?")
+
+
+def test_partial_clone_needs_only_the_files_that_are_read(origin, monkeypatch, capfd):
+    add_unread_files(origin, "main")
+    git(origin, "switch", "-q", "work")
+    git(origin, "rebase", "-q", "main")
+    add_unread_files(origin, "work")
     folder = clone(origin, monkeypatch, "--filter=blob:none", "--branch", "work")
-    assert_rejected(capfd, "is not in this clone", "git fetch --refetch --no-filter")
-    git(folder, "fetch", "-q", "--refetch", "--no-filter")
+    assert missing_objects(folder) == 2
+    code, output = check(capfd)
+    assert code == 2
+    assert "this partial clone lacks `.gocdnext/prod.yaml`\n" in output.err
+    monkeypatch.chdir(folder / "docs")
+    run_hint(output.err)
+    monkeypatch.chdir(folder)
+    assert missing_objects(folder) == 1
     assert check(capfd)[0] == 1
+
+
+@pytest.mark.parametrize("index", ["--sparse-index", "--no-sparse-index"])
+@pytest.mark.parametrize("partial", [[], ["--filter=blob:none"]])
+def test_sparse_checkout_has_the_results_of_a_complete_one(origin, monkeypatch, capfd, index, partial):
+    add_unread_files(origin, "main")
+    folder = clone(origin, monkeypatch, *partial, "--sparse")
+    git(folder, "sparse-checkout", "set", index, ".gocdnext")
+    weaken(folder)
+    for _ in range(3 if partial else 0):  # a downloaded file can refer to others
+        code, output = check(capfd)
+        if code == 2:
+            run_hint(output.err)
+    code, sparse = check(capfd, "--format", "json")
+    assert (code, missing_objects(folder) > 0) == (1, bool(partial))
+    git(folder, "sparse-checkout", "disable")
+    assert json.loads(sparse.out) == json.loads(check(capfd, "--format", "json")[1].out)
+
+
+def test_missing_configuration_is_reported_with_its_download(origin, monkeypatch, capfd):
+    for organization in ("before", "after"):
+        (origin / "auditor.yaml").write_text(f"organization: {organization}\n")
+        commit(origin, "configure")
+    clone(origin, monkeypatch, "--filter=blob:none", "--branch", "work")
+    assert_rejected(capfd, "this partial clone lacks", ":/auditor.yaml", arguments=["--base", "HEAD^"])
+
+
+def test_split_index_causes_an_error(origin, capfd):
+    git(origin, "update-index", "--split-index")
+    assert_rejected(capfd, "the index is split", "git update-index --no-split-index")
 
 
 def test_unrelated_histories_cause_an_error(origin, capfd):

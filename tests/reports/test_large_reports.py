@@ -1,4 +1,4 @@
-"""Time and memory for large reports, extrapolated from small ones. `make bench` measures 1,000 repositories."""
+"""Time and memory for large reports, extrapolated from small ones."""
 
 from __future__ import annotations
 

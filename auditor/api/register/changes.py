@@ -119,11 +119,13 @@ def _read(
     renamed = register_settings(configuration).renamed
     update = Update(opened.store, sources, [] if reread else list(readings), renamed, runtime)
     is_new = not opened.store.organization
+    changes = "the first part of the changes"
     try:
         update.run(opened.owner, start, wait=wait and not runtime.replay)
-    finally:  # also after Ctrl-C
+        changes = "the changes"
+    finally:  # also after Ctrl-C, or when the disk is full
         if update.new:
-            _report_location(opened, runtime, is_new=is_new)
+            _report_location(opened, runtime, changes, is_new=is_new)
     readings += update.new
     notices = update.notices()
     if not readings:
@@ -162,9 +164,9 @@ def _find_obstacle(configuration: Configuration, sources: ChangeSources, runtime
     )
 
 
-def _report_location(opened: RegisterStore, runtime: Runtime, *, is_new: bool) -> None:
+def _report_location(opened: RegisterStore, runtime: Runtime, changes: str, *, is_new: bool) -> None:
     name = opened.store.objects.name
-    runtime.note(f"Created the run store {name} for the changes." if is_new else f"Saved the changes in {name}.")
+    runtime.note(f"Created the run store {name} for {changes}." if is_new else f"Saved {changes} in {name}.")
     if opened.is_default:
         keep = "Keep this folder, because GitHub deletes old data. " if is_new else ""
         runtime.note(

@@ -167,7 +167,7 @@ class Commits:
     def files(self, commit: str) -> Files:
         """Return the files of a commit, except those in folders that are never audited. Raises Unreadable."""
         files: Files = {}
-        for path, entry in self._walk_tree(self._read_commit(commit).tree.decode()):
+        for path, entry in self.walk_tree(self._read_commit(commit).tree.decode()):
             if len(files) >= MAX_ENTRIES:
                 raise Unreadable(f"the commit has more than {MAX_ENTRIES} files")
             files[path] = entry
@@ -178,7 +178,12 @@ class Commits:
         data: bytes = self._read_object(identity).as_raw_string()
         return data
 
-    def _walk_tree(self, tree: str, prefix: str = "") -> Iterator[tuple[str, Entry]]:
+    def lacks(self, identity: str) -> bool:
+        """Return whether this is a partial clone that has not downloaded an object."""
+        return self.partial and to_object_id(identity) not in self._store
+
+    def walk_tree(self, tree: str, prefix: str = "") -> Iterator[tuple[str, Entry]]:
+        """Yield the files of a tree, with `prefix` before their paths. Raises Unreadable."""
         for entry in self._read_object(tree).items():
             name = os.fsdecode(entry.path)
             if name in {"", ".", ".."} or "/" in name or name.lower() == ".git":
@@ -187,7 +192,7 @@ class Commits:
             if name in PRUNED:
                 continue
             if kind == FOLDER:
-                yield from self._walk_tree(entry.sha.decode(), f"{prefix}{name}/")
+                yield from self.walk_tree(entry.sha.decode(), f"{prefix}{name}/")
             else:
                 yield prefix + name, Entry(kind, entry.sha.decode())
 

@@ -6,18 +6,19 @@ Files that are equal on both sides are linked instead of written twice.
 from __future__ import annotations
 
 import hashlib
+import io
 import os
 import stat
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path, PurePosixPath
 
 from msgspec import Struct
 
 from auditor.model.record import group_by
-from auditor.readers.git.commits import FILE, LINK, SUBMODULE, Commits, Entry, Files
-from auditor.readers.text.files import MAX_BYTES, MAX_ENTRIES, PRUNED, Unreadable
+from auditor.readers.git.commits import FILE, FOLDER, LINK, SUBMODULE, Commits, Entry, Files
+from auditor.readers.text.files import MAX_BYTES, MAX_ENTRIES, PLACEHOLDER, PRUNED, Unreadable, read
 
 MIN_SIMILARITY = 0.6
 """The share of equal text from which two files count as a renamed file."""
@@ -50,7 +51,7 @@ def write_commit(commits: Commits, commit: str, folder: Path, other: Tree | None
                 created.add(parent)
             is_equal = other is not None and entry == other.files.get(path)
             if other is None or not is_equal or not _create_hard_link(f"{other.folder}/{path}", f"{folder}/{path}"):
-                _write_entry(folder / path, entry.kind, commits.content(entry.id), folder)
+                _write_object(commits, path, entry, folder)
     except (OSError, ValueError) as error:  # an unsupported file name, or a full disk
         raise Unreadable(f"a file of {commit[:12]} could not be written: {error}") from None
     _add_git_folder(commits, folder, commit)
@@ -58,7 +59,8 @@ def write_commit(commits: Commits, commit: str, folder: Path, other: Tree | None
 
 
 def copy_work_tree(commits: Commits, folder: Path) -> Tree:
-    """Copy the current files of the work tree into an empty folder, except those that git ignores.
+    """Copy the current files of the work tree into an empty folder, except those that git ignores. Files
+    outside a sparse checkout are written from the index.
 
     Files that are unchanged according to git's index are linked. This is safe, because files are only replaced, never
     modified. Raises Unreadable.
@@ -67,7 +69,7 @@ def copy_work_tree(commits: Commits, folder: Path) -> Tree:
     created = {""}
     index = _Index(commits)
     try:
-        for path, kind in _list_files(commits):
+        for path, kind in _list_files(commits, index.tracked):
             if len(files) >= MAX_ENTRIES:
                 raise Unreadable(f"the work tree has more than {MAX_ENTRIES} files")
             if kind == SUBMODULE:
@@ -83,6 +85,12 @@ def copy_work_tree(commits: Commits, folder: Path) -> Tree:
                 entry = _copy_file(source, target, folder)
             if entry is not None:
                 files[path] = entry
+        for path, entry in index.list_omitted(commits):
+            if path not in files and not os.path.lexists(commits.root / path):
+                files[path] = entry
+                if entry.kind != SUBMODULE:
+                    _create_parents(folder, path)
+                    _write_object(commits, path, entry, folder)
     except OSError as error:
         raise Unreadable(f"{error.filename}: {(error.strerror or str(error)).lower()}") from None
     _add_git_folder(commits, folder, commits.resolve("HEAD"))
@@ -93,12 +101,24 @@ class _Index:
     """The files in git's index, with their time, size and content at the last update."""
 
     def __init__(self, commits: Commits) -> None:
-        from dulwich.index import Index, IndexEntry
+        from dulwich.index import IndexEntry, read_index_dict_with_version
 
-        index = commits.git_folder / "index"
+        index, entries = commits.git_folder / "index", {}
         self._updated = index.stat().st_mtime_ns if index.is_file() else 0
-        items = Index(str(index)).items() if self._updated else ()
-        self._entries = {os.fsdecode(path): entry for path, entry in items if isinstance(entry, IndexEntry)}
+        if self._updated:
+            with io.BytesIO(index.read_bytes()) as file:  # the class `Index` rejects a sparse index
+                entries = read_index_dict_with_version(file)[0]
+                if file.read(4) == b"link":
+                    raise Unreadable("the index is split", "Run `git update-index --no-split-index`.")
+        self.tracked = set(map(os.fsdecode, entries))
+        self._entries = {os.fsdecode(path): entry for path, entry in entries.items() if isinstance(entry, IndexEntry)}
+
+    def list_omitted(self, commits: Commits) -> Iterator[tuple[str, Entry]]:
+        """Yield the files that a sparse checkout leaves out. A sparse index has one entry for a whole folder."""
+        for path, entry in self._entries.items():
+            if entry.skip_worktree and PRUNED.isdisjoint(path.split("/")):
+                kind, identity = entry.mode & 0o170000, entry.sha.decode()
+                yield from commits.walk_tree(identity, path) if kind == FOLDER else [(path, Entry(kind, identity))]
 
     def find_unchanged(self, path: str, source: str) -> Entry | None:
         """Return the entry of a file that is unchanged, or None if its content must be read.
@@ -185,6 +205,25 @@ def _create_hard_link(source: str, target: str) -> bool:
     return True
 
 
+def _create_parents(folder: Path, path: str) -> None:
+    """Create the folders of a path from the index. Raises Unreadable if they lead out of `folder`."""
+    parent = (folder / path).parent
+    if not parent.resolve().is_relative_to(folder.resolve()):
+        raise Unreadable(f"the index contains the invalid path `{path}`")
+    parent.mkdir(parents=True, exist_ok=True)
+
+
+def _write_object(commits: Commits, path: str, entry: Entry, folder: Path) -> None:
+    """Write a file or link of the repository. A file that a partial clone lacks becomes a placeholder."""
+    if commits.lacks(entry.id):
+        _write_entry(folder / path, FILE, PLACEHOLDER + entry.id.encode(), folder)
+        if entry.kind == LINK:  # it can lead to a folder, so it is needed even if nothing reads it as a file
+            with suppress(Unreadable):
+                read(folder / path)
+    else:
+        _write_entry(folder / path, entry.kind, commits.content(entry.id), folder)
+
+
 def _write_entry(path: Path, kind: int, data: bytes, folder: Path) -> None:
     """Write a file or link. A link that leads out of the folder is broken on purpose. Files above MAX_BYTES are
     sparse."""
@@ -207,13 +246,10 @@ def _add_git_folder(commits: Commits, folder: Path, commit: str) -> None:
     (git / "commondir").write_text(f"{commits.common_folder.resolve()}\n", encoding="utf-8")
 
 
-def _list_files(commits: Commits) -> Iterator[tuple[str, int]]:
+def _list_files(commits: Commits, tracked: set[str]) -> Iterator[tuple[str, int]]:
     """Yield the tracked files, and the untracked files that are not ignored. A nested repository is a single entry."""
     from dulwich.ignore import IgnoreFilter, IgnoreFilterManager
-    from dulwich.index import Index
 
-    index = commits.git_folder / "index"
-    tracked = {os.fsdecode(path) for path in Index(str(index))} if index.is_file() else set[str]()
     filters = [IgnoreFilter.from_path(str(path)) for path in _exclude_files(commits) if path.is_file()]
     ignored = IgnoreFilterManager(str(commits.root), filters, ignorecase=False)
     tracked_folders = _parent_folders(tracked)

@@ -6,7 +6,7 @@ from __future__ import annotations
 import itertools
 import os
 import stat
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -27,6 +27,8 @@ _MAX_LFS_POINTER = 1024
 """Maximum size of a Git LFS pointer in bytes, according to its specification."""
 OMITTED_SIZE = 2**33 + 1
 """The size of a sparse file that replaces a file whose original text is not in the downloaded archive."""
+PLACEHOLDER = b"\0auditor: missing Git object "
+"""The start of a file that replaces one whose content is not in a partial clone. The ID of the object follows."""
 
 
 class Unreadable(Exception):
@@ -60,6 +62,19 @@ def track_opened_files() -> Iterator[set[int]]:
 def is_tracking_opened_files() -> bool:
     """Return whether `track_opened_files` is active. It does not notice the files that other processes open."""
     return bool(_open_trackers)
+
+
+_watchers: list[Callable[[Path, bytes], None]] = []
+
+
+@contextmanager
+def watch_reading(watcher: Callable[[Path, bytes], None]) -> Iterator[None]:
+    """Call `watcher` with the path and the content of each file that `read` reads within the context."""
+    _watchers.append(watcher)
+    try:
+        yield
+    finally:
+        _watchers.remove(watcher)
 
 
 def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES) -> bytes:
@@ -98,6 +113,10 @@ def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES) -> byt
         raise Unreadable(describe_error(error)) from None
     if len(data) > limit:
         raise Unreadable(f"larger than {limit // 1024} KiB")
+    for watcher in _watchers:
+        watcher(path, data)
+    if data.startswith(PLACEHOLDER):
+        raise Unreadable("not in this partial clone")
     if data.startswith(_LFS_POINTER) and len(data) < _MAX_LFS_POINTER:
         raise Unreadable(
             "a Git LFS pointer, because the file was not downloaded. Run `git lfs pull`", "Run `git lfs pull`."

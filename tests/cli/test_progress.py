@@ -1,0 +1,51 @@
+"""The progress on stderr, with a clock that advances whenever it is read."""
+
+import itertools
+import sys
+
+import pytest
+
+from auditor.cli import progress, run
+from tests import auditing
+
+
+@pytest.fixture
+def audit(tmp_path, monkeypatch, capsys):
+    """Return a function that audits a folder without auditor.yaml, and returns stderr."""
+    folder = auditing.lay(auditing.FIXTURES / "base/flow", None, tmp_path / "tree")
+    (folder / "auditor.yaml").unlink()
+    monkeypatch.chdir(folder)
+    monkeypatch.setenv("TERM", "xterm")
+
+    def run_audit(*options, seconds):
+        monkeypatch.setattr(progress, "monotonic", itertools.count(0, seconds).__next__)
+        run(["audit", "--offline", "--format", "json", *options])
+        output = capsys.readouterr()
+        assert output.out.startswith("{")
+        return output.err
+
+    return run_audit
+
+
+def test_terminal_shows_the_files_of_the_discovery(audit, monkeypatch):
+    monkeypatch.setattr(sys.stderr, "isatty", lambda: True)
+    lines = audit(seconds=1).split("\r\x1b[2K")
+    assert lines[1] == "Looking for sources …"
+    assert "Looking for sources: .gocdnext/prod.yaml …" in lines
+    assert "Reading gocdnext …" in lines
+    assert lines[-1] == ""
+
+
+def test_log_of_a_slow_audit_has_plain_lines(audit, monkeypatch):
+    monkeypatch.setenv("CI", "true")
+    lines = audit(seconds=1.5).splitlines()
+    assert lines[0].startswith("Looking for sources: ")
+    assert all(line.isprintable() and line.endswith(" ...") for line in lines)
+
+
+@pytest.mark.parametrize(
+    ("ci", "seconds", "options"), [("true", 0, []), ("", 60, []), ("true", 60, ["-q"]), ("true", 60, ["--no-progress"])]
+)
+def test_log_has_no_progress(audit, monkeypatch, ci, seconds, options):
+    monkeypatch.setenv("CI", ci)
+    assert audit(*options, seconds=seconds) == ""
