@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import functools
 import hashlib
+import os
 import shutil
 import tempfile
 from collections.abc import Iterator
@@ -37,11 +38,18 @@ def build_hash() -> str:
         return recorded.read_text(encoding="ascii")
     digest = hashlib.sha256()
     for label, root in (("auditor", _PACKAGE), ("policies", data_folder("policies"))):
-        files = {path.relative_to(root).as_posix(): path for path in root.rglob("*") if path.suffix in HASHED_SUFFIXES}
-        for name, path in sorted(files.items()):
-            if not name.startswith("_data/"):
-                digest.update(f"{label}/{name}\0".encode() + hashlib.sha256(path.read_bytes()).digest())
+        for name in sorted(_list_hashed_files(str(root))):
+            digest.update(f"{label}/{name}\0".encode() + hashlib.sha256((root / name).read_bytes()).digest())
     return digest.hexdigest()
+
+
+def _list_hashed_files(folder: str, prefix: str = "") -> Iterator[str]:
+    for entry in list(os.scandir(folder)):
+        name = prefix + entry.name
+        if not entry.is_dir(follow_symlinks=False):
+            yield from [name] if f".{name.rpartition('.')[2]}" in HASHED_SUFFIXES else []
+        elif entry.name != "__pycache__" and name != "_data":
+            yield from _list_hashed_files(entry.path, f"{name}/")
 
 
 RESPONSES = "answers"

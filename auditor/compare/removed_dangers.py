@@ -9,6 +9,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.compare.facts import Changes
+from auditor.evidence.compressed import has_same_record
 from auditor.model.cause import RULE_KINDS, Cause
 from auditor.model.comparison import Difference
 from auditor.model.control import Key
@@ -89,7 +90,7 @@ class RemovedDangers(Struct, frozen=True, dict=True):
         needs_server = {one.key for one in self.new.results if needs_unconfigured_source(one, self.new.gaps)}
         unknown = {one.key for one in differences if one.change == "newly unknown" and "#" in one.subject}
         subjects = [subject for _, _, subject in keys | (unknown - needs_server)]
-        subjects += [name for name, (was, now) in self._jobs.items() if _count_unread(now) > _count_unread(was)]
+        subjects += [name for name, (was, now) in self._changed_jobs.items() if _count_unread(now) > _count_unread(was)]
         names = {container_of(subject, self.new.containers) for subject in subjects}
         reads_less = not same_rules and not _systems(self.old) <= _systems(self.new)
         return names | {name for name in self.old.services if reads_less or self._has_new_gap(name, _PIPELINES)}
@@ -104,7 +105,9 @@ class RemovedDangers(Struct, frozen=True, dict=True):
             return False
         if self._has_new_gap(container, _PIPELINES if kinds[0] in _PIPELINES else frozenset(kinds)):
             return False
-        was, now = next((self._jobs[name] for name in prefixes(difference.subject) if name in self._jobs), (None, None))
+        was, now = next(
+            (self._versions(name) for name in prefixes(difference.subject) if name in self._jobs), (None, None)
+        )
         if was is None:
             return not difference.why or self._is_job_with_less_access(difference.subject)
         if now is None:
@@ -129,25 +132,39 @@ class RemovedDangers(Struct, frozen=True, dict=True):
         return has_stopped or self._is_job_with_less_access(difference.subject)
 
     @cached_property
-    def _jobs(self) -> dict[str, tuple[Job | None, Job | None]]:
-        """Current ID -> older and newer version of each job."""
+    def _jobs(self) -> dict[str, str]:
+        """Current ID -> older ID of each job of both sides; "" for a new job."""
         if self.changes is None:
             return {}
-        before = {self.changes.successor_id(name): job for name, job in self.changes.old.job.items()}
-        return {name: (before.get(name), self.changes.new.job.get(name)) for name in (*before, *self.changes.new.job)}
+        before = {self.changes.successor_id(name): name for name in self.changes.old.job}
+        return dict.fromkeys(self.changes.new.job, "") | before
+
+    def _versions(self, name: str) -> tuple[Job | None, Job | None]:
+        """Return the older and the newer version of a job in `_jobs`."""
+        assert self.changes is not None
+        return self.changes.old.job.get(self._jobs[name]), self.changes.new.job.get(name)
+
+    @cached_property
+    def _changed_jobs(self) -> dict[str, tuple[Job | None, Job | None]]:
+        """Current ID -> both versions of each job that differs. The others are not decoded."""
+        old, new = (self.changes.old.job, self.changes.new.job) if self.changes else ({}, {})
+        names = (name for name, before in self._jobs.items() if name != before or not has_same_record(old, new, name))
+        return {name: self._versions(name) for name in names}
 
     @cached_property
     def _with_less_access(self) -> set[str]:
         """IDs of the jobs that lost a deployment or a credential, and of their pipelines."""
-        jobs = {name: now for name, (was, now) in self._jobs.items() if was and now and _access(now) < _access(was)}
+        jobs = {
+            name: now for name, (was, now) in self._changed_jobs.items() if was and now and _access(now) < _access(was)
+        }
         return set(jobs) | {job.pipeline for job in jobs.values()}
 
     @cached_property
     def _only_reduced(self) -> set[str]:
         """Repositories whose jobs lost deployments or credentials, got no others, and kept their approval gates."""
         names = set()
-        for name, jobs in group_by(self._jobs, lambda job: container_of(job, self.new.containers)).items():
-            pairs = [self._jobs[job] for job in jobs]
+        for name, jobs in group_by(self._changed_jobs, lambda job: container_of(job, self.new.containers)).items():
+            pairs = [self._changed_jobs[job] for job in jobs]
             is_kept = all(
                 not was or not now or (was.environment, was.gates) == (now.environment, now.gates) for was, now in pairs
             )

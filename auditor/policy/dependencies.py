@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
+from functools import cache
 
 from auditor.model.evidence import KINDS
 
@@ -25,6 +26,7 @@ class Rules:
     def __init__(self, modules: Mapping[str, str]) -> None:
         self._sources: dict[str, list[str]] = {}
         self._rules: dict[str, dict[str, str]] = {}
+        self._references = cache(lambda rule: set(self._referenced_rules(rule)))
         for source in modules.values():
             if package := _PACKAGE.search(f"\n{source}"):
                 self._sources.setdefault(package[1], []).append(source)
@@ -43,7 +45,8 @@ class Rules:
         they refer. "" stands for all rules."""
         below = tuple({f"{path}." if path else "" for path in paths})
         around = {path[:end] for path in below for end, letter in enumerate(path) if letter == "."}
-        names = (f"{package}.{rule}" for package in self._sources for rule in self._rules_of(package))
+        packages = (package for package in self._sources if package in around or package.startswith(below))
+        names = (f"{package}.{rule}" for package in packages for rule in self._rules_of(package))
         return self._texts_from([name for name in names if name in around or name.startswith(below)])
 
     def _rules_of(self, package: str) -> dict[str, str]:
@@ -73,7 +76,7 @@ class Rules:
             name = pending.pop()
             if name not in visited:
                 visited.add(name)
-                pending += self._referenced_rules(name)
+                pending += self._references(name)
         return [text for name in sorted(visited) if (text := self._text(name))]
 
     def _referenced_rules(self, rule: str) -> Iterator[str]:
