@@ -38,7 +38,7 @@ class Display:
 
     def show_file(self, path: Path, _: bytes = b"") -> None:
         """Show a file that the current step reads, if the last update is old enough."""
-        if self._step and monotonic() >= self._due and os.getpid() == self._process:
+        if self._step and monotonic() >= self._due and os.getpid() == self._process and ".git" not in path.parts:
             with contextlib.suppress(OSError, ValueError):
                 name = os.path.relpath(path)
                 self._show(f"{self._step}: {path.name if name.startswith('..') else name}")
