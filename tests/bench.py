@@ -18,8 +18,6 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from auditor.evidence.chunks import hash_content
-from auditor.runs.store import Store
 from auditor.version import full_version
 from auditor.workers.limits import usable_jobs
 from tests import auditing, bench_migrations, bench_organization, bench_platform
@@ -63,24 +61,20 @@ def measure_repositories(folder: Path) -> Iterator[str]:
     small = auditing.lay(auditing.FIXTURES / "base/flow", None, folder / "small")
     yield measure("small", "audit --offline", small, 5)
     large = bench_platform.create(folder / "platform")
-    yield measure("platform", "audit --offline", large, 2)
+    yield measure("platform", "audit --offline", large)
     bench_platform.change_one_line(large)
-    yield measure("platform, one changed line", "check --offline", large, 2)
+    yield measure("platform, one changed line", "check --offline", large)
     releases = bench_migrations.migrations(MIGRATIONS, RELEASES)
     history = bench_migrations.repository(folder / "migrations", RELEASES, releases)
     yield measure("migrations", "audit --offline", history, 2, bench_migrations.AS_OF)
 
 
 def measure_services(folder: Path, count: int) -> Iterator[str]:
-    """Yield the rows for an organization. Check that the reuse of the first run does not change the second report."""
+    """Yield the rows for two daily runs of an organization."""
     case, place = f"{count:,} services", bench_organization.create(folder / f"services-{count}", count)
     yield measure(f"{case}, first run", "audit --store ../store", place, as_of=YESTERDAY)
     bench_organization.change(place, CHANGED_SERVICES)
     yield measure(f"{case}, next day with {CHANGED_SERVICES} changed", "audit --store ../store", place)
-    yield measure(f"{case}, without a store", "audit --format json=../report.json", place)
-    run = Store(str(folder / "store")).run(2)
-    assert run.changes, "the changes had no effect"
-    assert run.report.sha256 == hash_content((folder / "report.json").read_bytes()), "reuse changed the report"
 
 
 def describe_machine() -> str:

@@ -20,6 +20,7 @@ def load_table(file: Path) -> object:
     """
     anchors: dict[str | None, object] = {}
     levels: list[tuple[str | None, list[object]]] = [(None, [])]
+    value: object
     for event in iter(_Loader(file.read_bytes()).get_event, None):
         if isinstance(event, yaml.ScalarEvent):
             anchor, value = event.anchor, event.value
