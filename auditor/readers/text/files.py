@@ -64,19 +64,6 @@ def is_tracking_opened_files() -> bool:
     return bool(_open_trackers)
 
 
-_watchers: list[Callable[[Path, bytes], None]] = []
-
-
-@contextmanager
-def watch_reading(watcher: Callable[[Path, bytes], None]) -> Iterator[None]:
-    """Call `watcher` with the path and the content of each file that `read` reads within the context."""
-    _watchers.append(watcher)
-    try:
-        yield
-    finally:
-        _watchers.remove(watcher)
-
-
 def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES) -> bytes:
     """Return the content of a regular file.
 
@@ -150,6 +137,19 @@ def describe_error(error: BaseException) -> str:
     if isinstance(error, OSError) and error.strerror:
         return error.strerror[:1].lower() + error.strerror[1:]
     return str(error) or type(error).__name__
+
+
+_watchers: list[Callable[[Path, bytes], None]] = []
+
+
+@contextmanager
+def watch_reading(watcher: Callable[[Path, bytes], None]) -> Iterator[None]:
+    """Call `watcher` with the path and the content of each file that `read` reads within the context."""
+    _watchers.append(watcher)
+    try:
+        yield
+    finally:
+        _watchers.remove(watcher)
 
 
 def git_root(path: Path) -> Path | None:
