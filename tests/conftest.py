@@ -35,7 +35,7 @@ def pytest_configure(config: pytest.Config) -> None:
     # Many containers set this variable. Each of the processes that the tests start would then compile all its modules.
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     sys.dont_write_bytecode = False
-    gc.set_threshold(100_000, 10)  # as in the command
+    gc.set_threshold(500_000, 10)  # as in the command
     if (
         signal.getsignal(signal.SIGINT) is signal.SIG_IGN
     ):  # a shell has what runs behind `&` ignore it, and programs inherit that
@@ -46,6 +46,7 @@ def pytest_configure(config: pytest.Config) -> None:
     hypothesis.settings.load_profile("steady")
     for name in ("GITHUB_TOKEN", "GH_TOKEN"):  # with a token, audits of clones would send requests to GitHub
         os.environ.pop(name, None)
+    os.environ.pop("CI", None)  # in CI, a slow audit prints its progress
     os.environ["PATH"] = real.search_path()  # the product looks there too
 
 
