@@ -17,6 +17,7 @@ from auditor.api.runtime import Runtime, as_list, current_folder
 from auditor.api.store import open_history
 from auditor.model.notification import Destination
 from auditor.model.report import Report
+from auditor.readers.text import memo
 
 
 def audit(
@@ -45,11 +46,12 @@ def audit(
     with runtime or Runtime() as run, Alerts(folder, run, store=store, save=save) as alerts:
         publication.check(publish, run)
         imported = read_imports(as_list(imports), current_folder() if folder is None else Path(folder).absolute())
-        project = load_project(folder, run)
-        history = open_history(project, run, alerts, place=str(store or ""), save=save, reuse=reuse)
-        project = history.with_previous_run()
-        files_cache = None if run.record else history.cache  # a recording must contain all archives
-        evidence = collect_project(project, run, probe=probe, cache=files_cache, store=str(store or ""), use_store=save)
+        with memo.share_caches():
+            project = load_project(folder, run)
+            history = open_history(project, run, alerts, place=str(store or ""), save=save, reuse=reuse)
+            project = history.with_previous_run()
+            cache = None if run.record else history.cache  # a recording must contain all archives
+            evidence = collect_project(project, run, probe=probe, cache=cache, store=str(store or ""), use_store=save)
         history.prepare(evidence)
         report = run_policies(evidence, project.library, run, cache=history.cache)
         report = history.add(report, evidence, with_register=with_register)

@@ -16,6 +16,7 @@ from auditor.config import Configuration
 from auditor.errors import UsageError
 from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import Assumed, Evidence
+from auditor.readers.text import memo
 
 if TYPE_CHECKING:
     from auditor.collect.access.snapshots import StoredRuns
@@ -33,7 +34,7 @@ def collect(
     `sources`: names of the sources to read (default: all). `probe`: test whether clusters reject unsigned images. A
     source that cannot be read becomes a gap in the evidence. Raises AuditorError.
     """
-    with runtime or Runtime() as run:
+    with runtime or Runtime() as run, memo.share_caches():
         return collect_project(load_project(folder, run), run, sources=as_list(sources), probe=probe)
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from contextlib import nullcontext
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -19,6 +20,7 @@ from auditor.evidence.collected import gaps_of_searches
 from auditor.evidence.context import CollectContext
 from auditor.evidence.reuse import RunCache
 from auditor.policy.library import Library
+from auditor.readers.text import memo
 from auditor.workers import Workers
 
 if TYPE_CHECKING:
@@ -30,6 +32,8 @@ OPEN_SOURCES = 24 * 1024 * 1024
 """The same for sources, which it reads four times."""
 OPEN_FACTS = 4 * 1024 * 1024
 """The same for each other type of fact."""
+SHARED_RESULTS = 2 * 1024 * 1024
+"""Bytes of parsed files in an audit of many repositories, which reads each of them only for a short time."""
 
 
 class Reader(Struct, frozen=True, kw_only=True):
@@ -70,8 +74,11 @@ class Reader(Struct, frozen=True, kw_only=True):
             workers_download=bool(self.workers.scheduler) and not (context.answers.replay or context.answers.offline),
         )
         try:
-            gathered = self._read_sources(plan.tasks, context, reuse)
-            context = self._read_archives(plan, context, gathered, reuse)
+            is_large = len(context.places) >= parallel.REPOSITORIES_PER_PROCESS and self.collector_cache is None
+            with memo.share_caches(SHARED_RESULTS) if is_large else nullcontext():
+                gathered = self._read_sources(plan.tasks, context, reuse)
+            with memo.share_caches(SHARED_RESULTS):
+                context = self._read_archives(plan, context, gathered, reuse)
             steps.read_immutable_releases(context, gathered)
         finally:
             steps.close_collectors()

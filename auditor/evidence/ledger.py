@@ -15,7 +15,7 @@ from msgspec import Struct
 
 from auditor.evidence.placeholders import find_placeholders
 from auditor.model.place import At, Source
-from auditor.readers.text import files, redact
+from auditor.readers.text import files, memo, redact
 from auditor.readers.text.yaml import TextError, decode, split_lines
 
 CONTEXT = 2
@@ -202,8 +202,11 @@ class SourceLedger(Struct):
 
 
 def _find_secrets(data: bytes) -> set[str]:
-    text = _decode(data)
-    return _lines_of(text, redact.find_secrets(text))
+    def search() -> set[str]:
+        text = _decode(data)
+        return _lines_of(text, redact.find_secrets(text))
+
+    return memo.remember(("secrets", hashlib.sha256(data).digest()), search, lambda found: sum(map(len, found)))
 
 
 def _lines_of(text: str, secrets: Iterable[tuple[int, int]]) -> set[str]:

@@ -18,7 +18,7 @@ from auditor.analysis.kubernetes.template_functions import MAX_DEPTH, MAX_TEXT, 
 from auditor.analysis.kubernetes.values import OPEN
 from auditor.readers.text.node_builder import with_lines
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.yaml import Node, TextError, parse
+from auditor.readers.text.yaml import Node, TextError, parse_for_editing
 
 MAX_STEPS = 100_000
 _ACTION = compile_lazily(
@@ -64,7 +64,7 @@ def render(text: str, data: Mapping[str, Any], first_line: int = 1) -> Rendered:
     output.write_all(_build_tree(_split(text, first_line)), {"$": [data], ".": [data]}, 0)
     lines = [line for line, _ in output.origins]
     try:
-        documents = parse("".join(output.parts))
+        documents = parse_for_editing("".join(output.parts))
     except TextError as error:
         raise TextError(error.message, lines[min(max(error.line, 1), len(lines)) - 1]) from None
     for document in documents if not output.is_certain else ():

@@ -67,7 +67,7 @@ class Readings:
     """The actions of SQL statements. Each text is read only once, because releases repeat the statements of others."""
 
     def __init__(self) -> None:
-        self._read: dict[tuple[str, str], tuple[tuple[Action, int], ...] | str] = memo.get_cache("statements")
+        self._read: dict[tuple[str, str], tuple[tuple[Action, int], ...] | str] = {}
 
     def take_in(self, steps: Iterable[Step], dialect: str) -> None:
         """Add the actions of each step's statements to its `doings`, and statements with unknown effects to its
@@ -100,20 +100,27 @@ class Readings:
         dialect = statement.dialect or dialect
         key = (dialect, statement.text)
         if key not in self._read:
-            try:
-                parsed = [_with_known_columns(action, statement.text) for action in actions(statement.text, dialect)]
-                if any(is_made_up(action) for action in parsed):
-                    raise Opaque("its names are generated at run time")
-                self._read[key] = tuple((action, hash(action)) for action in parsed)
-            except Opaque as error:
-                self._read[key] = str(error)
-            except RecursionError:
-                self._read[key] = "it is nested too deeply"
+            self._read[key] = memo.remember(
+                ("statement", *key), lambda: _read_statement(*key), lambda _: 10 * len(statement.text)
+            )
         result = self._read[key]
         if isinstance(result, str):
             troubles.append((result, statement.line))
             return []
         return [StatementAction(action, statement.line, number, statement.only) for action, number in result]
+
+
+def _read_statement(dialect: str, text: str) -> tuple[tuple[Action, int], ...] | str:
+    """Return the actions of a statement with their hashes, or why they are unknown."""
+    try:
+        parsed = [_with_known_columns(action, text) for action in actions(text, dialect)]
+        if any(is_made_up(action) for action in parsed):
+            raise Opaque("its names are generated at run time")
+        return tuple((action, hash(action)) for action in parsed)
+    except Opaque as error:
+        return str(error)
+    except RecursionError:
+        return "it is nested too deeply"
 
 
 def _with_known_columns(action: Action, text: str) -> Action:

@@ -93,22 +93,28 @@ def find_executable() -> str | None:
 
 def render(request: Request) -> RenderResult:
     """Render a chart, or return the result of an earlier equal request. Raises RenderError."""
-    cache: dict[str, RenderResult] = memo.get_cache("renderings")
-    key = _cache_key(request)
     inputs.depend_on("program", "helm")
     if inputs.state.recorder is not None and any(_reads_clock(data) for _, data in request.chart.all_files()) | any(
         _reads_clock(text.encode(errors="replace")) for text in request.values
     ):
         inputs.prevent_reuse()
-    if key not in cache:
-        try:
-            with inputs.unrecorded():  # the result depends only on the request and on the version of Helm
-                cache[key] = _render_uncached(request)
-        except RenderError as error:
-            if not (error.template or error.not_installed):  # such as a timeout
-                inputs.prevent_reuse()
-            raise
-    return cache[key]
+    try:
+        with inputs.unrecorded():  # the result depends only on the request and on the version of Helm
+            return memo.remember(
+                ("rendering", _cache_key(request)),
+                lambda: _render_uncached(request),
+                lambda rendering: sum(len(path) + len(text) for path, text in rendering.manifests),
+                _is_final,
+            )
+    except RenderError as error:
+        if not _is_final(error):
+            inputs.prevent_reuse()
+        raise
+
+
+def _is_final(error: Exception) -> bool:
+    """Return whether the same request would fail again. After a timeout, it may succeed."""
+    return isinstance(error, RenderError) and bool(error.template or error.not_installed)
 
 
 def _reads_clock(data: bytes) -> bool:

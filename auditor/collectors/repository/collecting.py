@@ -299,11 +299,11 @@ def _code_owners_facts(tree: _RepositoryFiles, owned: RepositoryOwners) -> Itera
 
 def _find_hits_once(globs: list[str], paths: list[str]) -> list[Hit]:
     """Return `find_hits`, computed once for both sides of a comparison if they have the same files."""
-    cache: dict[tuple[tuple[str, ...], tuple[str, ...]], list[Hit]] = memo.get_cache("risk paths")
-    key = tuple(globs), tuple(paths)
-    if key not in cache:
-        cache[key] = find_hits(globs, paths)
-    return cache[key]
+    return memo.remember(
+        ("risk paths", "\0".join(globs), "\0".join(paths)),
+        lambda: find_hits(globs, paths),
+        lambda hits: sum(len(path) + 100 for hit in hits for path in hit.files),
+    )
 
 
 def _risk_path_facts(

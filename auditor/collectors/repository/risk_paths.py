@@ -8,7 +8,6 @@ from functools import lru_cache
 from msgspec import Struct
 
 from auditor.collectors.repository.patterns import Pattern, tree_pattern
-from auditor.readers.text import memo
 
 PARENT_SUFFIX = "/.."
 """Suffix of a glob that selects the folder of the matching files."""
@@ -75,15 +74,15 @@ def _find_hits(globs: _Globs, files: Iterable[str]) -> list[Hit]:
             globs_by_folder.setdefault(folder, []).append(glob)
     states: dict[str, tuple[_State, tuple[str, ...]]] = {"": (globs.start, ())}
     hits_by_path: dict[str, Hit] = {}
-    cache: dict[tuple[_Globs, _State, str], tuple[str, ...]] = memo.get_cache("globs that name")
+    cache: dict[tuple[_State, str], tuple[str, ...]] = {}
     for path in files:
         parent, _, name = path.rpartition("/")
         state, enclosing_hits = states.get(parent) or _enter_folder(
             parent, globs, states, hits_by_path, globs_by_folder
         )
-        matching_globs = cache.get((globs, state, name))
+        matching_globs = cache.get((state, name))
         if matching_globs is None:
-            matching_globs = cache[globs, state, name] = _match_file(globs, state, name)
+            matching_globs = cache[state, name] = _match_file(globs, state, name)
         if matching_globs and not _has_exclusion(matching_globs):
             hits_by_path[path] = Hit(path, folder=False, patterns=[*matching_globs], files=[path])
         for folder in enclosing_hits:
@@ -154,17 +153,12 @@ def _exclude_folders_with(files: Iterable[str], patterns: list[Pattern]) -> list
 def _exclude_files(files: list[str], globs: tuple[str, ...]) -> list[str]:
     """Return the files that no glob matches. Most globs only test the name, which is fast."""
     name_globs, path_patterns = _divide_exclusions(globs)
-    cache: dict[tuple[tuple[str, ...], str], bool] = memo.get_cache("globs that leave out")
-    remaining = []
-    for path in files:
-        is_excluded = cache.get((globs, path))
-        if is_excluded is None:
-            is_excluded = cache[globs, path] = _matches_name(name_globs, path.rpartition("/")[2]) or any(
-                pattern.matches(path) for pattern in path_patterns
-            )
-        if not is_excluded:
-            remaining.append(path)
-    return remaining
+    return [
+        path
+        for path in files
+        if not _matches_name(name_globs, path.rpartition("/")[2])
+        and not any(pattern.matches(path) for pattern in path_patterns)
+    ]
 
 
 @lru_cache(64)

@@ -1,27 +1,80 @@
-"""Share results that depend only on a file's content between the two sides of a comparison, which are nearly equal."""
+"""One cache for results that depend only on the content of files, such as parsed YAML and rendered charts.
+
+Discovery, the collectors and the two sides of a comparison share it.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import copy
+from collections.abc import Callable, Hashable, Iterator
 from contextlib import contextmanager
-from typing import Any
+from contextvars import ContextVar
+from typing import Any, TypeVar
 
-_active_caches: list[dict[str, dict[Any, Any]]] = []
+T = TypeVar("T")
+
+MAX_BYTES = 64 * 1024 * 1024
+"""Approximate memory for the results."""
+_ENTRY_BYTES = 300
+"""Memory for an entry without its texts."""
+
+
+class _Cache:
+    """Results by key. If it is full, the newest quarter is removed: files are read several times in the same order, so
+    the oldest results are needed first."""
+
+    def __init__(self, limit: int) -> None:
+        self.entries: dict[Hashable, tuple[Any, int]] = {}
+        self._limit, self._size = limit, 0
+
+    def add(self, key: Hashable, result: object, size: int) -> None:
+        if size > self._limit // 4:
+            return
+        if self._size + size > self._limit:
+            while self._size > self._limit * 3 // 4:
+                self._size -= self.entries.popitem()[1][1]
+        self.entries[key] = result, size
+        self._size += size
+
+
+_active: ContextVar[_Cache | None] = ContextVar("cache", default=None)
 
 
 @contextmanager
-def share_caches() -> Iterator[None]:
-    """Keep the dictionaries of `get_cache` within the context."""
-    _active_caches.append({})
+def share_caches(limit: int = MAX_BYTES) -> Iterator[None]:
+    """Keep the results of `remember` within the context, up to `limit` bytes."""
+    token = _active.set(_Cache(limit))
     try:
         yield
     finally:
-        _active_caches.pop()
+        _active.reset(token)
 
 
-def get_cache(name: str) -> dict[Any, Any]:
-    """Return the shared dictionary of this name: content -> result. Do not modify the results.
+def remember(
+    key: tuple[Hashable, ...],
+    compute: Callable[[], T],
+    measure: Callable[[T], int],
+    is_final: Callable[[Exception], bool] = lambda _: False,
+) -> T:
+    """Return the result of `compute`, or the earlier one for the same key. Do not modify it.
 
-    Outside of `share_caches`, the dictionary is new and empty.
+    `key`: a name, and all inputs. `measure`: returns the bytes of a result, without the texts in the key. `is_final`:
+    returns whether an error would occur again, so that it is also kept.
     """
-    return _active_caches[-1].setdefault(name, {}) if _active_caches else {}
+    cache = _active.get()
+    if cache is None:
+        return compute()
+    if (entry := cache.entries.get(key)) is not None:
+        if isinstance(entry[0], Exception):
+            raise copy.copy(entry[0])
+        result: T = entry[0]
+        return result
+    size = _ENTRY_BYTES + sum(len(part) for part in key if isinstance(part, str | bytes))
+    try:
+        result = compute()
+    except Exception as error:
+        if is_final(error):
+            cache.add(key, copy.copy(error), size)  # the copy has no traceback
+        raise
+    cache.add(key, result, size + measure(result))
+    return result

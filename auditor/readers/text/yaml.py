@@ -15,7 +15,7 @@ import msgspec
 import yaml
 from yaml import AliasEvent, ScalarEvent
 
-from auditor.readers.text import scalars, yaml_mistakes
+from auditor.readers.text import memo, scalars, yaml_mistakes
 from auditor.readers.text.json_escapes import replace_surrogates
 from auditor.readers.text.regex import compile_lazily
 
@@ -42,6 +42,12 @@ _UTF16 = {b"\xff\xfe", b"\xfe\xff"}
 _LINE_BREAK = compile_lazily("\r\n|[\n\r\x85\u2028\u2029]")
 _BOOLEANS = {"true": True, "yes": True, "on": True, "false": False, "no": False, "off": False}
 _END_EVENTS = frozenset({yaml.MappingEndEvent, yaml.SequenceEndEvent})
+
+_NODE_BYTES = 250
+"""Approximate memory for a key or value."""
+_NO_KEYS: dict[str, tuple[int, int]] = {}
+_NO_DUPLICATES: list[tuple[str, int, int]] = []
+"""All scalars share these two, which saves a third of their memory."""
 
 _Key = tuple[str, int, int]
 """The text, line and column of a key."""
@@ -191,14 +197,32 @@ def split_lines(text: str) -> list[str]:
 def parse(data: bytes | str, *, documents: int | None = None) -> list[Node]:
     """Return the documents of a YAML stream, at most the first `documents`. Merge keys are resolved.
 
+    Do not modify the nodes: all readers of the same text share them.
+
     JSON can contain the escapes that YAML does not have. Raises TextError for invalid encoding or syntax, more than
     MAX_DEPTH levels, more than MAX_NODES values, aliases that repeat too many values, and recursive aliases.
     """
     text = replace_surrogates(decode(data) if isinstance(data, bytes) else data)
     if isinstance(data, bytes) and text.startswith("\ufeff"):
         raise TextError("unexpected second byte order mark (U+FEFF); remove it", 1, 1)
+    parsed, _ = memo.remember(
+        ("yaml", text, documents),
+        lambda: _parse_text(text, documents),
+        lambda result: len(text) + _NODE_BYTES * result[1],
+        lambda error: isinstance(error, TextError),
+    )
+    return list(parsed)
+
+
+def parse_for_editing(text: str) -> list[Node]:
+    """Like `parse`, but return nodes that the caller can modify."""
+    return _parse_text(replace_surrogates(text), None)[0]
+
+
+def _parse_text(text: str, limit: int | None) -> tuple[list[Node], int]:
+    """Return the documents of a text, and the number of their keys and values."""
     try:
-        return _build_documents(text, documents)
+        return _build_documents(text, limit)
     except TextError as error:
         raise error if error.limit else _explain_error(text, error.message, [(error.line, error.column)]) from None
     except yaml.MarkedYAMLError as error:
@@ -235,24 +259,26 @@ def is_template(data: bytes) -> bool:
     return _ACTION.search(data) is not None
 
 
-def _build_documents(text: str, limit: int | None) -> list[Node]:
+def _build_documents(text: str, limit: int | None) -> tuple[list[Node], int]:
     documents: list[Node] = []
-    loader = _Loader(text)
+    loader, total = _Loader(text), 0
     try:
         events = iter(loader.get_event, None)
         for event in events:
             if isinstance(event, yaml.DocumentStartEvent):
                 if limit is not None and len(documents) >= limit:
                     break
-                documents.append(_build_document(events))
+                document, count = _build_document(events)
+                documents.append(document)
+                total += count
     finally:
         loader.dispose()
-    return documents
+    return documents, total
 
 
-def _build_document(events: Iterator[Any]) -> Node:  # noqa: PLR0915
-    """Build the tree of one document from parser events. It is a single loop without recursion, because calls for each
-    value would take most of the time."""
+def _build_document(events: Iterator[Any]) -> tuple[Node, int]:  # noqa: PLR0915
+    """Build the tree of one document from parser events, and count its keys and values. It is a single loop without
+    recursion, because calls for each value would take most of the time."""
     parent = root = Node(0, 0, "", "")  # the open collection, which is `root` outside of the document
     key: _Key | None = None  # in a mapping: the key without a value yet
     stack: list[tuple[Node, _Key | None, str | None, int]] = []  # of each open collection: parent, key, anchor, `count`
@@ -288,7 +314,7 @@ def _build_document(events: Iterator[Any]) -> Node:  # noqa: PLR0915
                     tag = event.tag.removeprefix(_PREFIX)
                 else:
                     tag = scalars.resolve_tag(text) if event.implicit[0] else "str"
-                node = Node(line, column, "", tag, text, quoted=bool(event.style))
+                node = Node(line, column, "", tag, text, None, None, _NO_KEYS, _NO_DUPLICATES, bool(event.style))
                 if anchor:
                     anchors[anchor] = node, 1
             elif kind is not AliasEvent:
@@ -320,7 +346,7 @@ def _build_document(events: Iterator[Any]) -> Node:  # noqa: PLR0915
     if repeated > max(MAX_REPEATED, MAX_GROWTH * (count - repeated)):
         message = f"its aliases repeat more than {MAX_GROWTH} values for each value in the text"
         raise TextError(message, root.line, root.column, limit=True)
-    return root
+    return root, count - repeated
 
 
 def _resolve_alias(name: str, anchors: dict[str, tuple[Node, int]], line: int, column: int) -> tuple[Node, int]:
