@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Iterable
+from typing import Any, TypeVar
 
 import msgspec
 from msgspec import Struct
@@ -14,6 +15,7 @@ from auditor.evidence.ledger import SourceLedger
 from auditor.model.place import SourceLine
 from auditor.readers.text import files
 
+T = TypeVar("T")
 Touched = Callable[[set[int], Iterable[SourceLine]], bool]
 """Whether a file with one of these inodes, or one of these sources, differs in the folder that is read now."""
 _INPUT = (
@@ -32,7 +34,7 @@ _INPUT = (
 
 
 class _Entry(Struct, frozen=True):
-    gathered: EvidenceBuilder
+    output: Any
     ledger: SourceLedger
     opened: set[int]
     """Inodes of the files that the collector opened."""
@@ -57,27 +59,35 @@ class CollectorCache:
         gathered, ledgers = EvidenceBuilder(), []
         for number, task in enumerate(of_files):
             context.progress(task.name)
-            entry = self._read(number, task, context)
-            if entry.gathered.stopped or not gathered.merge(entry.gathered):
+            output, ledger = self.run(number, task, context, _gather)
+            if output.stopped or not gathered.merge(output):
                 return EvidenceBuilder(), tasks  # if they run together, the error names the two sources
-            ledgers.append(entry.ledger)
+            ledgers.append(ledger)
         for ledger in ledgers:
             context.ledger.merge(ledger)
         return gathered, [task for task in tasks if task not in of_files]
 
-    def _read(self, number: int, task: Task, context: CollectContext) -> _Entry:
-        key = _key(number, task, context)
+    def run(
+        self, number: int, task: Task, context: CollectContext, read: Callable[[Task, CollectContext], T]
+    ) -> tuple[T, SourceLedger]:
+        """Return the output of `read` and its sources, or those of the first folder if the change cannot affect them."""
+        key = read.__name__.encode() + _key(number, task, context)
         entry = self._entries.get(key)
         compare = self.touched
         if entry is not None and compare is not None and not compare(entry.opened, entry.ledger.sources.values()):
-            return entry
-        gathered, separate = EvidenceBuilder(), context.separate()
+            return entry.output, entry.ledger
+        separate = context.separate()
         with files.track_opened_files() as opened:
-            gathered.run(task, separate)
-        entry = _Entry(gathered, separate.ledger, opened)
+            output = read(task, separate)
         if self.touched is None:
-            self._entries[key] = entry
-        return entry
+            self._entries[key] = _Entry(output, separate.ledger, opened)
+        return output, separate.ledger
+
+
+def _gather(task: Task, context: CollectContext) -> EvidenceBuilder:
+    gathered = EvidenceBuilder()
+    gathered.run(task, context)
+    return gathered
 
 
 def _key(number: int, task: Task, context: CollectContext) -> bytes:

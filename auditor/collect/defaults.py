@@ -15,9 +15,10 @@ from msgspec.structs import replace
 
 from auditor import collectors, config
 from auditor.analysis.production.mentions import UNDECLARED
+from auditor.collect.cache import CollectorCache
 from auditor.collect.discover import DiscoveryResult, notes, sources
 from auditor.collect.repositories import find_repositories, repository_at
-from auditor.collect.runner import create_tasks, find_file_server
+from auditor.collect.runner import Task, create_tasks, find_file_server
 from auditor.collectors import Collector
 from auditor.config import Configuration, baseline
 from auditor.evidence.collected import Output
@@ -51,16 +52,20 @@ _UNNAMED = (
 )
 
 
-def assume(root: Path, answers: ResponseStore | None = None) -> tuple[Configuration, list[Assumed]]:
+def assume(
+    root: Path, answers: ResponseStore | None = None, cache: CollectorCache | None = None
+) -> tuple[Configuration, list[Assumed]]:
     """Return a configuration that evaluates the contents of `root`, and its assumptions.
 
     `answers`: also read the settings of a repository with workflows from its server, if this is possible with the
-    credentials in the environment or with these recorded responses.
+    credentials in the environment or with these recorded responses. `cache`: what was read in a similar folder.
     """
     discovered = DiscoveryResult(root)
     known = Path(os.path.relpath(root / baseline.NAME))
     servers = _server_sources(discovered, answers) if answers is not None else {}
-    configuration = replace(_configuration(discovered, servers, answers), baseline=known, known=baseline.load(known))
+    configuration = replace(
+        _configuration(discovered, servers, answers, cache), baseline=known, known=baseline.load(known)
+    )
     return configuration, [*_scope_assumptions(configuration.scope), *_server_assumptions(servers), *notes(discovered)]
 
 
@@ -125,9 +130,10 @@ def _configuration(
     discovered: DiscoveryResult,
     servers: Mapping[str, object] = MappingProxyType({}),
     answers: ResponseStore | None = None,
+    cache: CollectorCache | None = None,
 ) -> Configuration:
     configuration = config.from_sources(discovered.tree.root, {**sources(discovered), **servers}, UNDECLARED)
-    read = _pipeline_facts(configuration, answers)
+    read = _pipeline_facts(configuration, answers, cache)
     jobs = [item[1] for item in read if isinstance(item, tuple) and isinstance(item[1], Job)]
     discovered.tree.mentions.add_jobs(jobs)
     images = {
@@ -167,7 +173,9 @@ def _scope_assumptions(scope: Scope) -> list[Assumed]:
     ]
 
 
-def _pipeline_facts(configuration: Configuration, answers: ResponseStore | None) -> list[tuple[str, Fact] | Gap]:
+def _pipeline_facts(
+    configuration: Configuration, answers: ResponseStore | None, cache: CollectorCache | None
+) -> list[tuple[str, Fact] | Gap]:
     """Return the facts and gaps of the pipelines in this folder, including the workflows that they call."""
     tasks = create_tasks(configuration)
     run = [task for task in tasks if "job" in task.kinds]
@@ -175,8 +183,13 @@ def _pipeline_facts(configuration: Configuration, answers: ResponseStore | None)
     context = CollectContext(configuration.root, "", configuration.scope, places)
     if answers is not None:
         context = replace(context, answers=answers, file_server=find_file_server(tasks, answers))
-    items = (item for task in run for item in task.collector.collect(task.options, context))
-    return [item for item in items if not isinstance(item, Output)]
+    if cache is not None:
+        return [item for number, task in enumerate(run) for item in cache.run(number, task, context, _list_facts)[0]]
+    return [item for task in run for item in _list_facts(task, context.separate())]
+
+
+def _list_facts(task: Task, context: CollectContext) -> list[tuple[str, Fact] | Gap]:
+    return [item for item in task.collector.collect(task.options, context) if not isinstance(item, Output)]
 
 
 def initial_text(root: Path) -> str:

@@ -69,6 +69,13 @@ class SourceLedger(Struct):
         if self._secrets.get(identity):
             self._new_secrets.append((identity, self._secrets[identity]))
 
+    def add_again(self, other: SourceLedger, *, collector: str, read_at: str) -> None:
+        """Add the sources of another ledger, as if a collector read them now."""
+        for identity, source in other.sources.items():
+            packed = other._texts.get(identity)
+            text = None if packed is None else zlib.decompress(packed)
+            self.add(identity, msgspec.structs.replace(source, collector=collector, read_at=read_at), text)
+
     @contextmanager
     def keep_collectors(self) -> Iterator[None]:
         """Keep the collector of each source that was read, even if another one reads it again within the context."""

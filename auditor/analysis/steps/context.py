@@ -317,6 +317,8 @@ class JobContext(Struct, kw_only=True):
     secrets: frozenset[str] = frozenset()
     production_secrets: frozenset[str] = frozenset()
     """The secrets that the configuration declares as production secrets."""
+    uses_production_secrets: bool = False
+    """Whether the effect of a step depends on `production_secrets`."""
     identity_tokens: tuple[str, ...] = ()
     """Names of the identity tokens (OIDC) that the job requests."""
     environment: str = ""
@@ -438,6 +440,7 @@ class JobContext(Struct, kw_only=True):
 
     def production_credentials(self) -> list[str]:
         """Return the secrets and identity tokens with which the job may be able to change production."""
+        self.uses_production_secrets = True
         secrets = [
             name
             for name in sorted(self.secrets)

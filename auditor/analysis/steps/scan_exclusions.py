@@ -242,6 +242,7 @@ def osv(config: str, written: Mapping[str, str], context: JobContext) -> str:
 def _ignores_all_packages(override: dict[str, Any], context: JobContext) -> bool:
     """Return whether an override ignores all packages, or all of one ecosystem."""
     today = context.workspace.context.as_of[:10]
+    context.workspace.depends_on_date |= "effectiveUntil" in override
     vulnerability = override.get("vulnerability")
     is_ignored = override.get("ignore") is True or (
         isinstance(vulnerability, dict) and vulnerability.get("ignore") is True

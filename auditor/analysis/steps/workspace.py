@@ -52,6 +52,8 @@ class Workspace(Struct):
     """Chart -> the words in its templates, None if they are unknown."""
     has_rollouts: bool | None = None
     """Whether the repository may contain Argo Rollouts or Canaries, None if it has not been searched."""
+    depends_on_date: bool = False
+    """Whether the effect of a step depends on the date of the audit."""
     _documents: dict[str, Document | Unreadable | None] = {}
     _scripts: dict[str, Script | None] = {}
 

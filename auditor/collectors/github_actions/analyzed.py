@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping
 from msgspec import Struct
 
 from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.production.unread_steps import UnreadStep
 from auditor.analysis.steps.context import Actions
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions import DeclaredAction
@@ -19,7 +20,7 @@ from auditor.collectors.github_actions.other_repositories import OtherRepositori
 from auditor.collectors.github_actions.steps import StepReader
 from auditor.collectors.github_actions.workflow import Action, Workflow
 from auditor.model.configuration import Scope
-from auditor.model.facts.actions import Secret
+from auditor.model.facts.actions import Secret, Touch
 
 
 class Repository(Struct, frozen=True, kw_only=True):
@@ -61,3 +62,7 @@ class AnalyzedJob(Struct, kw_only=True):
     """Whether the job can request OIDC tokens."""
     runners: list[tuple[str, ...]]
     """The labels of each runner that it can select."""
+    known_touches: list[Touch] = []
+    """Its changes without those of unknown commands."""
+    unread_steps: list[UnreadStep] = []
+    """The unknown commands that deploy or may deploy, which depends on the scope."""

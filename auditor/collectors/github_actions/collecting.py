@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from functools import partial
+from pathlib import Path
 
 from msgspec import UNSET
 from msgspec.structs import replace
@@ -16,6 +17,7 @@ from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.job_files import JobFiles
 from auditor.collectors.github_actions.jobs import analyze_jobs, job_facts
+from auditor.collectors.github_actions.kept_analysis import Analysis, analyze_once
 from auditor.collectors.github_actions.other_repositories import OtherRepositories
 from auditor.collectors.github_actions.parsing.actions import read_action
 from auditor.collectors.github_actions.parsing.check_calls import check_other_calls
@@ -53,15 +55,29 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
             for kind in KINDS:
                 yield Gap(kind=kind, path=name, reason=f"{context.uri(path)} does not exist.", source=source, hint=HINT)
             continue
-        files = read_workflows(path, context)
-        yield from _collect_folder(files, _repository(files, config, others, context), context)
+        analyze = partial(_analyze_folder, path, config, others, context)
+        analysis = analyze_once(config, context, analyze) if len(paths) == 1 else analyze()
+        others = analysis.repository.others
+        yield from analysis.items
+        yield from decide([job.signs for job in analysis.jobs], context.scope)
+        for identity, pipeline, jobs in analysis.pipelines:
+            yield from job_facts(jobs, pipeline, identity, analysis.repository)
     yield from others.assumed
 
 
-def _collect_folder(
-    files: WorkflowFiles, repository: Repository, context: CollectContext
-) -> Iterator[tuple[str, Fact] | Gap | Assumed]:
-    """Yield the facts of one folder with workflows."""
+def _analyze_folder(path: Path, config: Config, others: OtherRepositories, context: CollectContext) -> Analysis:
+    """Read and analyze one folder with workflows."""
+    files = read_workflows(path, context)
+    analysis = Analysis(_repository(files, config, others, context))
+    analysis.items += _analyze_files(files, analysis, context)
+    return analysis
+
+
+def _analyze_files(
+    files: WorkflowFiles, analysis: Analysis, context: CollectContext
+) -> Iterator[tuple[str, Fact] | Gap]:
+    """Yield the facts of the files and pipelines, and add the pipelines to the analysis."""
+    repository = analysis.repository
     for path, reason in files.unreadable:
         source = context.mention(path, status=reason).source
         text = sentence(f"{context.uri(path)} could not be read: {reason}")
@@ -83,7 +99,6 @@ def _collect_folder(
     find_workflow = partial(_find_workflow, workflows, repository.others)
     hosted_name, branch = _hosted_name(files), files.repository.default_branch
     host = files.repository.remote.partition("/")[0]
-    analyzed: list[tuple[str, Pipeline, list[AnalyzedJob]]] = []
     for document, file in sorted(files.parsed, key=lambda parsed: _runs_after_another(parsed[1])):
         workflow = file.workflow
         file_name = document.uri.rsplit("/", 1)[-1]
@@ -111,10 +126,7 @@ def _collect_folder(
         for identity, pipeline in pipelines.items():
             jobs = analyze_jobs(pipeline, identity, repository)
             yield identity, _pipeline_fact(pipeline, jobs, workflow, repository.name)
-            analyzed.append((identity, pipeline, jobs))
-    yield from decide([job.signs for _, _, jobs in analyzed for job in jobs], context.scope)
-    for identity, pipeline, jobs in analyzed:
-        yield from job_facts(jobs, pipeline, identity, repository)
+            analysis.pipelines.append((identity, pipeline, jobs))
 
 
 def _find_workflow(own: Mapping[str, Workflow], others: OtherRepositories, reference: str) -> Workflow | None:

@@ -189,6 +189,7 @@ def _complete_changes(job: AnalyzedJob, repository: Repository) -> None:
     """Add the deployments of unknown commands to a job, and the target to each change."""
     actions, context = job.actions, job.signs.context
     steps = find_unread_steps(job.signs, repository.scope)
+    job.known_touches, job.unread_steps = list(actions.touches), list(steps)
     if job.node.problem and job.signs.declaration(repository.scope) != "production":
         steps = []  # `record_unread_call` has evaluated the call
     steps = apply_call_declaration(steps, context, job.lookup, repository.declared_actions)

@@ -268,7 +268,7 @@ def _evaluate_sides(
     """Return the older configuration and both evaluations. Evidence that the change cannot affect is reused."""
     evaluator.cache.begin()
     with files.track_opened_files() as opened:
-        old = _load_configuration(sides.old)
+        old = _load_configuration(sides.old, evaluator.cache)
         old_evaluation = evaluator.evaluate(old, library)
     subfolder = old[0].root.relative_to(sides.old.top)
 
@@ -278,7 +278,7 @@ def _evaluate_sides(
     if same_rules and not may_be_affected(opened, old_evaluation.evidence.sources.values()):
         return old[0], old_evaluation, old_evaluation.in_folder(sides.new.root)
     evaluator.cache.touched = may_be_affected
-    new = _keep_production(old, _load_configuration(sides.new))
+    new = _keep_production(old, _load_configuration(sides.new, evaluator.cache))
     return old[0], old_evaluation, evaluator.evaluate(new, library, old_evaluation)
 
 
@@ -347,10 +347,10 @@ def _evaluate_by_own_rules(new: Side, evaluator: Evaluator) -> Evaluation | str:
         return str(error)
 
 
-def _load_configuration(side: Side) -> LoadedConfiguration:
+def _load_configuration(side: Side, cache: CollectorCache | None = None) -> LoadedConfiguration:
     """Return the configuration of one side, or the sources that are found there if `auditor.yaml` names none."""
     configuration = rules.read_rules(side).configuration
-    return with_detected_sources(configuration) if configuration is not None else assume(side.root)
+    return with_detected_sources(configuration) if configuration is not None else assume(side.root, cache=cache)
 
 
 def _keep_production(old: LoadedConfiguration, new: LoadedConfiguration) -> LoadedConfiguration:

@@ -57,6 +57,12 @@ def track_opened_files() -> Iterator[set[int]]:
         _open_trackers.pop()
 
 
+def add_opened(inodes: set[int]) -> None:
+    """Count files as opened, because a result that depends on them is used again."""
+    for opened in _open_trackers:
+        opened.update(inodes)
+
+
 def is_tracking_opened_files() -> bool:
     """Return whether `track_opened_files` is active. It does not notice the files that other processes open."""
     return bool(_open_trackers)

@@ -28,13 +28,18 @@ class _Cache:
         self._limit, self._size = limit, 0
 
     def add(self, key: Hashable, result: object, size: int) -> None:
-        if size > self._limit // 4:
+        if size > self._limit // 2:
             return
         if self._size + size > self._limit:
-            while self._size > self._limit * 3 // 4:
+            while self._size + size > self._limit * 3 // 4:
                 self._size -= self.entries.popitem()[1][1]
         self.entries[key] = result, size
         self._size += size
+
+    def remove(self, key: Hashable) -> Any:
+        result, size = self.entries.pop(key, (None, 0))
+        self._size -= size
+        return result
 
 
 _active: ContextVar[_Cache | None] = ContextVar("cache", default=None)
@@ -48,6 +53,17 @@ def share_caches(limit: int = MAX_BYTES) -> Iterator[None]:
         yield
     finally:
         _active.reset(token)
+
+
+def keep(key: tuple[Hashable, ...], result: object, size: int) -> None:
+    """Keep a result of `size` bytes for `take`, if there is room."""
+    if (cache := _active.get()) is not None:
+        cache.add(key, result, size)
+
+
+def take(key: tuple[Hashable, ...]) -> Any:
+    """Remove a result and return it, so that the caller can modify it. Return None if there is none."""
+    return cache.remove(key) if (cache := _active.get()) is not None else None
 
 
 def remember(
