@@ -46,14 +46,17 @@ _TEXTS = (
         "OpenShift templates",
         _YAML,
         b"Template",
-        rb"""(?:^|[{,\s])["']?kind["']?\s*:\s*["']?Template["']?\s*(?:[,}#\n]|$)""",
+        (
+            rb"""kind(?:(?<![^{,\s]kind)|(?<=["']kind)(?<![^{,\s]["']kind))"""  # a literal at the beginning is faster
+            rb"""["']?\s*:\s*["']?Template["']?\s*(?:[,}#\n]|$)"""
+        ),
     ),
     (
         "helmfile",
         _YAML,
         b"releases",
         (
-            rb"(?m)^releases\s*:[ \t]*(?:#.*)?\n(?:[ \t]*(?:#.*)?\n){0,20}[ \t]*-[ \t]+(?:name|chart)\s*:.*\n"
+            rb"releases(?<![^\n]releases)\s*:[ \t]*(?:#.*)?\n(?:[ \t]*(?:#.*)?\n){0,20}[ \t]*-[ \t]+(?:name|chart)\s*:.*\n"
             rb"(?:(?:[ \t#-].*)?\n)*?[ \t]+chart\s*:"
         ),
     ),
@@ -85,7 +88,8 @@ _TEXTS = (
         ),
     ),
     ("Amazon ECS", frozenset({".json"}), b"containerDefinitions", rb'"containerDefinitions"\s*:'),
-    ("Ansible", _YAML, b"kubernetes.", rb"(?m)^[\s-]*(?:kubernetes\.core|community\.kubernetes)\.(?:k8s|helm)\s*:"),
+    ("Ansible", _YAML, b"kubernetes.core.", rb"(?m)^[\s-]*kubernetes\.core\.(?:k8s|helm)\s*:"),
+    ("Ansible", _YAML, b"community.kubernetes.", rb"(?m)^[\s-]*community\.kubernetes\.(?:k8s|helm)\s*:"),
     ("Tanka", frozenset({".json"}), b"tanka.dev", rb'"apiVersion"\s*:\s*"tanka\.dev/'),
     ("KubeVela", _YAML, b"core.oam.dev", rb"(?m)^apiVersion:\s*[\"']?core\.oam\.dev/"),
     (

@@ -5,9 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
 from auditor.readers.text.hcl.files import TERRAFORM
-from auditor.readers.text.yaml import Node, TextError, is_template, parse
+from auditor.readers.text.yaml import Node, TextError, is_template
 
 ENGINES = ("kyverno", "policy-controller", "connaisseur")
 """Names of the charts of admission controllers."""
@@ -20,7 +21,7 @@ _OBJECTS = frozenset({"HelmRelease", "Application", "ApplicationSet", "HelmChart
 CHARTS = _OBJECTS | {HELMFILE, HELM_RELEASE}
 """Kinds of objects that install a chart: of Flux, Argo CD, K3s, kustomize, helmfile and Terraform."""
 _FETCHING = (b"helm.toolkit.fluxcd.io/", b"source.toolkit.fluxcd.io/", b"helm.cattle.io/")
-_RELEASES = re.compile(rb"^releases:", re.MULTILINE)
+_RELEASES = re.compile(rb"releases:(?<![^\n]releases:)")
 _OBJECT = re.compile(rb"^apiVersion:", re.MULTILINE)
 _TELLING = _OBJECTS | {"HelmChartConfig", "OCIRepository", "ConfigMap", "Secret", "Deployment", "List"}
 
@@ -53,7 +54,7 @@ def may_install_controller(data: bytes, name: str) -> bool:
     if is_helmfile(data):
         return True
     try:
-        documents = parse(data)
+        documents = parse_manifest(data)
     except TextError:
         return False
     if name == CHART:

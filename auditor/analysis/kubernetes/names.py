@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from os.path import normpath
 from pathlib import Path
 
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.readers.text.yaml import Node, TextError, parse
 
 # upstream: kubernetes-sigs/kustomize api/konfig/general.go, since 5.0
@@ -24,9 +25,9 @@ _LISTS = ("resources", "bases", "components")
 
 def rollout_namespaces(data: bytes) -> Iterator[str]:
     """Return the namespaces that contain a Rollout or Canary."""
-    if b"argoproj.io/" in data or b"flagger.app/" in data:
+    if (b"argoproj.io/" in data or b"flagger.app/" in data) and (b"Rollout" in data or b"Canary" in data):
         with contextlib.suppress(TextError):
-            for document in parse(data):
+            for document in parse_manifest(data):
                 kind, namespace = document.get("kind"), document.get("metadata", "namespace")
                 if kind is not None and kind.text in {"Rollout", "Canary"} and namespace is not None:
                     yield namespace.text

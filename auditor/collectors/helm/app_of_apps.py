@@ -16,7 +16,7 @@ from auditor.collectors.helm.render import RenderError, Request, render
 from auditor.readers.text import files
 from auditor.readers.text.yaml import TextError, decode
 
-_DELIVERY = re.compile(rb"""^kind:[ \t]*["']?(?:Application|ApplicationSet|HelmRelease)\b""", re.MULTILINE)
+_DELIVERY = re.compile(rb"""kind:(?<![^\n]kind:)[ \t]*["']?(?:Application|ApplicationSet|HelmRelease)\b""")
 _MISSING_ENVIRONMENT = re.compile(r"(?<=[-_./])(?=\.ya?ml$)")
 """Matches the place of an environment that is missing in the name of a file."""
 

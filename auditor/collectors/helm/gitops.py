@@ -13,6 +13,7 @@ from pathlib import Path
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.applications_in_values import applications_in_document, has_applications
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.generators import fill, generate_parameters
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object, objects
@@ -66,7 +67,7 @@ def find_deliveries(data: bytes, path: Path, root: Path) -> Iterator[Delivery]:
     if not any(mark in data for mark in _API_GROUPS) and not has_applications(data):
         return
     try:
-        documents = parse(data)
+        documents = parse_manifest(data)
     except TextError:
         if is_template(data):
             return

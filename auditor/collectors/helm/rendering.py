@@ -92,7 +92,7 @@ def _uses_digest(rendering: RenderResult) -> bool:
 
 def _has_misplaced_digest(rendering: RenderResult) -> bool:
     """Return whether the digest needs another form: the chart itself adds `sha256:`, or uses the value as a tag."""
-    return any(_MISPLACED_DIGEST.search(body) for _, body in rendering.manifests)
+    return any(PLACEHOLDER_DIGEST in body and _MISPLACED_DIGEST.search(body) for _, body in rendering.manifests)
 
 
 def _read_recording(spec: ChartSpec, prepared: PreparedChart, context: CollectContext) -> str:

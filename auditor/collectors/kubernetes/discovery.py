@@ -10,6 +10,7 @@ from pathlib import Path
 
 from auditor.analysis.kubernetes import helmfile
 from auditor.analysis.kubernetes.applications_in_values import has_applications
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.generators import fill, generate_parameters
 from auditor.analysis.kubernetes.installation import (
     CHART,
@@ -48,7 +49,7 @@ from auditor.model.evidence import Assumed
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.hcl.files import TERRAFORM
-from auditor.readers.text.yaml import Node, TextError, is_template, parse, text_of
+from auditor.readers.text.yaml import Node, TextError, is_template, text_of
 
 _MARKS = (b"argoproj.io/", b"flagger.app/", *(f"{group}/".encode() for group in POLICY_GROUPS))
 _ENGINE_MARKS = (
@@ -59,7 +60,7 @@ _ENGINE_MARKS = (
 )
 """Texts in ConfigMaps, Namespaces and chart values that configure an admission controller."""
 _WORKLOADS = {"apps": {"Deployment", "StatefulSet", "DaemonSet"}, "batch": {"Job", "CronJob"}}
-_RUNS = re.compile(rb"""\bkind["']?\s{0,20}:\s{0,20}["']?(?:Deployment|StatefulSet|DaemonSet|Job|CronJob)\b""")
+_RUNS = re.compile(rb"""kind(?<!\wkind)["']?\s{0,20}:\s{0,20}["']?(?:Deployment|StatefulSet|DaemonSet|Job|CronJob)\b""")
 _OBJECT = re.compile(rb"(?=[\s\S]{0,4096}?^apiVersion:)[\s\S]{0,4096}?^kind:", re.MULTILINE)
 """Matches a file with Kubernetes objects."""
 _TARGETS = (b"kind: Application", b"targetNamespace:")
@@ -249,7 +250,7 @@ class Manifests(Discovery):
         """Return the namespaces to which Argo CD and Flux deploy. In an ApplicationSet, they can be names of folders."""
         for path in filter(self.tree.in_use, self._delivering):
             with suppress(files.Unreadable, TextError):
-                for document in parse(files.read(path, root=self.tree.root, limit=MAX_FILE)):
+                for document in parse_manifest(files.read(path, root=self.tree.root, limit=MAX_FILE)):
                     for obj in read_objects(document, Document("", "", b"")):
                         template = obj.node.get("spec", "template", "spec") or obj.node.get("spec") or obj.node
                         namespace = template.get("destination", "namespace") or template.get("targetNamespace")
@@ -384,7 +385,7 @@ def _is_manifest(data: bytes, suffix: str) -> bool:
     if not configures and (not any(mark in data for mark in _MARKS) or b"apiVersion" not in data):
         return False
     try:
-        documents = parse(data)
+        documents = parse_manifest(data)
     except TextError:
         return not (is_template(data) or suffix == ".json")
     if configures and any(_configures(document) for document in documents):
@@ -403,7 +404,7 @@ def _has_only_applications(data: bytes) -> bool:
     if any(mark in data for mark in (*_ENGINE_MARKS, *_MARKS) if mark != b"argoproj.io/"):
         return False
     try:
-        objects = [obj for document in parse(data) for obj in read_objects(document, Document("", "", b""))]
+        objects = [obj for document in parse_manifest(data) for obj in read_objects(document, Document("", "", b""))]
     except TextError:
         return False
     return all(obj.is_a("argoproj.io", *ARGO_CD) for obj in objects if obj.group == "argoproj.io")
@@ -415,7 +416,7 @@ def _is_workload(data: bytes, suffix: str) -> bool:
     if b"apiVersion" not in data or not _RUNS.search(data):
         return False
     try:
-        objects = [obj for document in parse(data) for obj in read_objects(document, Document("", "", b""))]
+        objects = [obj for document in parse_manifest(data) for obj in read_objects(document, Document("", "", b""))]
     except TextError:
         return not (is_template(data) or suffix == ".json")
     return any(obj.kind in _WORKLOADS.get(obj.group, ()) for obj in objects)

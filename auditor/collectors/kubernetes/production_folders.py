@@ -8,6 +8,7 @@ from os.path import normpath
 from pathlib import Path
 from typing import NamedTuple
 
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.generators import fill, generate_parameters
 from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, listed_files
@@ -25,7 +26,7 @@ from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.discovery.base import MAX_FILE, Tree
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
-from auditor.readers.text.yaml import Node, TextError, parse
+from auditor.readers.text.yaml import Node, TextError
 
 
 class _Entry(NamedTuple):
@@ -265,7 +266,7 @@ class ProductionFolders:
         if path not in self._documents:
             try:
                 texts = self._tree.rendered.get(path) or [files.read(path, root=self._root, limit=MAX_FILE)]
-                self._documents[path] = [node for text in texts for node in parse(text)]
+                self._documents[path] = [node for text in texts for node in parse_manifest(text)]
             except (files.Unreadable, TextError):  # reported when the manifests are read
                 self._documents[path] = []
         return self._documents[path]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from auditor.analysis.kubernetes.definitions import DEFINITION, SEPARATOR
 from auditor.analysis.kubernetes.names import nodes
 from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS
 from auditor.readers.text.yaml import Node, TextError, is_template, parse
@@ -36,8 +37,7 @@ _DELIVERY_INPUT = frozenset(
 )
 """Keys under which an object that deploys something sets values of charts, or changes objects."""
 
-_DOCUMENT = re.compile(rb"^---", re.MULTILINE)
-_PRODUCTION = re.compile(rb"(?i)(?<![a-z])(?:prod|prd|production|live)(?![a-z])")
+_PRODUCTION = re.compile(rb"(?<![a-z])(?:prod|prd|production|live)(?![a-z])")
 
 
 def namespaces_in_file(data: bytes, *, kustomization: bool = False) -> set[str]:
@@ -49,8 +49,8 @@ def namespaces_in_file(data: bytes, *, kustomization: bool = False) -> set[str]:
     names: set[str] = set()
     if b"apiVersion" not in data and not kustomization:
         return names
-    for part in _DOCUMENT.split(data):
-        if b"amespace" in part and _PRODUCTION.search(part) and b"CustomResourceDefinition" not in part:
+    for part in SEPARATOR.split(data):
+        if b"amespace" in part and DEFINITION not in part and _mentions_production(part.lower()):
             try:
                 documents = parse(part)
             except TextError:
@@ -64,6 +64,10 @@ def namespaces_in_file(data: bytes, *, kustomization: bool = False) -> set[str]:
                 for name in namespaces_in_document(document)
             )
     return names
+
+
+def _mentions_production(text: bytes) -> bool:
+    return (b"prod" in text or b"prd" in text or b"live" in text) and _PRODUCTION.search(text) is not None
 
 
 def namespaces_in_document(document: Node) -> Iterator[str]:

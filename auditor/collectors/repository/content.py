@@ -26,6 +26,8 @@ _ADMISSION = compile_lazily(
     rb"""|\bkind["']?[ \t]*:[ \t]*["']?(?:Validating|Mutating)AdmissionPolicy"""
     rb"""|\bname["']?[ \t]*:[ \t]*["']?config-policy-controller\b"""
 )
+_MARKS = (b"kyverno.io/", b"sigstore.dev/", b"AdmissionPolicy", b"config-policy-controller", b"onnaisseur")
+"""Each file with an admission policy contains one of these texts."""
 _CONNAISSEUR = compile_lazily(rb"""\b(?:validators|trustRoots)["']?[ \t]*:""")
 _POLICY = compile_lazily(rb"""\bpolicy["']?[ \t]*:""")
 _COMMENT = compile_lazily(rb"(?m)(?:^|(?<=[ \t]))(?:#|//[ \t]).*$")
@@ -35,6 +37,8 @@ _COMMENT = compile_lazily(rb"(?m)(?:^|(?<=[ \t]))(?:#|//[ \t]).*$")
 def _has_admission_policy(data: bytes) -> bool:
     """Return whether a manifest contains an admission policy, an exception to one, or the configuration of
     Connaisseur."""
+    if not any(mark in data for mark in _MARKS):
+        return False
     if data.lstrip()[:1] == b"{" and not _is_kubernetes_json(data):
         return False  # for example a report that quotes a policy
     return _ADMISSION.search(data) is not None or (

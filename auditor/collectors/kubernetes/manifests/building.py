@@ -9,6 +9,7 @@ from pathlib import Path
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.names import possible_paths
 from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
 from auditor.collectors.kubernetes.manifests.changes import Change
@@ -26,12 +27,11 @@ from auditor.collectors.kubernetes.manifests.patches import SCHEMA
 from auditor.collectors.kubernetes.manifests.unread_file import (
     facts_hidden_by_file,
     facts_hidden_by_text,
-    without_definitions,
 )
 from auditor.evidence.context import CollectContext
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
-from auditor.readers.text.yaml import Node, TextError, decode, is_template, parse
+from auditor.readers.text.yaml import Node, TextError, decode, is_template
 
 MAX_KUSTOMIZATIONS, MAX_NESTED = 20_000, 100
 _ADDING = (b"://", b"git@", b"github.com/", b"enerator", b"helmChart")
@@ -82,7 +82,7 @@ def parse_file(path: Path, context: CollectContext, manifests: Manifests) -> tup
         )
         return None
     try:
-        return document, parse(without_definitions(document.data))
+        return document, parse_manifest(document.data)
     except TextError as error:
         template = is_template(document.data)
         reason = (

@@ -9,6 +9,7 @@ from pathlib import Path
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.applications_in_values import has_applications
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.names import possible_paths
 from auditor.analysis.kubernetes.objects import WORKLOADS, Object, Trouble
 from auditor.analysis.production.declared import is_other_environment
@@ -39,13 +40,12 @@ from auditor.collectors.kubernetes.manifests.unapplied_folders import (
     find_commented_folders,
     is_replaced,
 )
-from auditor.collectors.kubernetes.manifests.unread_file import without_definitions
 from auditor.collectors.kubernetes.manifests.unread_folders import unread_policies
 from auditor.collectors.kubernetes.manifests.variables import VariableSources
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
-from auditor.readers.text.yaml import TextError, parse
+from auditor.readers.text.yaml import TextError
 
 _DELIVERING = frozenset({"Kustomization", "Application", "ApplicationSet", "GitRepository"})
 _BASES = frozenset({"base", "bases"})
@@ -120,7 +120,7 @@ class AppliedFolders:
                     continue
                 document = build.context.document(path)
                 self._commented |= find_commented_folders(data, build.context.place_of(path).root.absolute())
-                objects = [obj for node in parse(without_definitions(data)) for obj in read_objects(node, document)]
+                objects = [obj for node in parse_manifest(data) for obj in read_objects(node, document)]
             except (files.Unreadable, TextError):  # reported when the file is read
                 self._record_unread(path, data)
                 continue

@@ -7,8 +7,8 @@ from fnmatch import fnmatchcase
 from os.path import normpath
 from pathlib import Path
 
+from auditor.analysis.kubernetes.definitions import without_definitions
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
-from auditor.collectors.kubernetes.manifests.unread_file import without_definitions
 from auditor.discovery.base import MAX_FILE
 from auditor.readers.folders import walk
 from auditor.readers.text import files

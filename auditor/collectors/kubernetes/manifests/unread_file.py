@@ -6,6 +6,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+from auditor.analysis.kubernetes.definitions import DEFINITION, SEPARATOR, TOP_LEVEL_KIND
 from auditor.analysis.kubernetes.installation import CHARTS
 from auditor.analysis.rollouts import KINDS
 from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
@@ -18,13 +19,10 @@ from auditor.readers.text.yaml import TextError, decode
 MAX_BYTES = 128 * 1024 * 1024
 """Maximum size of a file whose text is searched for kinds."""
 _KIND = re.compile(rb"""\bkind["']?\s{0,20}:\s{0,20}["']?([^\s"',}#]+)""")
-_TOP_LEVEL_KIND = re.compile(rb"""^["']?kind["']?\s{0,20}:\s{0,20}["']?([^\s"',}#]+)""", re.MULTILINE)
 _API_VERSION = re.compile(rb"""^["']?apiVersion["']?\s{0,20}:\s{0,20}["']?([\w./-]+)""", re.MULTILINE)
-_SEPARATOR = re.compile(rb"^---", re.MULTILINE)
 _BEGINNING = 64 * 1024
 """Number of bytes within which the first object of a manifest begins."""
-_DEFINITION = b"CustomResourceDefinition"
-_BULK = frozenset({_DEFINITION, b"ConfigMap", b"Secret"})
+_BULK = frozenset({DEFINITION, b"ConfigMap", b"Secret"})
 _NAME = re.compile(r"[\w.-]+")
 _ADMISSION = frozenset(ADMISSION_KINDS)
 _FROM_MANIFESTS = _ADMISSION | {"namespace", "workload", *KINDS}
@@ -52,19 +50,8 @@ def read_without_bulk(path: Path, root: Path) -> bytes:
         return b""
     if b"apiVersion" not in data[:_BEGINNING]:
         return b""
-    documents = _SEPARATOR.split(data)
-    return b"---".join(text for text in documents if not _BULK.issuperset(_TOP_LEVEL_KIND.findall(text) or [b""]))
-
-
-def without_definitions(data: bytes) -> bytes:
-    """Return a manifest with empty lines instead of its CustomResourceDefinitions. No control evaluates them, and they
-    can exceed the limits of the parser."""
-    if _DEFINITION not in data:
-        return data
-    return b"---".join(
-        b"\n" * text.count(b"\n") if _TOP_LEVEL_KIND.findall(text) == [_DEFINITION] else text
-        for text in _SEPARATOR.split(data)
-    )
+    documents = SEPARATOR.split(data)
+    return b"---".join(text for text in documents if not _BULK.issuperset(TOP_LEVEL_KIND.findall(text) or [b""]))
 
 
 def facts_hidden_by_text(data: bytes) -> frozenset[str] | None:
@@ -73,7 +60,7 @@ def facts_hidden_by_text(data: bytes) -> frozenset[str] | None:
         text = decode(data).encode()
     except (TextError, UnicodeEncodeError):
         return None
-    hidden = [_facts_hidden_by_document(document) for document in _SEPARATOR.split(text)] if b"kind" in text else [None]
+    hidden = [_facts_hidden_by_document(document) for document in SEPARATOR.split(text)] if b"kind" in text else [None]
     facts = [facts for facts in hidden if facts is not None]
     return frozenset[str]().union(*facts) if len(facts) == len(hidden) else None
 
@@ -108,5 +95,5 @@ def _is_of_other_product(document: bytes) -> bool:
 def _kinds(document: bytes) -> list[bytes]:
     """Return the kinds of the objects in a document. A definition also names the kind that it defines, and a role
     binding the kinds of its subjects, but these are not at the top level."""
-    kinds: list[bytes] = _TOP_LEVEL_KIND.findall(document)
+    kinds: list[bytes] = TOP_LEVEL_KIND.findall(document)
     return kinds if kinds and not any(kind.endswith(b"List") for kind in kinds) else _KIND.findall(document)

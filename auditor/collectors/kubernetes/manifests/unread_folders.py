@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Iterator
 from pathlib import Path
 
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.installation import CHART, ENGINES, controller_of_chart
 from auditor.analysis.kubernetes.names import TESTS
 from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
@@ -14,7 +15,7 @@ from auditor.collectors.kubernetes.manifests.building import Build, kustomizatio
 from auditor.collectors.kubernetes.manifests.chart_objects import DELIVERY_MARKS, POLICY_MARKS
 from auditor.collectors.kubernetes.manifests.delivered_folders import Delivery, deliveries
 from auditor.collectors.kubernetes.manifests.kustomization import configures_controller
-from auditor.collectors.kubernetes.manifests.unread_file import facts_hidden_by_file, without_definitions
+from auditor.collectors.kubernetes.manifests.unread_file import facts_hidden_by_file
 from auditor.collectors.kubernetes.policy_kinds import find_kind
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.discovery.base import ARCHIVES, NOT_LIVE
@@ -22,7 +23,7 @@ from auditor.evidence.context import CollectContext
 from auditor.readers.folders import walk
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
-from auditor.readers.text.yaml import TextError, parse
+from auditor.readers.text.yaml import TextError
 
 _SUFFIXES = frozenset({".yaml", ".yml", ".json"})
 _MARKS = (*POLICY_MARKS, *DELIVERY_MARKS, *(engine.encode() for engine in ENGINES))
@@ -114,7 +115,7 @@ def _objects(path: Path, context: CollectContext) -> list[Object] | None:
         if not any(mark in data for mark in _MARKS):
             return []
         document = Document("", context.uri(path), data)
-        return [obj for node in parse(without_definitions(data)) for obj in read_objects(node, document)]
+        return [obj for node in parse_manifest(data) for obj in read_objects(node, document)]
     except (files.Unreadable, TextError):
         hidden = facts_hidden_by_file(path, context.root)
         return None if hidden is None or not hidden.isdisjoint(_ADMISSION) else []
