@@ -49,6 +49,7 @@ class Tree:
     def __init__(self, root: Path, base: Path) -> None:
         """Search in `root`. Paths in `sources` are relative to `base`."""
         self.root, self.base = root, base
+        self._prefix = f"{root.as_posix()}/"
         self.mentions = Mentions()
         self.repositories: set[Path] = set()
         """Folders that are repositories themselves."""
@@ -69,7 +70,8 @@ class Tree:
 
     def relative_path(self, path: Path) -> str:
         """Return a path relative to the searched folder, for messages."""
-        return path.relative_to(self.root).as_posix()
+        name, start = path.as_posix(), self._prefix
+        return name[len(start) :] if name.startswith(start) else path.relative_to(self.root).as_posix()
 
     def repository_of(self, path: Path) -> Path:
         """Return the checkout that contains a path if the searched folder only contains checkouts, otherwise this
@@ -98,8 +100,8 @@ class Tree:
         return path in self.used or not (
             any(part in NOT_LIVE and not self._is_environment(path, depth) for depth, part in enumerate(parts))
             or any(part.lstrip("._").lower() in ARCHIVES for part in parts[:-1])
-            or not self._tests.isdisjoint(path.parents)
-            or any(fnmatch(path.name, pattern) for pattern in self._test_data.get(path.parent, ()))
+            or (self._tests and not self._tests.isdisjoint(path.parents))
+            or (self._test_data and any(fnmatch(path.name, name) for name in self._test_data.get(path.parent, ())))
         )
 
     def _is_environment(self, path: Path, depth: int) -> bool:
@@ -211,7 +213,8 @@ class Discovery:
     def settle(self) -> None:
         """Separate files in use from examples, tests and archives."""
         self.left_out = sorted(path for path in self.found if not self.in_use(path))
-        self.found = [path for path in self.found if path not in set(self.left_out)]
+        left_out = set(self.left_out)
+        self.found = [path for path in self.found if path not in left_out]
 
     def repositories(self) -> Iterable[Path]:
         """Return the repositories of the files that were found."""

@@ -50,6 +50,7 @@ _CODE = (
     ),
     (compile_lazily(r"(?:.*/)?[VRB]\w*__\w+\.(?:java|kt)"), "Java"),
 )
+_IN_CHANGELOG = compile_lazily(r"db\.changelog|(?:^|/)(?:changelog|liquibase)/.+\.(?:xml|ya?ml|json)\Z")
 _PGROLL = compile_lazily(r"(?:.*/)?(?:migrations?|pgroll)/\d[\w.-]*\.(?:json|ya?ml)")
 _OPERATIONS = compile_lazily(rb"operations[\"']?\s*:")
 _GOOSE = compile_lazily(rb"^[ \t]*--[ \t]*\+goose[ \t]+Up\b", re.MULTILINE | re.IGNORECASE)
@@ -88,8 +89,8 @@ def looks_like_migration(path: str) -> bool:
     *folders, name = path.split("/")
     if NOT_RUN.intersection(_deciding_folders(folders, name)):
         return False
-    low = {folder.lower() for folder in folders}
     if name.endswith(".sql"):
+        low = {folder.lower() for folder in folders}
         return (
             bool(_HOMES & low)
             or _FLYWAY.fullmatch(name) is not None
@@ -100,9 +101,14 @@ def looks_like_migration(path: str) -> bool:
     return (
         name in {"sqitch.plan", "alembic.ini", "atlas.sum", "migration_lock.toml"}
         or path.endswith("meta/_journal.json")
-        or re.search(r"db\.changelog|(?:^|/)(?:changelog|liquibase)/.+\.(?:xml|ya?ml|json)\Z", path) is not None
-        or any(pattern.fullmatch(path) for pattern, _ in _CODE)
+        or (("changelog" in path or "liquibase" in path) and _IN_CHANGELOG.search(path) is not None)
+        or (_may_be_code(path) and any(pattern.fullmatch(path) for pattern, _ in _CODE))
     )
+
+
+def _may_be_code(path: str) -> bool:
+    """Return whether a pattern in `_CODE` can match a path. This test is much faster."""
+    return "igrat" in path or "alembic" in path or "__" in path
 
 
 def may_be_marked(path: str) -> bool:

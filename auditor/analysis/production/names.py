@@ -15,8 +15,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection
+from functools import partial
 
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.short_texts import cache_short_texts
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
@@ -50,6 +52,7 @@ ENVIRONMENT_PARENTS = frozenset(
 """Names of folders that contain one folder for each environment."""
 
 
+@partial(cache_short_texts, entries=4096, length=100)
 def _find_environment_words(name: str) -> list[bool]:
     """Return for each word that indicates an environment whether it indicates production."""
     words = [word.lower() for word in _WORD.findall(name)]

@@ -15,8 +15,7 @@ class Workflows(Discovery):
     """Finds the folders with workflows. Each of them belongs to a repository of its own."""
 
     def owns(self, path: Path) -> bool:
-        folder = path.parent if path.suffix in SUFFIXES else path
-        return folder.parts[-2:] == Path(PIPELINES).parts
+        return "/".join(path.parts[-3:-1] if path.suffix in SUFFIXES else path.parts[-2:]) == PIPELINES
 
     def see(self, file: File) -> None:
         if self in file.owners and file.path.parent not in self.found:

@@ -84,7 +84,7 @@ class Manifests(Discovery):
 
     def __init__(self, tree: Tree) -> None:
         super().__init__(tree)
-        self._charts: list[Path] = []
+        self._charts: set[Path] = set()
         self._installing: list[Path] = []
         """Files that may install an admission controller, through which Flux applies folders, or with roles."""
         self._fetching: list[Path] = []
@@ -118,7 +118,7 @@ class Manifests(Discovery):
         if may_build_images(file.name):
             self._building.append(file.path)
         if file.name == CHART:
-            self._charts.append(file.path.parent)
+            self._charts.add(file.path.parent)
         if "templates" in file.path.parts and file.suffix in _SUFFIXES:
             self._templates.setdefault(file.path.parent, set()).update(_created_objects(file.data or b""))
         if may_declare_releases(file.path) and installs_policy_chart(file.data or b"", file.path, self.tree.root):
@@ -136,6 +136,7 @@ class Manifests(Discovery):
         if (
             file.suffix in _SUFFIXES
             and file.path not in self._kustomizations
+            and file.path.parent not in self._others
             and not _has_other_objects(file.data or b"")
         ):
             self._others.update(file.path.parents)
@@ -302,7 +303,7 @@ class Manifests(Discovery):
         return {kind for folder in folders for kind in self._templates[folder]}
 
     def _in_chart(self, path: Path) -> bool:
-        return path not in self._values and any(path.is_relative_to(chart) for chart in self._charts)
+        return bool(self._charts) and path not in self._values and not self._charts.isdisjoint((path, *path.parents))
 
     def _add_kustomizations(self) -> None:
         """Add the kustomizations that can move, change or omit the manifests."""
@@ -382,7 +383,7 @@ def _is_manifest(data: bytes, suffix: str) -> bool:
     """Return whether a file contains a policy or a rollout. Also true if the file seems to contain one but is invalid,
     so that this is reported."""
     configures = any(mark in data for mark in _ENGINE_MARKS) or (b"application:" in data and b"trustRoots:" in data)
-    if not configures and (not any(mark in data for mark in _MARKS) or b"apiVersion" not in data):
+    if not configures and (b"apiVersion" not in data or not any(mark in data for mark in _MARKS)):
         return False
     try:
         documents = parse_manifest(data)

@@ -89,7 +89,7 @@ def find_by_content(globs: Iterable[str], paths: Iterable[str], path_hits: Itera
     }
     result = ContentHits()
     names_by_path: dict[str, list[str]] = {}
-    archives = {archive: _reference_to(archive) for path in paths if (archive := _archive_of(path))}
+    archives = set(map(_archive_of, paths)) - {""}
     applied_archives: set[str] = set()
     for path in paths:
         if path in excluded:
@@ -102,7 +102,7 @@ def find_by_content(globs: Iterable[str], paths: Iterable[str], path_hits: Itera
                 result.unreadable[path] = error.reason
             continue
         if not _archive_of(path):
-            applied_archives |= {archive for archive, reference in archives.items() if reference.search(data)}
+            applied_archives |= {archive for archive in archives if _refers_to(archive, data)}
         if matching_names := [glob for glob in possible_names if _matches_outside_comments(data, CONTENTS[glob][1])]:
             names_by_path[path] = matching_names
     for path in list(names_by_path):
@@ -123,10 +123,11 @@ def _archive_of(path: str) -> str:
     return "/".join(folders[: names.index(True) + 1]) if any(names) else ""
 
 
-def _reference_to(archive: str) -> re.Pattern[bytes]:
-    """Return a pattern for manifests that apply the files of an archive: a list entry or `path` with its name."""
-    name = re.escape(archive.rpartition("/")[2].encode())
-    return re.compile(rb"(?m)^[ \t]*(?:-|path:)[^\n#]{0,300}(?<![\w-])" + name + rb"(?:/|[\"']?[ \t\r]*$)")
+def _refers_to(archive: str, data: bytes) -> bool:
+    """Return whether a manifest applies the files of an archive: it has a list entry or `path` with its name."""
+    name = archive.rpartition("/")[2].encode()
+    pattern = rb"[ \t]*(?:-|path:)[^\n#]{0,300}(?<![\w-])" + re.escape(name) + rb"(?:/|[\"']?[ \t\r]*$)"
+    return name in data and any(re.match(pattern, line) for line in data.split(b"\n") if name in line)
 
 
 def _matches_outside_comments(data: bytes, has_content: Callable[[bytes], bool]) -> bool:

@@ -74,7 +74,7 @@ def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES) -> byt
     Raises Unreadable if the file is larger than `limit` bytes, or outside `root` after links are followed.
     """
     try:
-        if root is not None and not _is_below_without_links(path, root) and not _is_inside(path.resolve(), root):
+        if root is not None and not is_inside(path, root):
             if Path(os.path.relpath(path, root)).parts[:1] != ("..",):
                 raise Unreadable("a symbolic link to a file outside the audited folder")
             raise Unreadable(
@@ -126,7 +126,11 @@ def _is_below_without_links(path: Path, root: Path) -> bool:
     return True
 
 
-def _is_inside(resolved: Path, root: Path) -> bool:
+def is_inside(path: Path, root: Path) -> bool:
+    """Return whether a path is in a folder after links are followed."""
+    if _is_below_without_links(path, root):
+        return True
+    resolved = path.resolve()
     return str(resolved).startswith(f"{root}{os.sep}") or resolved.is_relative_to(root.resolve())
 
 

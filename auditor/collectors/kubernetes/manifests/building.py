@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from os.path import normpath
+from os.path import isfile, normpath
 from pathlib import Path
 
 from msgspec import Struct
@@ -325,4 +325,6 @@ class Build(Struct, dict=True):
 
 def kustomization_of(folder: Path) -> Path | None:
     """Return the kustomization in a folder, None if there is none."""
-    return next((folder / name for name in NAMES if (folder / name).is_file()), None)
+    if isfile(folder):  # noqa: PTH113 - most entries of kustomizations are files
+        return None
+    return next((path for name in NAMES if (path := folder / name).is_file()), None)

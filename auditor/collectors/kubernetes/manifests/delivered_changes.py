@@ -58,6 +58,7 @@ class AppliedFolders:
     def __init__(self, build: Build) -> None:
         self._build, self._root = build, build.context.root.absolute()
         self._of: dict[Path, list[Delivery]] = {}
+        self._applying: dict[Path, list[Delivery]] = {}
         self._edits: dict[Delivery, list[Step]] = {}
         self._variables = VariableSources(build.pending, build.context)
         self._substitutions: dict[Delivery, list[Step]] = {}
@@ -290,14 +291,16 @@ class AppliedFolders:
         """Return the deliveries that apply a folder, as a kustomization or as separate files."""
         if not self._of or (not is_listed and kustomization_of(root) is not None):
             return []
-        above = [
-            delivery
-            for folder in root.parents
-            if folder in self._of and kustomization_of(folder) is None
-            for delivery in self._of[folder]
-            if delivery.below
-        ]
-        return [*self._of.get(root, ()), *above]
+        if root not in self._applying:
+            above = [
+                delivery
+                for folder in root.parents
+                if folder in self._of and kustomization_of(folder) is None
+                for delivery in self._of[folder]
+                if delivery.below
+            ]
+            self._applying[root] = [*self._of.get(root, ()), *above]
+        return self._applying[root]
 
     def _with_edits(self, way: Way, delivery: Delivery) -> Steps:
         """Return the changes of a way together with those that the delivery adds to the kustomization.

@@ -28,17 +28,18 @@ class Environments:
     def __init__(self, context: CollectContext, cluster: str) -> None:
         self._context, self._cluster = context, cluster
         self._of: dict[Path, bool | None] = {}
+        self._clusters: dict[Path, Path | None] = {}
         self._siblings: dict[Path, list[Path]] = {}
         self._bases: dict[Path, set[Path]] = {}
 
     def add_bases(self, folder: Path, listed: Collection[Path]) -> None:
         """Record what a kustomization lists. Folders that list the same targets are environments of one application."""
+        self._clusters.clear()
         for ancestor in (folder, *folder.parents):
             if ancestor == self._context.root:
                 break
-            self._bases.setdefault(ancestor, set()).update(
-                target for target in listed if not target.is_relative_to(ancestor)
-            )
+            listed = [target for target in listed if not target.is_relative_to(ancestor)]
+            self._bases.setdefault(ancestor, set()).update(listed)
 
     def is_other(self, folder: Path) -> bool | None:
         """Return whether a folder belongs to another environment than production, None if its path does not show it."""
@@ -57,18 +58,15 @@ class Environments:
 
     def cluster_folder(self, folder: Path) -> Path | None:
         """Return the outermost folder in a path that stands for one of several environments, None if there is none."""
-        return next(
-            (
-                ancestor
-                for ancestor in reversed(self._ancestors(folder))
-                if ancestor.name not in ENVIRONMENT_PARENTS
-                and not is_shared(ancestor.name)
-                and (
-                    ancestor.parent.name in ENVIRONMENT_PARENTS
-                    or self._shares_bases(ancestor, self._list_siblings(ancestor))
-                )
-            ),
-            None,
+        if folder not in self._clusters:
+            self._clusters[folder] = next(filter(self._is_cluster, reversed(self._ancestors(folder))), None)
+        return self._clusters[folder]
+
+    def _is_cluster(self, folder: Path) -> bool:
+        return (
+            folder.name not in ENVIRONMENT_PARENTS
+            and not is_shared(folder.name)
+            and (folder.parent.name in ENVIRONMENT_PARENTS or self._shares_bases(folder, self._list_siblings(folder)))
         )
 
     def _ancestors(self, folder: Path) -> list[Path]:

@@ -21,6 +21,7 @@ from auditor.collectors.kubernetes.manifests.patches import SCHEMA
 from auditor.collectors.kubernetes.manifests.transforming import read_changes
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.document import Document
+from auditor.readers.text.files import is_inside
 from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import Node
 from auditor.words import clip
@@ -134,7 +135,7 @@ def _local_paths(
                     unrelated=not changing and _is_unrelated(item.text, path, context),
                 )
             )
-        elif not target.resolve().is_relative_to(context.root.resolve()):
+        elif not is_inside(target, context.root):
             kustomization.changes.append(
                 Change(
                     f"the kustomization lists {item.text}, which is outside the folder of auditor.yaml",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from fnmatch import fnmatchcase
-from os.path import normpath
+from os.path import join, normpath
 from pathlib import Path
 
 from auditor.analysis.kubernetes.definitions import without_definitions
@@ -38,7 +38,12 @@ class NamedPaths:
                 self._is_complete = False
             elif path.suffix.lower() not in _DOCUMENTS and path.name != "CODEOWNERS":
                 self._add_file(path)
-        self._globs = [name for name in self._named if "*" in name]
+        self._globs: dict[str, list[str]] = {}
+        """Last part of a glob, or `*` if this is a pattern -> the globs."""
+        for name in self._named:
+            if "*" in name:
+                last = name.rpartition("/")[2]
+                self._globs.setdefault("*" if "*" in last else last, []).append(name)
 
     def _add_file(self, path: Path) -> None:
         try:
@@ -48,8 +53,8 @@ class NamedPaths:
             return
         if path.suffix not in _SETTINGS and not _TOOLS.search(data):
             return
-        home = path.parent.relative_to(self._repository)
-        for line in without_definitions(data).decode(errors="replace").replace("\\\n", " ").splitlines():
+        home = str(path.parent.relative_to(self._repository))
+        for line in set(without_definitions(data).decode(errors="replace").replace("\\\n", " ").splitlines()):
             if len(line) > _MAX_LINE or line.lstrip().startswith("#"):
                 continue
             applies = "kubectl" in line or "oc " in line
@@ -58,7 +63,7 @@ class NamedPaths:
             applies = applies and _APPLIES.search(line) is not None
             for word in _WORD.findall(_EXPRESSION.sub("*", line)):
                 if ("/" in word or applies) and "**" not in word and word.strip("*/."):
-                    names = {normpath(home / word)}
+                    names = {normpath(join(home, word))}  # noqa: PTH118 - faster
                     if path.name not in KUSTOMIZATIONS:  # the working folder is unknown
                         names.add("*/" + normpath(word).lstrip("./"))
                     self._named |= names
@@ -67,7 +72,8 @@ class NamedPaths:
     def may_apply(self, folder: Path) -> bool:
         """Return whether a file names a folder, or has a pattern for it."""
         name = folder.relative_to(self._repository).as_posix()
-        return not self._is_complete or name in self._named or any(_matches(name, glob) for glob in self._globs)
+        globs = [*self._globs.get(folder.name, ()), *self._globs.get("*", ())]
+        return not self._is_complete or name in self._named or any(_matches(name, glob) for glob in globs)
 
     def applies(self, folder: Path) -> bool:
         """Return whether a command that applies manifests names a folder literally."""

@@ -29,6 +29,7 @@ def images_of_way(way: Way) -> Iterator[tuple[str, At]]:
 def images_of_custom_resource(obj: Object) -> Iterator[tuple[str, At]]:
     """Yield the images that a kustomization sets in an object other than a workload, such as a Service of Knative."""
     for node in () if is_workload(obj) or obj.kind in CHARTS else nodes(obj.node):
-        for container in (container for role in ROLES for container in node.children(role)):
+        roles = [role for role in ROLES if role in node.entries] if node.entries else ()
+        for container in (container for role in roles for container in node.children(role)):
             if (image := container.get("image")) is not None and image.source not in {"", obj.document.source}:
                 yield image.text, obj.at(image)
