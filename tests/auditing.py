@@ -30,6 +30,7 @@ from auditor.policy.run_controls import Evaluation
 from auditor.policy.run_controls import evaluate as ask
 from auditor.readers import git_example
 from auditor.readers.http.response_store import ResponseStore, default_folder
+from auditor.readers.text import memo
 from auditor.readers.text.durations import parse_duration
 from auditor.runs.store import Store
 from auditor.runs.store.previous_run import find_previous_run
@@ -68,7 +69,7 @@ def collect(folder: Path, *, as_of: str = AS_OF, jobs: int = 0, **settings: Any)
     """Return the evidence of a folder, with the recorded responses in it. Probes run if auditor.yaml declares them."""
     path = folder / "auditor.yaml"
     notes = settings.pop("notes", [])
-    with api.Runtime(as_of=as_of, jobs=jobs, on_note=notes.append) as runtime:
+    with api.Runtime(as_of=as_of, jobs=jobs, on_note=notes.append) as runtime, memo.share_caches():
         runtime.responses = answering.recorded(folder) or ResponseStore(default_folder())
         return collect_project(
             project(folder), runtime, **{"probe": path.exists() and b"probe:" in path.read_bytes(), **settings}

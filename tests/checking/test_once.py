@@ -103,12 +103,3 @@ def test_opened_files_are_identified_by_inode(tmp_path):
         files.read(tmp_path / "other")
     assert inner == opened
     assert len(outer) == 2
-
-
-def test_memo_is_shared_temporarily():
-    assert memo.get_cache("a") is not memo.get_cache("a")
-    with memo.share_caches():
-        memo.get_cache("a")["x"] = 1
-        assert memo.get_cache("a") == {"x": 1}
-        assert memo.get_cache("b") == {}
-    assert memo.get_cache("a") == {}

@@ -12,6 +12,7 @@ from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model import Fact, Gap
 from auditor.model.evidence import Assumed
 from auditor.model.facts.migrations import MigrationContract
+from auditor.readers.text import memo
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import TextError, decode
 
@@ -93,7 +94,7 @@ def _contracts(reader: RepositoryReader, paths: list[str]) -> Iterator[tuple[str
         identity = reader.identify(path)
         try:
             data = reader.peek(path)
-            policies, line = documents.documented_policies(decode(data))
+            policies, line = _documented_policies(data)
             if policies:
                 document = reader.open(path)
                 yield identity, MigrationContract(at=document.at(line=line, column=1), says=policies)
@@ -105,3 +106,8 @@ def _contracts(reader: RepositoryReader, paths: list[str]) -> Iterator[tuple[str
             source = reader.context.mention(reader.place.root / path).source
             reason = describe_read_error(identity, error.message)
             yield Gap(kind="migration_contract", path=identity, reason=reason, source=source, line=error.line)
+
+
+def _documented_policies(data: bytes) -> tuple[list[str], int]:
+    """Search a document once for both sides of a comparison."""
+    return memo.remember(("migration policies", data), lambda: documents.documented_policies(decode(data)), lambda _: 0)

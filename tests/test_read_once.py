@@ -1,0 +1,165 @@
+"""An audit parses, renders and analyzes each thing once. This must not change the evidence."""
+
+from collections import Counter
+from contextlib import nullcontext
+
+import pytest
+
+from auditor import api, evidence
+from auditor.analysis.kubernetes import partial_templates
+from auditor.analysis.kubernetes.definitions import without_definitions
+from auditor.cli import run
+from auditor.collectors.github_actions import collecting
+from auditor.collectors.helm import render
+from auditor.readers.text import memo, yaml
+from tests import auditing, real
+from tests.checking.test_check import commit, edit, git
+from tests.test_discover import tree
+
+WORKFLOW = ".github/workflows/deploy.yml"
+DEPLOYMENT = """\
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: shop, namespace: prod}
+spec: {template: {spec: {containers: [{name: shop, image: "ghcr.io/my-org/shop:1"}]}}}
+"""
+DEFINITION = """\
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: applications.argoproj.io}
+spec: {names: {kind: Application}, description: "argoproj.io/v1alpha1 Rollout, kind: Deployment"}
+"""
+APPLICATION = """\
+apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: shop-prod, namespace: argocd}
+spec: {source: {repoURL: "https://github.com/my-org/shop", path: %s}, destination: {namespace: prod}}
+"""
+
+
+def workflow(script: str, secret: str = "KUBECONFIG") -> str:
+    return f"""\
+on: {{push: {{branches: [main]}}}}
+jobs:
+  ship:
+    runs-on: ubuntu-latest
+    env: {{ACCESS: "${{{{ secrets.{secret} }}}}"}}
+    steps:
+      - uses: actions/checkout@v4
+      - run: {script}
+"""
+
+
+def count_calls(monkeypatch, module, name, key=lambda *_: "") -> Counter:
+    calls, function = Counter(), getattr(module, name)
+    monkeypatch.setattr(module, name, lambda *given: calls.update([key(*given)]) or function(*given))
+    return calls
+
+
+def collect(folder) -> bytes:
+    return evidence.encode(api.collect(folder, api.Runtime(as_of=auditing.AS_OF, offline=True, jobs=1)))
+
+
+def test_each_manifest_is_parsed_once_without_its_definitions(tmp_path, monkeypatch):
+    texts = {
+        "argocd/shop.yaml": APPLICATION % "shop/prod",
+        "argocd/install.yaml": f"{DEFINITION}---\n{DEPLOYMENT.replace('shop', 'argo').replace('prod', 'argocd')}",
+        "shop/prod/kustomization.yaml": "resources: [shop.yaml]\n",
+        "shop/prod/shop.yaml": DEPLOYMENT,
+        "data/talks.yaml": "- title: A talk\n",
+    }
+    parsed = count_calls(monkeypatch, yaml, "_build_documents", lambda text, _: text)
+    collect(tree(tmp_path, **texts))
+    assert parsed[DEPLOYMENT] == parsed[texts["argocd/shop.yaml"]] == 1
+    assert set(parsed.values()) == {1}
+    assert not any("CustomResourceDefinition" in text or "A talk" in text for text in parsed)
+
+
+@pytest.mark.parametrize("kind", ["kind:", '"kind":', "'kind' :"])
+def test_only_definitions_at_the_top_level_are_skipped(kind):
+    definition = DEFINITION.replace("\nkind:", f"\n{kind}").encode()
+    nested = b"\nkind: List\nitems:\n  - kind: CustomResourceDefinition\n    text: a --- b\n"
+    assert without_definitions(definition + b"---" + nested) == b"\n\n\n\n---" + nested
+
+
+def test_each_chart_is_rendered_once_with_the_same_values(tmp_path, monkeypatch):
+    real.needs_helm()
+    texts = {
+        "argocd/root.yaml": APPLICATION % "charts/apps",
+        "charts/apps/Chart.yaml": "apiVersion: v2\nname: apps\nversion: 1.0.0\n",
+        "charts/apps/templates/shop.yaml": APPLICATION % "shop/prod",
+        "shop/prod/shop.yaml": DEPLOYMENT,
+    }
+    rendered = count_calls(monkeypatch, render, "_render_uncached", render._cache_key)
+    collect(tree(tmp_path, **texts))
+    assert set(rendered.values()) == {1}
+
+
+OVERRIDE = "[[PackageOverrides]]\nignore = true\neffectiveUntil = 2020-01-01\n"
+SMOKE_TEST = "kubectl -n prod apply -f shop.yaml && curl --fail https://shop.example.com"
+
+
+@pytest.mark.parametrize(
+    ("texts", "analyses"),
+    [
+        ({WORKFLOW: workflow(SMOKE_TEST)}, 1),
+        ({WORKFLOW: workflow("kubectl -n shop apply -f shop.yaml")}, 1),
+        ({WORKFLOW: workflow("kubectl -n $TARGET apply -f shop.yaml", "PROD_KUBECONFIG")}, 1),
+        ({WORKFLOW: workflow("bash ship.sh"), "ship.sh": f"export DB_PASSWORD=x7Kq2mZp9Lw4\n{SMOKE_TEST}\n"}, 1),
+        ({WORKFLOW: workflow("docker -H ssh://shop.example.com compose up", "PROD_ACCESS")}, 2),
+        ({WORKFLOW: workflow("kubectl -n stage apply -f a.yaml && shipit --key $ACCESS", "PROD_SSH_KEY")}, 2),
+        ({WORKFLOW: workflow("osv-scanner scan -r ."), "osv-scanner.toml": OVERRIDE}, 2),
+    ],
+)
+def test_workflows_are_analyzed_again_only_if_the_scope_or_date_changes_them(tmp_path, monkeypatch, texts, analyses):
+    analyzed = count_calls(monkeypatch, collecting, "analyze_jobs")
+    shared = collect(tree(tmp_path, **texts))
+    assert analyzed.total() == analyses
+    monkeypatch.setattr(memo, "share_caches", nullcontext)
+    assert shared == collect(tmp_path)
+
+
+@pytest.mark.parametrize(("file", "analyses"), [("shop/prod/shop.yaml", 1), ("ship.sh", 2), (WORKFLOW, 2)])
+def test_a_check_analyzes_workflows_again_only_if_the_change_affects_them(tmp_path, monkeypatch, file, analyses):
+    texts = {WORKFLOW: workflow("bash ship.sh"), "ship.sh": "make test\n", "shop/prod/shop.yaml": DEPLOYMENT}
+    git(tree(tmp_path, **texts), "init", "-q", "-b", "main")
+    commit(tmp_path, "begin")
+    edit(tmp_path / file, "\n", "\n\n")
+    monkeypatch.chdir(tmp_path)
+    analyzed = count_calls(monkeypatch, collecting, "analyze_jobs")
+    assert run(["check", "--offline", "--base", "main"]) == 0
+    assert analyzed.total() == analyses
+
+
+def test_the_cache_keeps_the_oldest_and_the_newest_results_within_its_limit():
+    def is_kept(number):
+        return memo.remember(("test", number), lambda: False, lambda _: 10**6)
+
+    with memo.share_caches(100_000):
+        for number in range(1000):
+            memo.remember(("test", number), lambda: True, lambda _: 1000)
+        kept = [number for number in range(1000) if is_kept(number)]
+    assert 50 < len(kept) < 100
+    assert (kept[0], kept[-1]) == (0, 999)
+    assert not is_kept(0)
+
+
+def test_invalid_yaml_is_parsed_once_and_keeps_its_error(monkeypatch):
+    parsed = count_calls(monkeypatch, yaml, "_build_documents")
+    errors = []
+    with memo.share_caches():
+        for _ in range(2):
+            with pytest.raises(yaml.TextError) as raised:
+                yaml.parse("a: 1\nb: [\n")
+            errors.append(vars(raised.value))
+    assert errors[0] == errors[1]
+    assert errors[0]["line"] > 1
+    assert parsed.total() == 1
+
+
+def test_a_template_does_not_change_the_shared_nodes():
+    with memo.share_caches():
+        parsed = [yaml.parse(text)[0] for text in ("a: 1\nb: 2\n", "a: 1\nb: 2")]
+        rendered = partial_templates.render("a: 1\n{{- if .Values.x }}\nb: 2\n{{- end }}\n", {})
+    assert rendered.documents[0].text_at("b") != "2"
+    assert [document.text_at("b") for document in parsed] == ["2", "2"]
