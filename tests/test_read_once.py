@@ -96,6 +96,7 @@ def test_each_chart_is_rendered_once_with_the_same_values(tmp_path, monkeypatch)
 
 
 OVERRIDE = "[[PackageOverrides]]\nignore = true\neffectiveUntil = 2020-01-01\n"
+UNKNOWN_STEP = '      - run: shipit\n        env: {KEY: "${{ secrets.PROD_SSH_KEY }}"}\n'
 SMOKE_TEST = "kubectl -n prod apply -f shop.yaml && curl --fail https://shop.example.com"
 
 
@@ -107,7 +108,7 @@ SMOKE_TEST = "kubectl -n prod apply -f shop.yaml && curl --fail https://shop.exa
         ({WORKFLOW: workflow("kubectl -n $TARGET apply -f shop.yaml", "PROD_KUBECONFIG")}, 1),
         ({WORKFLOW: workflow("bash ship.sh"), "ship.sh": f"export DB_PASSWORD=x7Kq2mZp9Lw4\n{SMOKE_TEST}\n"}, 1),
         ({WORKFLOW: workflow("docker -H ssh://shop.example.com compose up", "PROD_ACCESS")}, 2),
-        ({WORKFLOW: workflow("kubectl -n stage apply -f a.yaml && shipit --key $ACCESS", "PROD_SSH_KEY")}, 2),
+        ({WORKFLOW: workflow("kubectl -n stage apply -f shop.yaml") + UNKNOWN_STEP}, 2),
         ({WORKFLOW: workflow("osv-scanner scan -r ."), "osv-scanner.toml": OVERRIDE}, 2),
     ],
 )
