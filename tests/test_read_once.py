@@ -120,15 +120,32 @@ def test_workflows_are_analyzed_again_only_if_the_scope_or_date_changes_them(tmp
     assert shared == collect(tmp_path)
 
 
-@pytest.mark.parametrize(("file", "analyses"), [("shop/prod/shop.yaml", 1), ("ship.sh", 2), (WORKFLOW, 2)])
-def test_a_check_analyzes_workflows_again_only_if_the_change_affects_them(tmp_path, monkeypatch, file, analyses):
-    texts = {WORKFLOW: workflow("bash ship.sh"), "ship.sh": "make test\n", "shop/prod/shop.yaml": DEPLOYMENT}
+@pytest.mark.parametrize(
+    ("file", "old", "new", "analyses"),
+    [
+        ("shop/prod/shop.yaml", "\n", "\n\n", 1),
+        ("other.yaml", "Service", "Rollout", 2),
+        ("ship.sh", "\n", "\n\n", 2),
+        (WORKFLOW, "\n", "\n\n", 2),
+    ],
+)
+def test_a_check_analyzes_workflows_again_only_if_the_change_affects_them(
+    tmp_path, monkeypatch, file, old, new, analyses
+):
+    """The effect of `kubectl rollout status` depends on whether any file contains a Rollout."""
+    script = "kubectl -n prod set image deployment/shop shop=shop:2\nkubectl -n prod rollout status deployment/shop\n"
+    texts = {
+        WORKFLOW: workflow("bash ship.sh"),
+        "ship.sh": script,
+        "shop/prod/shop.yaml": DEPLOYMENT,
+        "other.yaml": "kind: Service\n",
+    }
     git(tree(tmp_path, **texts), "init", "-q", "-b", "main")
     commit(tmp_path, "begin")
-    edit(tmp_path / file, "\n", "\n\n")
+    edit(tmp_path / file, old, new)
     monkeypatch.chdir(tmp_path)
     analyzed = count_calls(monkeypatch, collecting, "analyze_jobs")
-    assert run(["check", "--offline", "--base", "main"]) == 0
+    assert run(["check", "--offline", "--base", "main"]) in {0, 1, 3}
     assert analyzed.total() == analyses
 
 

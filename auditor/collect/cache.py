@@ -16,8 +16,8 @@ from auditor.model.place import SourceLine
 from auditor.readers.text import files
 
 T = TypeVar("T")
-Touched = Callable[[set[int], Iterable[SourceLine]], bool]
-"""Whether a file with one of these inodes, or one of these sources, differs in the folder that is read now."""
+Touched = Callable[[files.Opened, Iterable[SourceLine]], bool]
+"""Whether one of these opened files, or one of these sources, differs in the folder that is read now."""
 _INPUT = (
     "as_of",
     "scope",
@@ -36,8 +36,8 @@ _INPUT = (
 class _Entry(Struct, frozen=True):
     output: Any
     ledger: SourceLedger
-    opened: set[int]
-    """Inodes of the files that the collector opened."""
+    opened: files.Opened
+    """The files that the collector opened or searched."""
 
 
 class CollectorCache:

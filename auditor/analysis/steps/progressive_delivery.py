@@ -5,7 +5,6 @@ from __future__ import annotations
 from auditor.analysis.steps.workspace import MAX_SETTINGS, Workspace
 from auditor.readers.folders import walk
 from auditor.readers.text import files
-from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
 MAX_FILES = 5000
@@ -22,12 +21,5 @@ def may_have_rollouts(workspace: Workspace) -> bool:
 def _search(workspace: Workspace) -> bool:
     root = workspace.roots[0]
     paths = [path for path in walk(root) if not isinstance(path, tuple) and path.suffix in {".yaml", ".yml", ".tpl"}]
-    if len(paths) > MAX_FILES:
-        return True
-    for path in paths:
-        try:
-            if _KIND.search(files.read(path, root=root, limit=MAX_SETTINGS)):
-                return True
-        except Unreadable:  # the source `kubernetes` reports manifests that cannot be read
-            continue
-    return False
+    # The source `kubernetes` reports manifests that cannot be read.
+    return len(paths) > MAX_FILES or any(files.contains(path, _KIND, root=root, limit=MAX_SETTINGS) for path in paths)

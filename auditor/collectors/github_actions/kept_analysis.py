@@ -46,8 +46,7 @@ class _Kept(Struct, frozen=True):
     analysis: Analysis
     lists: list[tuple[Struct, str, list[Any], list[Any]]]
     """Each list that building the facts can change: its owner, its field, the list, and its items before."""
-    opened: set[int]
-    """Inodes of the files that were read."""
+    opened: files.Opened
 
 
 def analyze_once(options: object, context: CollectContext, analyze: Callable[[], Analysis]) -> Analysis:

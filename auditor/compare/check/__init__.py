@@ -272,7 +272,7 @@ def _evaluate_sides(
         old_evaluation = evaluator.evaluate(old, library)
     subfolder = old[0].root.relative_to(sides.old.top)
 
-    def may_be_affected(inodes: set[int], sources: Iterable[SourceLine]) -> bool:
+    def may_be_affected(inodes: files.Opened, sources: Iterable[SourceLine]) -> bool:
         return sides.moves.may_affect_evidence(inodes, sources, subfolder)
 
     if same_rules and not may_be_affected(opened, old_evaluation.evidence.sources.values()):

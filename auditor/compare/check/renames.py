@@ -11,6 +11,7 @@ from auditor.model.place import SourceLine
 from auditor.model.record import prefixes
 from auditor.readers.git.commits import FILE, SUBMODULE
 from auditor.readers.git.trees import Tree, find_renames
+from auditor.readers.text.files import Opened, contains
 
 MAX_ROOTS = 3
 """Maximum number of repositories that may be the root of the work tree, if its name does not identify it."""
@@ -77,9 +78,9 @@ class Moves:
         is_unchanged = old_entry is not None and old_entry == new_entry and old_entry.kind == FILE
         return f"{source.uri} did not change, but is no longer evaluated" if is_unchanged else ""
 
-    def may_affect_evidence(self, opened: set[int], sources: Iterable[SourceLine], subfolder: Path) -> bool:
+    def may_affect_evidence(self, opened: Opened, sources: Iterable[SourceLine], subfolder: Path) -> bool:
         """Return whether the newer side must be read again. This is not necessary if only files changed that are no
-        source, and that were not `opened` when the older side was read."""
+        source, and that were not `opened` when the older side was read, nor contain a pattern in it."""
         if self.old.files.keys() != self.new.files.keys():
             return True
         source_paths = {(subfolder / source.uri).as_posix() for source in sources if source.kind == "file"}
@@ -92,6 +93,10 @@ class Moves:
                 old_entry.kind == new_entry.kind == FILE and old_entry.id and new_entry.id and file.is_file()
             )
             if not is_plain_edit or path in source_paths or file.stat().st_ino in opened:
+                return True
+            patterns = [item for item in opened if not isinstance(item, int)]
+            versions = (self.old.folder, self.new.folder)
+            if any(contains(root / path, pattern, root=root) for pattern in patterns for root in versions):
                 return True
         return False
 

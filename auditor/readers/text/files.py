@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import itertools
 import os
+import re
 import stat
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -40,16 +41,18 @@ class Unreadable(Exception):
         self.reason, self.hint = reason, hint
 
 
-_open_trackers: list[set[int]] = []
+Opened = set[int | re.Pattern[bytes]]
+"""The inodes of the files that were read, and the patterns that files were only searched for."""
+_open_trackers: list[Opened] = []
 
 
 @contextmanager
-def track_opened_files() -> Iterator[set[int]]:
+def track_opened_files() -> Iterator[Opened]:
     """Collect the inodes of all files that `read` opens in this process within the context.
 
     Inodes identify a file whatever name or link leads to it.
     """
-    opened: set[int] = set()
+    opened: Opened = set()
     _open_trackers.append(opened)
     try:
         yield opened
@@ -57,7 +60,7 @@ def track_opened_files() -> Iterator[set[int]]:
         _open_trackers.pop()
 
 
-def add_opened(inodes: set[int]) -> None:
+def add_opened(inodes: Opened) -> None:
     """Count files as opened, because a result that depends on them is used again."""
     for opened in _open_trackers:
         opened.update(inodes)
@@ -68,7 +71,17 @@ def is_tracking_opened_files() -> bool:
     return bool(_open_trackers)
 
 
-def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES) -> bytes:
+def contains(path: Path, pattern: re.Pattern[bytes], *, root: Path, limit: int = MAX_BYTES) -> bool:
+    """Return whether a file can be read and contains a pattern. Only the pattern is tracked, so that the change of a
+    file without it does not affect the caller."""
+    add_opened({pattern})
+    try:
+        return pattern.search(read(path, root=root, limit=limit, is_tracked=False)) is not None
+    except Unreadable:
+        return False
+
+
+def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES, is_tracked: bool = True) -> bytes:
     """Return the content of a regular file.
 
     Raises Unreadable if the file is larger than `limit` bytes, or outside `root` after links are followed.
@@ -86,7 +99,7 @@ def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES) -> byt
     try:
         with os.fdopen(descriptor, "rb", buffering=0) as file:
             state = os.fstat(file.fileno())
-            for opened in _open_trackers:
+            for opened in _open_trackers if is_tracked else ():
                 opened.add(state.st_ino)
             if not stat.S_ISREG(state.st_mode):
                 raise Unreadable("not a regular file")
