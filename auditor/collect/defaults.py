@@ -174,7 +174,7 @@ def _scope_assumptions(scope: Scope) -> list[Assumed]:
 
 
 def _pipeline_facts(
-    configuration: Configuration, answers: ResponseStore | None, cache: CollectorCache | None
+    configuration: Configuration, answers: ResponseStore | None, cache: CollectorCache | None = None
 ) -> list[tuple[str, Fact] | Gap]:
     """Return the facts and gaps of the pipelines in this folder, including the workflows that they call."""
     tasks = create_tasks(configuration)

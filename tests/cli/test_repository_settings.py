@@ -2,13 +2,17 @@
 
 import json
 import subprocess
+from contextlib import nullcontext
 
 import pytest
 
 from auditor.collectors import github as collector
+from auditor.collectors.github_actions import collecting
 from auditor.readers.http.response_store import ResponseStore
-from tests.github import compliant
+from auditor.readers.text import memo
+from tests.github import compliant, history
 from tests.github.server import GitHub
+from tests.test_read_once import count_calls
 
 AS_OF = ("--as-of", "2026-11-24T14:30:00Z")
 WORKFLOW = """
@@ -225,3 +229,17 @@ def test_a_token_reads_the_settings_of_all_checkouts_in_a_folder(audit, tmp_path
     monkeypatch.chdir(tmp_path)
     assert status(audit()) == "unknown"
     assert status(audit(GITHUB_TOKEN=compliant.AUDITOR)) == "pass"
+
+
+def test_a_called_workflow_is_analyzed_once_and_remains_a_source(audit, github, monkeypatch):
+    """The files of other repositories are read while the scope is assumed."""
+    called = WORKFLOW.replace("workflow_dispatch", "workflow_call").encode()
+    history.repository(github.world, "vendor/ci", {".github/workflows/deploy.yml": called}, private=False)
+    caller = "on: workflow_dispatch\njobs: {call: {uses: vendor/ci/.github/workflows/deploy.yml@main}}\n"
+    (audit.folder / ".github/workflows/deploy.yml").write_text(caller)
+    analyzed = count_calls(monkeypatch, collecting, "analyze_jobs")
+    shared = audit(GITHUB_TOKEN=compliant.AUDITOR).report
+    assert analyzed.total() == 1
+    assert any(source["uri"].startswith("vendor/ci@") for source in shared["sources"].values())
+    monkeypatch.setattr(memo, "share_caches", nullcontext)
+    assert audit().report == shared
