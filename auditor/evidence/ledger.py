@@ -15,7 +15,7 @@ from msgspec import Struct
 
 from auditor.evidence.placeholders import find_placeholders
 from auditor.model.place import At, Source
-from auditor.readers.text import files, redact
+from auditor.readers.text import files, memo, redact
 from auditor.readers.text.yaml import TextError, decode, split_lines
 
 CONTEXT = 2
@@ -68,6 +68,13 @@ class SourceLedger(Struct):
         self.sources[identity], self._texts[identity] = source, packed
         if self._secrets.get(identity):
             self._new_secrets.append((identity, self._secrets[identity]))
+
+    def add_again(self, other: SourceLedger, *, collector: str, read_at: str) -> None:
+        """Add the sources of another ledger, as if a collector read them now."""
+        for identity, source in other.sources.items():
+            packed = other._texts.get(identity)
+            text = None if packed is None else zlib.decompress(packed)
+            self.add(identity, msgspec.structs.replace(source, collector=collector, read_at=read_at), text)
 
     @contextmanager
     def keep_collectors(self) -> Iterator[None]:
@@ -202,8 +209,11 @@ class SourceLedger(Struct):
 
 
 def _find_secrets(data: bytes) -> set[str]:
-    text = _decode(data)
-    return _lines_of(text, redact.find_secrets(text))
+    def search() -> set[str]:
+        text = _decode(data)
+        return _lines_of(text, redact.find_secrets(text))
+
+    return memo.remember(("secrets", hashlib.sha256(data).digest()), search, lambda found: sum(map(len, found)))
 
 
 def _lines_of(text: str, secrets: Iterable[tuple[int, int]]) -> set[str]:

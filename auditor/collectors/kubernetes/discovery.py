@@ -10,6 +10,7 @@ from pathlib import Path
 
 from auditor.analysis.kubernetes import helmfile
 from auditor.analysis.kubernetes.applications_in_values import has_applications
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.generators import fill, generate_parameters
 from auditor.analysis.kubernetes.installation import (
     CHART,
@@ -48,7 +49,7 @@ from auditor.model.evidence import Assumed
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.hcl.files import TERRAFORM
-from auditor.readers.text.yaml import Node, TextError, is_template, parse, text_of
+from auditor.readers.text.yaml import Node, TextError, is_template, text_of
 
 _MARKS = (b"argoproj.io/", b"flagger.app/", *(f"{group}/".encode() for group in POLICY_GROUPS))
 _ENGINE_MARKS = (
@@ -59,7 +60,7 @@ _ENGINE_MARKS = (
 )
 """Texts in ConfigMaps, Namespaces and chart values that configure an admission controller."""
 _WORKLOADS = {"apps": {"Deployment", "StatefulSet", "DaemonSet"}, "batch": {"Job", "CronJob"}}
-_RUNS = re.compile(rb"""\bkind["']?\s{0,20}:\s{0,20}["']?(?:Deployment|StatefulSet|DaemonSet|Job|CronJob)\b""")
+_RUNS = re.compile(rb"""kind(?<!\wkind)["']?\s{0,20}:\s{0,20}["']?(?:Deployment|StatefulSet|DaemonSet|Job|CronJob)\b""")
 _OBJECT = re.compile(rb"(?=[\s\S]{0,4096}?^apiVersion:)[\s\S]{0,4096}?^kind:", re.MULTILINE)
 """Matches a file with Kubernetes objects."""
 _TARGETS = (b"kind: Application", b"targetNamespace:")
@@ -83,7 +84,7 @@ class Manifests(Discovery):
 
     def __init__(self, tree: Tree) -> None:
         super().__init__(tree)
-        self._charts: list[Path] = []
+        self._charts: set[Path] = set()
         self._installing: list[Path] = []
         """Files that may install an admission controller, through which Flux applies folders, or with roles."""
         self._fetching: list[Path] = []
@@ -117,7 +118,7 @@ class Manifests(Discovery):
         if may_build_images(file.name):
             self._building.append(file.path)
         if file.name == CHART:
-            self._charts.append(file.path.parent)
+            self._charts.add(file.path.parent)
         if "templates" in file.path.parts and file.suffix in _SUFFIXES:
             self._templates.setdefault(file.path.parent, set()).update(_created_objects(file.data or b""))
         if may_declare_releases(file.path) and installs_policy_chart(file.data or b"", file.path, self.tree.root):
@@ -135,6 +136,7 @@ class Manifests(Discovery):
         if (
             file.suffix in _SUFFIXES
             and file.path not in self._kustomizations
+            and file.path.parent not in self._others
             and not _has_other_objects(file.data or b"")
         ):
             self._others.update(file.path.parents)
@@ -249,7 +251,7 @@ class Manifests(Discovery):
         """Return the namespaces to which Argo CD and Flux deploy. In an ApplicationSet, they can be names of folders."""
         for path in filter(self.tree.in_use, self._delivering):
             with suppress(files.Unreadable, TextError):
-                for document in parse(files.read(path, root=self.tree.root, limit=MAX_FILE)):
+                for document in parse_manifest(files.read(path, root=self.tree.root, limit=MAX_FILE)):
                     for obj in read_objects(document, Document("", "", b"")):
                         template = obj.node.get("spec", "template", "spec") or obj.node.get("spec") or obj.node
                         namespace = template.get("destination", "namespace") or template.get("targetNamespace")
@@ -301,7 +303,7 @@ class Manifests(Discovery):
         return {kind for folder in folders for kind in self._templates[folder]}
 
     def _in_chart(self, path: Path) -> bool:
-        return path not in self._values and any(path.is_relative_to(chart) for chart in self._charts)
+        return bool(self._charts) and path not in self._values and not self._charts.isdisjoint((path, *path.parents))
 
     def _add_kustomizations(self) -> None:
         """Add the kustomizations that can move, change or omit the manifests."""
@@ -381,10 +383,10 @@ def _is_manifest(data: bytes, suffix: str) -> bool:
     """Return whether a file contains a policy or a rollout. Also true if the file seems to contain one but is invalid,
     so that this is reported."""
     configures = any(mark in data for mark in _ENGINE_MARKS) or (b"application:" in data and b"trustRoots:" in data)
-    if not configures and (not any(mark in data for mark in _MARKS) or b"apiVersion" not in data):
+    if not configures and (b"apiVersion" not in data or not any(mark in data for mark in _MARKS)):
         return False
     try:
-        documents = parse(data)
+        documents = parse_manifest(data)
     except TextError:
         return not (is_template(data) or suffix == ".json")
     if configures and any(_configures(document) for document in documents):
@@ -403,7 +405,7 @@ def _has_only_applications(data: bytes) -> bool:
     if any(mark in data for mark in (*_ENGINE_MARKS, *_MARKS) if mark != b"argoproj.io/"):
         return False
     try:
-        objects = [obj for document in parse(data) for obj in read_objects(document, Document("", "", b""))]
+        objects = [obj for document in parse_manifest(data) for obj in read_objects(document, Document("", "", b""))]
     except TextError:
         return False
     return all(obj.is_a("argoproj.io", *ARGO_CD) for obj in objects if obj.group == "argoproj.io")
@@ -415,7 +417,7 @@ def _is_workload(data: bytes, suffix: str) -> bool:
     if b"apiVersion" not in data or not _RUNS.search(data):
         return False
     try:
-        objects = [obj for document in parse(data) for obj in read_objects(document, Document("", "", b""))]
+        objects = [obj for document in parse_manifest(data) for obj in read_objects(document, Document("", "", b""))]
     except TextError:
         return not (is_template(data) or suffix == ".json")
     return any(obj.kind in _WORKLOADS.get(obj.group, ()) for obj in objects)

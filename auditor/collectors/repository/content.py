@@ -26,6 +26,8 @@ _ADMISSION = compile_lazily(
     rb"""|\bkind["']?[ \t]*:[ \t]*["']?(?:Validating|Mutating)AdmissionPolicy"""
     rb"""|\bname["']?[ \t]*:[ \t]*["']?config-policy-controller\b"""
 )
+_MARKS = (b"kyverno.io/", b"sigstore.dev/", b"AdmissionPolicy", b"config-policy-controller", b"onnaisseur")
+"""Each file with an admission policy contains one of these texts."""
 _CONNAISSEUR = compile_lazily(rb"""\b(?:validators|trustRoots)["']?[ \t]*:""")
 _POLICY = compile_lazily(rb"""\bpolicy["']?[ \t]*:""")
 _COMMENT = compile_lazily(rb"(?m)(?:^|(?<=[ \t]))(?:#|//[ \t]).*$")
@@ -35,6 +37,8 @@ _COMMENT = compile_lazily(rb"(?m)(?:^|(?<=[ \t]))(?:#|//[ \t]).*$")
 def _has_admission_policy(data: bytes) -> bool:
     """Return whether a manifest contains an admission policy, an exception to one, or the configuration of
     Connaisseur."""
+    if not any(mark in data for mark in _MARKS):
+        return False
     if data.lstrip()[:1] == b"{" and not _is_kubernetes_json(data):
         return False  # for example a report that quotes a policy
     return _ADMISSION.search(data) is not None or (
@@ -85,7 +89,7 @@ def find_by_content(globs: Iterable[str], paths: Iterable[str], path_hits: Itera
     }
     result = ContentHits()
     names_by_path: dict[str, list[str]] = {}
-    archives = {archive: _reference_to(archive) for path in paths if (archive := _archive_of(path))}
+    archives = set(map(_archive_of, paths)) - {""}
     applied_archives: set[str] = set()
     for path in paths:
         if path in excluded:
@@ -98,7 +102,7 @@ def find_by_content(globs: Iterable[str], paths: Iterable[str], path_hits: Itera
                 result.unreadable[path] = error.reason
             continue
         if not _archive_of(path):
-            applied_archives |= {archive for archive, reference in archives.items() if reference.search(data)}
+            applied_archives |= {archive for archive in archives if _refers_to(archive, data)}
         if matching_names := [glob for glob in possible_names if _matches_outside_comments(data, CONTENTS[glob][1])]:
             names_by_path[path] = matching_names
     for path in list(names_by_path):
@@ -119,10 +123,11 @@ def _archive_of(path: str) -> str:
     return "/".join(folders[: names.index(True) + 1]) if any(names) else ""
 
 
-def _reference_to(archive: str) -> re.Pattern[bytes]:
-    """Return a pattern for manifests that apply the files of an archive: a list entry or `path` with its name."""
-    name = re.escape(archive.rpartition("/")[2].encode())
-    return re.compile(rb"(?m)^[ \t]*(?:-|path:)[^\n#]{0,300}(?<![\w-])" + name + rb"(?:/|[\"']?[ \t\r]*$)")
+def _refers_to(archive: str, data: bytes) -> bool:
+    """Return whether a manifest applies the files of an archive: it has a list entry or `path` with its name."""
+    name = archive.rpartition("/")[2].encode()
+    pattern = rb"[ \t]*(?:-|path:)[^\n#]{0,300}(?<![\w-])" + re.escape(name) + rb"(?:/|[\"']?[ \t\r]*$)"
+    return name in data and any(re.match(pattern, line) for line in data.split(b"\n") if name in line)
 
 
 def _matches_outside_comments(data: bytes, has_content: Callable[[bytes], bool]) -> bool:
