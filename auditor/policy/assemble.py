@@ -16,6 +16,7 @@ from auditor.model.access import AccessRecord
 from auditor.model.configuration import WaiverSpec
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, STATUSES, Aspect, Control
 from auditor.model.evidence import Evidence
+from auditor.model.facts.reviews import REVIEWS
 from auditor.model.facts.services import Service
 from auditor.model.place import At, Source
 from auditor.model.record import ORGANIZATION, group_by
@@ -47,7 +48,7 @@ from auditor.policy.overview import Overview, overview_of
 from auditor.policy.parameters import insert
 from auditor.policy.run_controls import ControlResults, Evaluation
 from auditor.version import full_version
-from auditor.words import inflect
+from auditor.words import clip, inflect, shorten_list
 
 
 def _in_stored_order(report: Report) -> Report:
@@ -82,6 +83,7 @@ def report(
     if evidence.observed:
         results = drift.with_drift(results, evidence, controls)
     services = _services(evidence, results)
+    results = [_with_reviewers(result, evidence) for result in results] if evidence.access_review else results
     results = _sort_results(
         [with_steps(_with_standard_changes(_with_number(result, services), evidence), evidence) for result in results],
         reported_controls,
@@ -173,6 +175,19 @@ def _with_standard_changes(result: Result, evidence: Evidence) -> Result:
     fact = evidence.bot_updates.get(result.subject)
     texts = [update.summary for update in fact.unattended] if fact is not None else []
     return msgspec.structs.replace(result, about=" ".join(["Standard changes:", *texts])) if texts else result
+
+
+def _with_reviewers(result: Result, evidence: Evidence) -> Result:
+    """Return the result of the access reviews with the unknown reviewers of the latest complete review."""
+    if (result.control, result.subject) != ("access.reviewed", REVIEWS):
+        return result
+    complete = (review for review in evidence.access_review.values() if review.state == "complete")
+    latest = min(complete, key=attrgetter("age_days"), default=None)
+    if latest is None or not latest.unknown_reviewers:
+        return result
+    names = shorten_list([f"`{clip(name)}`" for name in latest.unknown_reviewers])
+    about = f"Reviewers who are neither in the reviewed list nor in `scope.people`: {names}."
+    return msgspec.structs.replace(result, about=about)
 
 
 def _configuration(evidence: Evidence) -> tuple[Any, ...]:

@@ -33,7 +33,8 @@ def anonymize_review(
             for one in fact.decisions
         ]
         problems = [replace(problem, message=OMITTED) for problem in fact.problems]
-        return replace(fact, access_sha256="", decisions=decisions, problems=problems)
+        unknown = fact.unknown_reviewers and sorted(set(map(replace_person, fact.unknown_reviewers)))
+        return replace(fact, access_sha256="", decisions=decisions, problems=problems, unknown_reviewers=unknown)
     names = {one.account.partition(":")[2]: replace_account(one.account) for one in fact.accounts}
 
     def replace_name(remark: Remark) -> Remark:

@@ -111,7 +111,7 @@ def test_review_and_leaver_name_the_run_that_proves_the_removal(contents):
 
 @pytest.mark.parametrize(
     ("state", "expected"),
-    [({"remaining": STILL}, ("still has access", "")), ({"complete": None}, ("unknown", "2026-11-05"))],
+    [({"remaining": STILL}, ("still has access", "")), ({"complete": None}, ("unknown", ""))],
 )
 def test_a_later_run_can_undo_the_proof(tmp_path, state, expected):
     records = {

@@ -191,3 +191,26 @@ def test_check_does_not_change_files(pay, capfd):
     before = {path: path.read_bytes() for path in pay.rglob("*") if path.is_file() and ".git" not in path.parts}
     check(capfd)
     assert {path: path.read_bytes() for path in before} == before
+
+
+@pytest.mark.parametrize(
+    ("file", "old", "new", "code"),
+    [
+        ("auditor.yaml", "ben: 2020-10-31, ", "", 1),
+        ("leavers.csv", "kim,2020-10-31\n", "", 1),
+        ("leavers.csv", "kim,2020", "kim,2062", 1),
+        ("leavers.csv", "kim,2020", "kim,2021", 1),
+        ("leavers.csv", "kim,", "noa,2020-10-31\nkim,", 0),
+    ],
+)
+def test_dropping_a_leaver_weakens_the_audit(pay, capfd, file, old, new, code):
+    git(pay, "switch", "-q", "main")
+    scope = "scope: {leavers: {ben: 2020-10-31, max: 2020-10-31}, leavers_file: leavers.csv}"
+    (pay / "auditor.yaml").write_text(f"organization: my-org\n{scope}\nsources: {{gocdnext: {{path: .gocdnext}}}}\n")
+    next(pay.rglob("CODEOWNERS")).unlink()
+    (pay / "leavers.csv").write_text("Login,Last day\nkim,2020-10-31\nlee,2020-10-31\n")
+    commit(pay, "declare")
+    git(pay, "switch", "-q", "-c", "later")
+    edit(pay / file, old, new)
+    actual, output = check(capfd)
+    assert (actual, "access.leavers_removed" in output.out) == (code, bool(code))

@@ -11,7 +11,7 @@ from auditor.model.configuration import Production, Scope
 from auditor.model.facts.access import AccessAccount, AccountGroup, Grant, ServiceAccess
 from auditor.model.place import At
 from auditor.model.report import Report
-from auditor.runs.access import Timeline, access_changes
+from auditor.runs.access import Timeline
 
 AT, PAY = At(source="s"), "my-org/pay"
 EMPTY = Report(
@@ -58,12 +58,12 @@ def numbered(reports):
 def describe(reports, renamed=None):
     return [
         f"{one.name} {one.change} {'+'.join(one.permissions)} {one.first_seen}-{one.last_seen} {one.gone_in}"
-        for one in access_changes(numbered(reports), renamed)
+        for one in follow(reports, renamed).changes()
     ]
 
 
-def follow(reports):
-    timeline = Timeline()
+def follow(reports, renamed=None):
+    timeline = Timeline(renamed)
     for number, report in numbered(reports):
         timeline.add(number, report)
     return timeline
@@ -184,9 +184,9 @@ def test_lost_evidence_is_never_a_removal_or_an_addition(seed):
         }
         report = run(write=" ".join(writers), **lists)
         reports = [lose_evidence(report, chance) if chance.random() < 0.6 else report for _ in range(5)]
-        changes = access_changes(numbered(reports))
+        changes = follow(reports).changes()
         assert {change.change for change in changes} <= {"unknown"}
-        assert access_changes(numbered([*reports, report])) == []
+        assert follow([*reports, report]).changes() == []
         unknown += len(changes)
     assert unknown
 

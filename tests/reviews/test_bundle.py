@@ -31,6 +31,10 @@ def test_the_bundle_shows_when_a_leaver_lost_account_and_key(organization, tmp_p
     assert leaver == ["2026-11-03", "2026-11-04", "3"]
     assert select(files, "access-reviews", "Reviewed on", "Result") == [("2026-11-02", "complete")]
     assert select(files, "review-decisions", "Name", "Removal", "Proven in run")[0] == (name, "proven", "3")
+    [(reviewers,)] = select(files, "access-reviews", "Reviewers")
+    assert (reviewers.count(", "), reviewers.count(" (no known account)")) == (1, 1)
+    workbook = b"".join(read_zip(files["evidence.xlsx"]).values())
+    assert (b"has_leavers" in workbook, b"The list of leavers was added" in workbook) == (False, True)
     periods = select(files, "access", "Name", "Last seen", "Afterwards")
     assert [row[1:] for row in periods if row[0] == name] == [("2026-11-01", "changed"), ("2026-11-03", "removed")]
     texts = b"\n".join(data for file, data in files.items() if file.endswith((".csv", ".html")))

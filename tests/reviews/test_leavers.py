@@ -154,3 +154,37 @@ def test_a_leaver_can_have_an_account_in_a_configured_system_that_was_never_read
     status, text = outcome(organization.audit("11-24", save=False), SAM)
 
     assert (status, "`sam` can have an account in a list that was not read" in text) == ("unknown", True)
+
+
+def test_a_last_day_more_than_a_year_ahead_is_unknown(organization):
+    (organization.folder / "leavers.csv").write_text("Login,Last day,Reason\nbo,2027-11-24,\nsam,31.10.2062,Illness")
+    organization.scope = {"leavers_file": "leavers.csv", "leavers": {"ada": "2027-11-25"}}
+
+    report = organization.audit("11-24")
+
+    line = (organization.folder / "auditor.yaml").read_text().partition("ada:")[0].count("\n") + 1
+    assert [gap.reason for gap in report.gaps if gap.kind == "leaver"] == [
+        f"auditor.yaml:{line}: the last day 2027-11-25 is more than a year ahead.",
+        "leavers.csv:3: the last day 2062-10-31 is more than a year ahead.",
+    ]
+    assert {it.status for it in report.results if it.control == "access.leavers_removed"} == {"unknown"}
+    assert b"Illness" not in documents.encode(organization.store.evidence(organization.store.latest_run()))
+
+
+@pytest.mark.parametrize("file", ["auditor.yaml", "leavers.csv"])
+def test_dropping_or_postponing_one_leaver_weakens_the_rules(organization, file):
+    def list_causes(day, **leavers):
+        rows = "".join(f"{name},{last_day}\n" for name, last_day in leavers.items())
+        (organization.folder / "leavers.csv").write_text(f"Login,Last day\n{rows}")
+        organization.scope = {"leavers": leavers} if file == "auditor.yaml" else {"leavers_file": file}
+        organization.scope["people"] = {"Bo Elm": ["bo"]}
+        organization.audit(day)
+        causes = organization.store.causes(organization.store.latest_run())
+        return [(cause.text, cause.file, [key[2] for key in cause.results]) for cause in causes if cause.weakens]
+
+    list_causes("11-20", sam="2026-11-01", bo="2026-11-01", ada="2026-11-01")
+    text = "`sam` was removed from the leavers, or has a later last day"
+    assert list_causes("11-21", bo="2026-11-01", ada="2026-11-01") == [(text, file, [f"organization/{SAM}"])]
+    assert list_causes("11-22", ada="2026-10-01", **{"Bo Elm": "2026-11-01"}) == []
+    [(text, *_)] = list_causes("11-23", ada="2026-11-02", bo="2026-12-31")
+    assert text.startswith("`ada`, `Bo Elm` were removed")

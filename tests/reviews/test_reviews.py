@@ -160,3 +160,46 @@ def test_unread_deploy_keys_prove_no_removal(organization):
 
     assert outcome(report, REMOVAL)[0] == "unknown"
     assert outcome(report, REVIEW)[0] == "unknown"  # no one decided about the key
+
+
+def test_a_leaver_or_a_machine_is_no_reviewer(organization):
+    organization.audit("11-01")
+    path = organization.review("11-03")
+    reviewers = {
+        "kim": "left on 2026-11-02", "'@Kim (team lead)'": "left on", "kim.oak@example.com": "left on",
+        "Kim Oak": "left on", "lee@example.com": "left on", "'renovate[bot]'": "is not a person",
+        "max": "", "noa": "",
+    }  # fmt: skip
+    for number, reviewer in enumerate(reviewers):
+        text = path.read_text().replace("sam: {decision: keep, by: maria", f"sam: {{decision: keep, by: {reviewer}")
+        path.with_name(f"{number}.yaml").write_text(text)
+    (organization.folder / "leavers.csv").write_text("Login,Email,Last day\nlee,,2026-10-01\nn,noa@x.org,2026-10-01")
+    organization.scope = {
+        "leavers": {"kim": "2026-11-02", "max": "2026-11-03"},
+        "leavers_file": "leavers.csv",
+        "people": {"Kim Oak": ["kim", "kim.oak@example.com"], "Noa Elm": ["noa"]},
+    }
+
+    reviews = organization.audit("11-10", save=False).access.reviews
+
+    for number, message in enumerate(reviewers.values()):
+        review = reviews[f"organization/{REVIEW}/{number}.yaml"]
+        assert review.state == ("incomplete" if message else "complete")
+        assert all(message in problem.message for problem in review.problems)
+
+    (organization.folder / "leavers.csv").unlink()
+    reviews = organization.audit("11-10", save=False).access.reviews
+    assert reviews[f"organization/{REVIEW}/{path.name}"].state is None
+
+
+def test_a_reviewer_without_an_account_passes_and_is_named(organization):
+    def describe():
+        [result] = [it for it in organization.audit("11-03", save=False).results if it.control == "access.reviewed"]
+        return result.status, result.about
+
+    organization.audit("11-01")
+    organization.review("11-02", sam="decision: keep, by: Ada (SRE)")
+    assert describe() == ("pass", "Reviewers who are neither in the reviewed list nor in `scope.people`: `maria`.")
+
+    organization.scope = {"people": {"Maria Fir": ["maria@example.com"]}}
+    assert describe() == ("pass", "")

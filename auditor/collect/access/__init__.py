@@ -1,14 +1,15 @@
 """Derive the facts about access reviews and leavers. They compare this run with stored runs.
 
-`reviews` checks the files in `access-reviews`, and `removals` follows what they order. `leavers` follows the people who
-have left, and `secrets` finds what they could read. `snapshots` looks up the accounts of a person in one run.
+`reviews` checks the files in `access-reviews`, `reviewers` identifies who decided, and `removals` follows what they order.
+`leavers` follows the people who have left, and `secrets` finds what they could read. `snapshots` looks up the accounts of
+a person in one run.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
-from auditor.collect.access.leavers import describe_leavers
+from auditor.collect.access.leavers import describe_leavers, is_list_unread
 from auditor.collect.access.removals import describe_removals
 from auditor.collect.access.reviews import read_reviews
 from auditor.collect.access.snapshots import Snapshot, StoredRuns
@@ -35,13 +36,15 @@ def add_facts(
     runs = stored or StoredRuns(trouble="This command does not read the run store.", is_optional=True)
 
     def describe() -> Iterator[tuple[str, Fact] | Gap]:
+        items = [*describe_leavers(configuration, context, gathered, current, runs)] if configuration.leavers else []
         if configuration.has_reviews():
-            reviews, gaps = read_reviews(context, runs)
+            leavers = [item[1] for item in items if not isinstance(item, Gap)]
+            unread = next((item for item in items if isinstance(item, Gap) and is_list_unread(item)), None)
+            reviews, gaps = read_reviews(context, runs, leavers, unread)
             yield from reviews.items()
             yield from gaps
             yield from describe_removals(reviews, current, runs, configuration.resolved.renamed or {})
-        if configuration.leavers is not None:
-            yield from describe_leavers(configuration, context, gathered, current, runs)
+        yield from items
 
     gathered.replace_facts(
         [without_secrets(item) if isinstance(item, Gap) else (item[0], without_secrets(item[1])) for item in describe()]

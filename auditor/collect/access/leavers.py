@@ -28,6 +28,9 @@ from auditor.words import clip
 PREFIX = "organization/leaver"
 RETIRED_DAYS = 30
 """A service that is missing in a run this many days before a person's last day needs no proof of the removal."""
+MOST_DAYS_AHEAD = 365
+"""A last day that is further in the future probably has a mistyped year."""
+_FILE = f"{PREFIX}s-file"
 _ALWAYS = frozenset({"github", "key"})
 """Systems in which each leaver is searched."""
 _OTHER_LISTS = frozenset({"cluster_access", "ci_server", "server_group", "server_group.complete", "server_project"})
@@ -53,6 +56,12 @@ def describe_leavers(
         if leaver.left_on < context.as_of[:10]:  # of two dates that have passed, the later one counts
             identity = f"{PREFIX}/{leaver.name.lower()}"
             leavers[identity] = replace(leaver, names=[*leaver.names, *leavers.get(identity, leaver).names])
+        elif count_days(context.as_of, leaver.left_on) > MOST_DAYS_AHEAD:
+            # Without the name, because the departure can be confidential.
+            file = configuration.path.name if configuration.path else ""
+            file = file if leaver in configuration.leavers.declared else context.sources[leaver.at.source].uri
+            reason = f"{file}:{leaver.at.line}: the last day {leaver.left_on} is more than a year ahead."
+            yield gap_at(leaver.at, "leaver", f"{PREFIX}s", reason, hint="Correct the year, or remove the entry.")
     names = _index_names(context.scope)
     leavers = {
         identity: replace(leaver, names=sorted({one for name in leaver.names for one in names.get(name, [name])}))
@@ -83,6 +92,11 @@ def describe_leavers(
             yield gap_at(leaver.at, "leaver.complete", identity, reason, hint=hint, unconfigured=runs.is_optional)
 
 
+def is_list_unread(gap: Gap) -> bool:
+    """Return whether a gap hides the whole CSV file, and not only a row."""
+    return gap.path == PREFIX or (gap.path, gap.line) == (_FILE, 1)
+
+
 def _doubt_other_lists(leaver: Leaver, gap: Gap | None) -> tuple[str, str]:
     """Return a reason and a hint if the accounts of a configured system were not read."""
     if gap is None:
@@ -101,9 +115,7 @@ def _read_file(file: LeaversFile, context: CollectContext) -> Iterator[Leaver | 
         return
     rows, problems = read_leavers(document.data, file)
     for line, message, hint in problems:
-        yield gap_at(
-            document.at(line=line), "leaver", f"{PREFIX}s-file", f"{document.uri}:{line}: {message}.", hint=hint
-        )
+        yield gap_at(document.at(line=line), "leaver", _FILE, f"{document.uri}:{line}: {message}.", hint=hint)
     declared = {name.lower() for name in context.scope.people}
     for row in rows:
         # Beside a login, a name such as `Ben` must not match the login of another person.

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import hashlib
 import json
-import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
+from auditor.collect.access.reviewers import NAME_BREAK, Reviewers
 from auditor.collect.access.snapshots import Snapshot, StoredRuns, count_days
 from auditor.config import REVIEWS_FOLDER, list_review_files
 from auditor.config.baseline import is_date
@@ -18,7 +19,7 @@ from auditor.evidence.consistency import locations
 from auditor.evidence.context import CollectContext
 from auditor.model.access import AccessRecord
 from auditor.model.configuration import find_sole_holders
-from auditor.model.facts.reviews import REVIEWS, AccessReview, Decision
+from auditor.model.facts.reviews import REVIEWS, AccessReview, Decision, Leaver
 from auditor.model.gap import Gap, gap_at
 from auditor.model.record import Record, Remark
 from auditor.policy.waivers import is_placeholder, person
@@ -33,8 +34,6 @@ FRESH_DAYS = 30
 """Days after the reviewed run from which the age of a review counts at the latest. A new date in an old file therefore
 renews nothing."""
 STORE_HINT = "Run `auditor audit` with a run store (`store` in auditor.yaml, or `--store`)."
-_NAME_BREAK = re.compile(r"[,;&()]| and | - ")
-"""Separates the names and roles in `by`, as in `sam (team lead)`."""
 
 
 class _Entry(Record, frozen=True, kw_only=True):
@@ -81,13 +80,18 @@ def explain_missing_writers(record: AccessRecord) -> str:
     return next(filter(None, (*reasons, *keys)), "" if record.services else "It contains no service.")
 
 
-def read_reviews(context: CollectContext, runs: StoredRuns) -> tuple[dict[str, AccessReview], list[Gap]]:
+def read_reviews(
+    context: CollectContext, runs: StoredRuns, leavers: Sequence[Leaver], unread_leavers: Gap | None
+) -> tuple[dict[str, AccessReview], list[Gap]]:
     """Return the reviews by their IDs, and a gap for each one that cannot be checked."""
     reviews, gaps = dict[str, AccessReview](), list[Gap]()
     for path in list_review_files(context.root):
         depth = len(path.relative_to(context.root / REVIEWS_FOLDER).parts)
         identity = f"{REVIEWS}/{'+'.join(context.uri(path).split('/')[-depth:])}"
-        review, reason, hint = _read_review(path, context, runs)
+        review, reason, hint = _read_review(path, context, runs, leavers)
+        if review.state == "complete" and unread_leavers is not None:
+            review, hint = replace(review, state=None), unread_leavers.hint
+            reason = f"A reviewer can be in the list of leavers, which was not read. {unread_leavers.reason}"
         reviews[identity] = review
         removals = [one for one in review.decisions if one.decision == "remove"]
         context.ledger.quote(locations(replace(review, decisions=removals)))
@@ -100,7 +104,9 @@ def read_reviews(context: CollectContext, runs: StoredRuns) -> tuple[dict[str, A
     return reviews, gaps
 
 
-def _read_review(path: Path, context: CollectContext, runs: StoredRuns) -> tuple[AccessReview, str, str]:
+def _read_review(
+    path: Path, context: CollectContext, runs: StoredRuns, leavers: Sequence[Leaver]
+) -> tuple[AccessReview, str, str]:
     """Return a review. If its state is unknown, also return the reason and a hint."""
     try:
         document = context.document(path)
@@ -120,9 +126,12 @@ def _read_review(path: Path, context: CollectContext, runs: StoredRuns) -> tuple
         return replace(review, problems=[Remark(message=text.strip(), at=document.at(line=error.line or 1))]), "", ""
     except StoreError as error:
         return replace(review, state=None), str(error), error.hint
+    reviewers = Reviewers(record or AccessRecord(), context.scope.people, leavers, review.reviewed_on)
     if record is not None:
-        review = replace(review, decisions=[_with_full_names(one, record) for one in review.decisions])
-    problems = list(_find_problems(review, record, context.scope.people))
+        decisions = [_with_full_names(one, record) for one in review.decisions]
+        unknown = sorted(by for by in {one.by for one in decisions} if by and not reviewers.is_known(by))
+        review = replace(review, decisions=decisions, unknown_reviewers=unknown or UNSET)
+    problems = list(_find_problems(review, record, context.scope.people, reviewers))
     if review.reviewed_on:
         since_run = count_days(runs.times.get(review.run, context.as_of), context.as_of)
         review = replace(review, age_days=max(count_days(review.reviewed_on, context.as_of), since_run - FRESH_DAYS))
@@ -189,7 +198,7 @@ def _with_full_names(decision: Decision, record: AccessRecord) -> Decision:
 
 
 def _find_problems(
-    review: AccessReview, record: AccessRecord | None, people: Mapping[str, list[str]]
+    review: AccessReview, record: AccessRecord | None, people: Mapping[str, list[str]], known: Reviewers
 ) -> Iterator[Remark]:
     """Yield the reasons why a review is incomplete. `record` is None if the reviewed run is not read."""
     snapshot, entries = Snapshot(record or AccessRecord(), ""), list_entries(record or AccessRecord())
@@ -206,7 +215,7 @@ def _find_problems(
         holders = {person(holder)[0] for key in accounts for holder in snapshot.record.accounts[key].holders}
         is_person = not accounts or any(snapshot.record.accounts[key].type == "person" for key in accounts)
         # In `ada (SRE)`, the remark can equal the name of a group.
-        parts = [one.by, *_NAME_BREAK.split(one.by)[: None if is_person or holders else 1]]
+        parts = [one.by, *NAME_BREAK.split(one.by)[: None if is_person or holders else 1]]
         reviewers = {person(part.strip().removeprefix("github:"))[0] for part in parts}
         reviewers = {alias for reviewer in reviewers - {""} for alias in aliases.get(reviewer, {reviewer})}
         if record is not None and not accounts:
@@ -216,11 +225,13 @@ def _find_problems(
             message = f"{name} has no decision. Set `decision` to `keep` or `remove`."
         elif not one.by or is_placeholder(one.by):
             message = f"{name} has no reviewer. Set `by` to the person who decided."
-        elif "/" in _NAME_BREAK.split(one.by)[0] and "://" not in one.by:
+        elif "/" in NAME_BREAK.split(one.by)[0] and "://" not in one.by:
             message = f"{name} has a team as its reviewer. Set `by` to the person who decided."
         elif reviewers & {person(one.name)[0], *(("self", "me", "myself") if is_person else holders)}:
             own = "their own access" if is_person else "an account that they hold"
             message = f"`{clip(one.by)}` reviewed {own} ({name}). Another person must decide."
+        elif reason := known.explain_invalid(one.by):
+            message = f"`{clip(one.by)}`, the reviewer of {name}, {reason}. Another person must decide."
         elif one.services and one.decision == "keep":
             message = f"{name} has `services` with `keep`. Use `remove` with the services to take away."
         elif record is not None and others:

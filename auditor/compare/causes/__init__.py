@@ -11,6 +11,7 @@ from auditor.compare.causes.attribution import Attribution, Case, Explanation
 from auditor.compare.causes.context import Audits
 from auditor.compare.causes.controls import parameter_changes, selection_changes
 from auditor.compare.causes.gaps import RESOLVED
+from auditor.compare.causes.leavers import leaver_changes
 from auditor.compare.causes.moves import FindPath, MovedSources
 from auditor.compare.causes.people import explain_cases
 from auditor.compare.causes.policies import policy_changes
@@ -23,7 +24,7 @@ from auditor.words import capitalize, plural
 
 __all__ = ["Audits", "Case", "FindPath", "find_causes"]
 
-_RULES = (parameter_changes, policy_changes, selection_changes, waiver_changes, scope_changes)
+_RULES = (parameter_changes, policy_changes, selection_changes, waiver_changes, scope_changes, leaver_changes)
 
 
 def find_causes(

@@ -60,7 +60,8 @@ class Attribution(Struct, frozen=True, dict=True):
 
     def explain(self, case: Case) -> Explanation:
         """Return the cause of a difference."""
-        cause = self._selection(case) or self._waiver(case) or self._schedule(case) or self._move(case)
+        cause = self._selection(case) or self._by_resource.get(case.difference.subject)
+        cause = cause or self._waiver(case) or self._schedule(case) or self._move(case)
         return Explanation(cause) if cause is not None else self._evidence(case)
 
     def only_change_in(self, container: str, case: Case) -> Explanation | None:
@@ -81,12 +82,16 @@ class Attribution(Struct, frozen=True, dict=True):
         return {name: rule.cause for rule in self.rules for name in rule.waivers}
 
     @cached_property
+    def _by_resource(self) -> dict[str, Cause]:
+        return {name: rule.cause for rule in self.rules for name in rule.resources}
+
+    @cached_property
     def _current_waivers(self) -> dict[str, WaiverLine]:
         return {waivers.name(waiver): waiver for waiver in self.audits.new.waivers}
 
     @cached_property
     def _general_rules(self) -> list[RuleChange]:
-        return [rule for rule in self.rules if not rule.waivers]
+        return [rule for rule in self.rules if not rule.waivers and not rule.resources]
 
     def _selection(self, case: Case) -> Cause | None:
         """Return the change that switched the control on or off."""

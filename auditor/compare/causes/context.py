@@ -44,6 +44,8 @@ class RuleChange(Struct, frozen=True):
     """Name of the source whose options changed."""
     waivers: Collection[str] = ()
     """Names of the waivers that it changes."""
+    resources: Collection[str] = ()
+    """The only resources whose results it changes."""
 
 
 class Audits(Struct, frozen=True, dict=True):

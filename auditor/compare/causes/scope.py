@@ -70,10 +70,7 @@ def scope_changes(audits: Audits) -> Iterator[RuleChange]:
     before = {name: [] for name in after} | before  # optional settings are missing if they are not set
     for name, new in (after | {name: [] for name in before if name not in after}).items():
         added, removed = compare_lists(before[name], new)
-        if not added and not removed:
-            continue
-        if name == "has_leavers":
-            yield _leavers_change(audits, is_added=bool(added))
+        if (not added and not removed) or name == "has_leavers":  # see `leaver_changes`
             continue
         if name == "builder_rules" and before["builders"] != after["builders"] and not removed:
             continue
@@ -90,14 +87,6 @@ def scope_changes(audits: Audits) -> Iterator[RuleChange]:
         yield RuleChange(cause, evaluates=readers, collects=True, finds_files=name in _FINDS_FILES)
     yield from _replaced_keys(audits)
     yield from _source_changes(audits)
-
-
-def _leavers_change(audits: Audits, *, is_added: bool) -> RuleChange:
-    """Return the change for the first list of leavers, or for the removal of the last one."""
-    places = (audits.new if is_added else audits.old).scope.places
-    key = "leavers_file" if "leavers_file" in places else "leavers"
-    text = f"`scope.{key}` was {'added' if is_added else 'removed'}"
-    return RuleChange(audits.setting_cause("scope", text, ["scope", key], weakens=not is_added), collects=True)
 
 
 def _is_assumed(report: Report, setting: list[str]) -> bool:

@@ -228,7 +228,7 @@ def _compare_sides(change: Change, sides: _CheckedSides, evaluator: Evaluator) -
     """Evaluate both sides with the rules of the older one, and list what edited rules would change."""
     old, new = sides.old, sides.new
     before, after = rules.read_rules(old), rules.read_rules(new)
-    paths = list(dict.fromkeys([*before.paths, *after.paths]))
+    paths = list(dict.fromkeys([*before.paths, *rules.find_leavers_file(before.configuration, old.top), *after.paths]))
     edited = rules.changed_files(paths, old.top, new.top)
     note, library = _load_deciding_policies(before, after, evaluator)
     rules_copy = old.top.parent / "rules"

@@ -1,4 +1,4 @@
-"""The files that decide what is evaluated: `auditor.yaml`, the baseline, policies and public keys of signers.
+"""The files that decide what is evaluated: `auditor.yaml`, the baseline, policies, leavers and public keys of signers.
 
 If a change edits them, their previous versions apply. The report lists the edits with their owners and with the
 controls that they would disable.
@@ -74,6 +74,14 @@ def _rule_files(configuration: Configuration) -> Iterator[Path]:
     yield from (Path(os.path.normpath(root / key)) for key in keys if key)
 
 
+def find_leavers_file(configuration: Configuration | None, top: Path) -> Iterator[Path]:
+    """Yield the CSV file with leavers. Use only the older side, or a change could name any file to have it restored."""
+    if configuration is not None and configuration.leavers and configuration.leavers.file:
+        path = Path(os.path.normpath(configuration.root / configuration.leavers.file.path))
+        if path.is_relative_to(top) and path.is_file():
+            yield path.relative_to(top)
+
+
 def copy_paths(paths: Iterable[Path], source: Path, target: Path) -> None:
     """Replace these paths in `target` with those in `source`. Remove the ones that do not exist there."""
     for path in paths:
@@ -108,7 +116,8 @@ def differ_only_in_sources(old: Configuration | None, new: Configuration | None,
     """Return whether only `auditor.yaml` changed, and only in settings that select what is read."""
     if old is None or new is None or [path.name for path in edited] not in [[name] for name in config.NAMES]:
         return False
-    return _without_locations((old.scope, old.resolved)) == _without_locations((new.scope, new.resolved))
+    before, after = (_without_locations((side.scope, side.resolved, side.leavers)) for side in (old, new))
+    return before == after
 
 
 def _without_locations(value: object) -> object:

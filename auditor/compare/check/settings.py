@@ -9,6 +9,7 @@ from pathlib import Path
 from msgspec.structs import replace
 
 from auditor.compare.causes.controls import changed_parameters, raises_fail_on
+from auditor.compare.causes.leavers import CONTROL, find_dropped_leavers
 from auditor.config import Configuration
 from auditor.config.paths import configured_paths, recorded_settings
 from auditor.model.cause import Cause
@@ -93,12 +94,14 @@ def _disabled_controls(old_report: Report, new_report: Report) -> Iterator[str]:
     ):
         others = and_more(len(accepted_unknown) - 1, commas=False)
         yield f"`allow_unknown` accepts unknown results of {accepted_unknown[0]}{others}"
+    dropped = find_dropped_leavers(old_report, new_report) if CONTROL in evaluated else {}
+    yield from (f"{CONTROL} {subject}: removed, or has a later last day" for subject in dropped)
     new_results = {result.key: result for result in new_report.results}
     known_controls = {
         result.control for result in old_report.results if result.status not in {"unknown", "not_applicable"}
     }
     for result in old_report.results:
-        if result.control in evaluated and result.status != "not_applicable":
+        if result.control in evaluated and result.status != "not_applicable" and result.subject not in dropped:
             keys = ((result.control, result.aspect, prefix) for prefix in prefixes(result.subject))
             candidates = [new_results[key] for key in keys if key in new_results]
             new_result = next(

@@ -2,6 +2,8 @@
 
 from typing import Literal
 
+import msgspec
+
 from auditor.model.place import At
 from auditor.model.record import Fact, Record, Remark
 
@@ -36,8 +38,8 @@ class AccessReview(Fact, frozen=True, kw_only=True):
     file: str
     """Path of the file, relative to `auditor.yaml`. Empty if there is no file."""
     state: Literal["complete", "incomplete", "not accepted"] | None
-    """`incomplete`: a decision or the date is missing, or a person reviewed their own access; `not accepted`: the file
-    is invalid, or does not match a stored run. `null` if the reviewed run or its list of writers could not be read."""
+    """`incomplete`: a decision or the date is missing, or a reviewer is not accepted; `not accepted`: the file is
+    invalid, or does not match a stored run. `null` if the reviewed run, its writers or the leavers could not be read."""
     run: int = 0
     """Number of the reviewed run. 0 if the file is invalid."""
     access_sha256: str = ""
@@ -50,6 +52,8 @@ class AccessReview(Fact, frozen=True, kw_only=True):
     """Reasons why the review is not complete."""
     decisions: list[Decision] = []
     """Decisions, in the order of the file."""
+    unknown_reviewers: list[str] | msgspec.UnsetType = msgspec.UNSET
+    """Values of `by` that are neither in the reviewed list nor in `scope.people`. Missing if there is none."""
 
 
 class HeldAccount(Record, frozen=True, kw_only=True):

@@ -68,6 +68,8 @@ def flatten(value: dict[str, Any], path: str = "") -> list[tuple[str, str]]:
         name = f"{path}.{key}" if path else key
         if isinstance(inner, dict) and key != "places":
             texts += flatten(inner, name)
+        elif key == "has_leavers":
+            texts.append(("leavers", "listed"))
         elif inner and key != "places":
             parts = inner if isinstance(inner, list) else [inner]
             texts.append(

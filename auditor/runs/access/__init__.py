@@ -1,5 +1,5 @@
 """Who gained and lost access between stored runs."""
 
-from auditor.runs.access.timeline import Timeline, access_changes
+from auditor.runs.access.timeline import Timeline
 
-__all__ = ["Timeline", "access_changes"]
+__all__ = ["Timeline"]

@@ -237,13 +237,3 @@ def _order(change: AccessChange) -> tuple[object, ...]:
 def _describe_runs(spans: list[tuple[int, int]]) -> str:
     numbers = ", ".join(str(first) if first == last else f"{first} to {last}" for first, last in spans)
     return f"Run {numbers}" if numbers.isdigit() else f"Runs {numbers}"
-
-
-def access_changes(
-    reports: Iterable[tuple[int, Report]], renamed: Mapping[str, str] | None = None
-) -> list[AccessChange]:
-    """Return who gained and lost access. `reports` yields the number and the report of each run, oldest first."""
-    timeline = Timeline(renamed)
-    for number, report in reports:
-        timeline.add(number, report)
-    return timeline.changes()

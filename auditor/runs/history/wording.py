@@ -158,4 +158,6 @@ def describe_change(change: Redefined) -> str:
         return f"A waiver for {name} was added, until {after}" if after else f"The waiver for {name} was removed"
     if change.what == "enforced":
         return f"{name}: {'now affects' if after == 'enforced' else 'no longer affects'} the exit code"
+    if (change.what, name) == ("scope", "has_leavers"):
+        return f"The list of leavers was {'added' if after else 'removed'}"
     return f"{name} changed from {before or 'empty'} to {after or 'empty'}"

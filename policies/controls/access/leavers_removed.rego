@@ -8,7 +8,8 @@
 #   - A production secret counts if the person could read it in a stored run, and it was not changed since.
 #     Each writer can read the secrets of a repository. Those of an environment or of gocdnext need an
 #     administrator, or a person who can deploy alone.
-#   - The result is unknown if the name matches no account in any stored run, or if a list was not read.
+#   - The result is unknown if the name matches no account in any stored run, if a list was not read,
+#     or if a last day is more than a year ahead.
 #   - Permissions in a cloud, and Secrets in clusters, are not evaluated.
 # custom:
 #   risk: A person who has left can still change production

@@ -5,6 +5,8 @@
 #     control is not applicable, unless one of its parameters is set.
 #   - A review is complete if it has a date, and a decision for each entry of the list. No one can review
 #     their own access, a second account from `scope.people`, or a key that they hold.
+#   - A machine, or a leaver whose last day is before `reviewed_on`, cannot be a reviewer. The result names
+#     reviewers who are neither in the reviewed list nor in `scope.people`.
 #   - A review is not accepted if its run is not stored, its hash differs, or its date is in the future.
 #   - A faulty review is a finding until a later one is complete. A draft, which lacks the date and
 #     decisions, is no finding while an earlier review is recent enough.

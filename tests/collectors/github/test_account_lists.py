@@ -15,7 +15,6 @@ from auditor.model.report import needs_unconfigured_source
 from auditor.model.run import Provenance
 from auditor.policy import evaluation
 from auditor.readers.http.response_store import ResponseStore
-from auditor.runs.access import access_changes
 from auditor.runs.anonymize import anonymize, anonymize_run
 from auditor.runs.bundle import replay
 from tests import auditing
@@ -23,6 +22,7 @@ from tests.collectors.github.test_job_settings import PLAIN, github, read
 from tests.github import compliant, history
 from tests.github.wire import Fault
 from tests.github.world import App, Key, Organization, Token
+from tests.history.test_access_changes import follow
 from tests.services.organization import PAY, WITH_ROLE, workflow
 
 __all__ = ["github", "read"]
@@ -171,7 +171,7 @@ def test_a_renamed_login_is_no_removal_with_pseudonyms(world, read):
 
     hidden = [anonymize_run(evidence, Provenance(), [], people, numbers)[0] for evidence in (before, read(PLAIN))]
 
-    assert access_changes(enumerate((evaluate(evidence)[0] for evidence in hidden), 1)) == []
+    assert follow(evaluate(evidence)[0] for evidence in hidden).changes() == []
     assert 0 < hidden[1].access_account[f"github:{people['zora-r']}"].number != user.id
 
 

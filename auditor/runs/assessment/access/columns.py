@@ -99,7 +99,7 @@ TABLES = {
             _REVIEW,
             _REVIEWED_ON,
             Column("Result", 14, "State of the review in `Last run`.", ("complete", "incomplete", "not accepted", "unknown")),
-            Column("Reviewers", 24, "People who decided, separated by commas."),
+            Column("Reviewers", 24, "People who decided, separated by commas. `(no known account)`: neither in the reviewed list nor in `scope.people`."),
             Column("Keep", 8, "Number of decisions to keep access.", "number"),
             Column("Remove", 9, "Number of decisions to remove access.", "number"),
             Column("Problems", 60, "Why the review is not complete, one reason in each line."),

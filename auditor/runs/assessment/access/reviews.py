@@ -16,6 +16,7 @@ from auditor.runs.assessment.access.periods import create_row, to_day
 from auditor.words import sentence, shorten_lines
 
 _MAX_REMARKS = 10
+_UNKNOWN = " (no known account)"
 _WITHDRAWN = "A later version of the file no longer orders this removal."
 
 
@@ -50,11 +51,12 @@ class ReviewLog:
     def _review_rows(self) -> Iterator[AccessRow]:
         for name, (run, review) in sorted(self._reviews.items()):
             counts = Counter(decision.decision for decision in review.decisions)
+            reviewers = sorted({decision.by for decision in review.decisions if decision.by})
             yield (
                 review.file,
                 to_day(review.reviewed_on),
                 review.state or "unknown",
-                ", ".join(sorted({decision.by for decision in review.decisions if decision.by})),
+                ", ".join(by + _UNKNOWN * (by in (review.unknown_reviewers or ())) for by in reviewers),
                 counts["keep"],
                 counts["remove"],
                 _join_remarks(review.problems),
@@ -98,10 +100,10 @@ class ReviewLog:
             yield create_row(LEAVERS, {**cells, **self._describe_removal(run, leaver)})
 
     def _describe_removal(self, run: Run, fact: AccessRemoval | Leaver) -> dict[str, str | int | date]:
-        state = "still has access" if fact.remaining else "proven" if fact.complete and fact.gone_at else "unknown"
+        gone_at = fact.gone_at if fact.complete and not fact.remaining else ""
+        state = "still has access" if fact.remaining else "proven" if gone_at else "unknown"
         if isinstance(fact, Leaver) and fact.secrets and not fact.remaining:
             state = "secrets not changed"
-        gone_at = "" if fact.remaining else fact.gone_at
         return {
             "Removal": state,
             "Proven on": to_day(gone_at),
