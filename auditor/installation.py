@@ -62,7 +62,7 @@ def extra_hint(extra: str) -> str:
     else:
         step = _add_package(EXTRAS[extra][1])
     if extra == "helm":
-        return f"{HELM_PROGRAM}. To use the extra `helm` instead, {step}."
+        return f"{HELM_PROGRAM} to evaluate charts. To use the extra `helm` instead, {step}."
     return f"To install the extra `{extra}`, {step}."
 
 

@@ -54,7 +54,8 @@ def create_job_files(
         return texts
     if store is None or not store.every:
         step = "`every: 24h` to `store`" if store else "`store: {place: audit-runs, every: 24h}`"
-        runtime.note(f"{configuration.path}: to detect missing runs, add {step}.")
+        local = "" if store else " Local audits then write to that folder, so add `/audit-runs/` to .gitignore."
+        runtime.note(f"{configuration.path}: to detect missing runs, add {step}.{local}")
     for context in filter(None, (cluster.get("context") for cluster in _clusters(configuration))):
         runtime.note(
             f"The job cannot read the cluster with the context {context}, because it has no kubeconfig. To read the cluster"

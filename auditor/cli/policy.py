@@ -44,24 +44,30 @@ def check() -> int:
 @common.with_globals("config", "engine")
 @common.option("--coverage", is_flag=True, help="List lines that no test runs (embedded engine only).")
 def test(coverage: bool) -> int:
-    """Run the tests of all policies.
+    """Run the tests of your policies.
+
+    Without policies of your own, the built-in tests run.
 
     Tests are rules with the prefix `test_` in files named *_test.rego. The exit code is 1 if a test fails.
     """
     from auditor.policy import testing
 
-    library = _library()
+    folders = policy_folders(common.open_runtime())
+    library = load(folders)
+    skip = library.ours if set(library.modules) - library.ours else frozenset()
     modules = {**library.modules, **library.tests}
     data = testing.data_for(library.controls)
-    outcomes = testing.run_tests(modules, data, engine=common.setting("engine"))
+    outcomes = testing.run_tests(modules, data, engine=common.setting("engine"), skip=skip)
     failed = [outcome for outcome in outcomes if not outcome.passed]
     for outcome in failed:
         click.echo(f"{outcome.path}:{outcome.line}: {outcome.name}: {outcome.message or 'the result is not true'}")
-    uncovered = testing.coverage(modules, data) if coverage else {}
+    uncovered = testing.coverage(modules, data, skip=skip) if coverage else {}
     for path, lines in uncovered.items():
         for line in lines:
             click.echo(f"{path}:{line}: no test runs this line")
     common.print_note(f"{len(outcomes) - len(failed)} passed, {len(failed)} failed")
+    if not folders:
+        common.print_note("Only built-in tests ran. To run your own, add their folder to `policies` in auditor.yaml.")
     return 1 if failed or any(uncovered.values()) else 0
 
 

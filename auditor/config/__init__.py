@@ -222,6 +222,7 @@ def redact_configuration(text: str, scope: CommonScope) -> str:
 
 def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -> Configuration:
     reject_path_as_leavers(node)
+    _check_control_keys(node)
     root: _Root = decode_node(_Root, node, "the configuration")
     if not root.organization.strip():
         raise Mismatch(
@@ -289,6 +290,21 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         leavers=leavers,
         document=node,
     )
+
+
+def _check_control_keys(node: Node) -> None:
+    """Raise Mismatch for an attempt to turn off a control with a key that other tools use, or with its ID as a key."""
+    controls = node.get("controls")
+    if controls is None:
+        return
+    for key, _ in controls.pairs():
+        is_control = "." in key and key.partition(".")[0] not in Selection.__struct_fields__
+        if is_control or re.fullmatch(r"disabled?|excluded?|skip|off", key):
+            hint = (
+                f"To turn a control off, write `ignore: [{key if is_control else 'CONTROL'}]`. "
+                "To only report its findings, use `advise`. To change its limits, use `parameters`."
+            )
+            raise Mismatch(f"unknown key `{key}` in controls", controls, hint, place=controls.keys[key])
 
 
 def _check_changes(changes: ChangeSettings, node: Node) -> None:

@@ -61,6 +61,14 @@ def load(path: Path) -> list[Known]:
         return [Known(**asdict(entry), line=line) for entry, line in zip(entries, lines.values(), strict=True)]
 
 
+_YAML_HINTS = {
+    "did not find expected key": "Check the indentation. Keys of the same level must start in the same column, and the "
+    "key above an indented line must not be a comment.",
+    "alphabetic or numeric character": 'Put quotes around a value that starts with `*` or `&`, such as "*-prod".',
+}
+"""Part of a message of the YAML parser -> the usual correction."""
+
+
 @contextmanager
 def located_errors(path: Path, hint: str) -> Iterator[None]:
     """Raise the errors of reading a YAML file as ConfigurationError. `hint` applies if the file is unreadable."""
@@ -69,9 +77,10 @@ def located_errors(path: Path, hint: str) -> Iterator[None]:
     except files.Unreadable as error:
         raise ConfigurationError(f"{path}: {error.reason}", error.hint or hint) from None
     except TextError as error:
+        steps = (step for problem, step in _YAML_HINTS.items() if problem in error.message)
         raise ConfigurationError(
             f"{path}:{error.line}:{error.column}: invalid YAML: {error.message}",
-            "Correct the file at this position.",
+            next(steps, "Correct the file at this position."),
         ) from None
     except Mismatch as error:
         raise ConfigurationError(f"{path}:{error.line}: {error.message}", error.hint) from None

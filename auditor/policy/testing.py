@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -41,24 +41,31 @@ class _Test:
 
 
 def run_tests(
-    modules: Mapping[str, str], data: bytes = b"{}", *, engine: Engine | str = "embedded", timeout: float = TIMEOUT
+    modules: Mapping[str, str],
+    data: bytes = b"{}",
+    *,
+    engine: Engine | str = "embedded",
+    timeout: float = TIMEOUT,
+    skip: Collection[str] = (),
 ) -> list[TestOutcome]:
     """Run all tests and return their outcomes by file and line. `modules` maps paths to source text.
 
     A test passes if its value is true. It fails if the value is undefined or if there is an error. Raises CompileError,
-    EngineError.
+    EngineError. The tests in the files of `skip` are loaded, but do not run.
     """
     with (open_engine(engine) if isinstance(engine, str) else engine).load(modules, data) as policies:
-        return [_outcome(policies, test, timeout) for test in _tests(modules)]
+        return [_outcome(policies, test, timeout) for test in _tests(modules, skip)]
 
 
-def coverage(modules: Mapping[str, str], data: bytes = b"{}", *, timeout: float = TIMEOUT) -> dict[str, list[int]]:
-    """Return the lines of each policy that no test runs. The list is empty if all lines are covered."""
+def coverage(
+    modules: Mapping[str, str], data: bytes = b"{}", *, timeout: float = TIMEOUT, skip: Collection[str] = ()
+) -> dict[str, list[int]]:
+    """Return the lines of each policy that no test runs, except in `skip`. The list is empty if all lines are covered."""
     with open_embedded().load(modules, data, coverage=True) as policies:
-        for test in _tests(modules):
+        for test in _tests(modules, skip):
             _outcome(policies, test, timeout)
         lines = policies.coverage()
-    policies_only = sorted(path for path in modules if not path.endswith(_SUFFIX))
+    policies_only = sorted(path for path in modules if not path.endswith(_SUFFIX) and path not in skip)
     untouched = {
         module.path: module
         for module in _parse_modules({path: modules[path] for path in policies_only if path not in lines})
@@ -94,8 +101,10 @@ def _outcome(policies: Policies, test: _Test, timeout: float) -> TestOutcome:
     return TestOutcome(test.path, test.line, test.name, passed=not message, message=message)
 
 
-def _tests(modules: Mapping[str, str]) -> list[_Test]:
-    parsed = _parse_modules({path: source for path, source in sorted(modules.items()) if path.endswith(_SUFFIX)})
+def _tests(modules: Mapping[str, str], skip: Collection[str] = ()) -> list[_Test]:
+    parsed = _parse_modules(
+        {path: modules[path] for path in sorted(modules) if path.endswith(_SUFFIX) and path not in skip}
+    )
     return [test for module in parsed for test in _tests_of(module)]
 
 

@@ -304,6 +304,31 @@ def test_policy_new_creates_a_folder_that_is_already_configured(auditor, tmp_pat
     assert "policies:" not in created.err
 
 
+def test_policy_test_runs_only_the_tests_of_the_user(auditor):
+    Path("auditor.yaml").write_text("policies: [mine]\n")
+    auditor("policy", "new", "team.named", "--dir", "mine")
+    tested = auditor("policy", "test", "--coverage")
+    assert (tested.code, tested.out, tested.err) == (0, "", "3 passed, 0 failed\n")
+
+
+def test_first_fix_names_direct_access_to_a_cluster(auditor, tmp_path):
+    folder = tmp_path / "gitops/prod"
+    folder.mkdir(parents=True)
+    (folder / "web.yaml").write_text(
+        "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web, namespace: prod}\n"
+        "spec: {template: {spec: {containers: [{name: web, image: ghcr.io/acme/web:1}]}}}\n---\n"
+        "apiVersion: rbac.authorization.k8s.io/v1\nkind: RoleBinding\nmetadata: {name: edit, namespace: prod}\n"
+        "subjects: [{apiGroup: rbac.authorization.k8s.io, kind: Group, name: developers}]\n"
+        "roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: edit}\n"
+    )
+    (folder.parent / "app.yaml").write_text(
+        "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: web, namespace: argocd}\nspec:\n"
+        "  source: {repoURL: https://github.com/acme/gitops.git, targetRevision: main, path: prod}\n"
+        "  destination: {server: https://kubernetes.default.svc, namespace: prod}\n  syncPolicy: {automated: {}}\n"
+    )
+    assert "can change production directly in cluster `" in auditor("audit", str(folder.parent), "--offline").out
+
+
 @pytest.mark.slow
 def test_policy_new_says_how_to_enable_the_control(auditor, tmp_path):
     """Its folder must be listed in auditor.yaml. Built-in control families are refused."""

@@ -104,19 +104,20 @@ def _decode_list(kind: Any, node: Node, where: str) -> list[Any]:
 
 
 def _decode_struct(kind: type[msgspec.Struct], node: Node, where: str) -> Any:
-    if node.entries is None:
-        raise Mismatch(f"{where} must be a mapping, not {_describe(node)}", node)
-    _reject_duplicate_keys(node, where)
     fields = _fields(kind)
+    known_keys = f"Known keys: {', '.join(fields)}."
+    if node.entries is None:
+        hint = known_keys if node.kind == "scalar" else ""
+        raise Mismatch(f"{where} must be a mapping, not {_describe(node)}", node, hint)
+    _reject_duplicate_keys(node, where)
     for key in node.entries:
         if key not in fields:
             outer, _, inner = key.partition(".")
             nested = f"Write `{inner}:` on a separate line below `{outer}:`." if inner and outer in fields else ""
-            known_keys = f"Known keys: {', '.join(fields)}."
             raise Mismatch(
                 f"unknown key `{key}`{yaml_mistakes.odd_character_hint(key)} in {where}",
                 node,
-                nested or did_you_mean(key, fields) or known_keys,
+                nested or _misplaced_key_hint(key, fields) or did_you_mean(key, fields) or known_keys,
                 place=node.keys[key],
             )
     values = {}
@@ -127,6 +128,17 @@ def _decode_struct(kind: type[msgspec.Struct], node: Node, where: str) -> Any:
         elif field.required:
             raise Mismatch(f"missing key `{name}` in {where}", node)
     return kind(**values)
+
+
+def _misplaced_key_hint(key: str, fields: dict[str, msgspec.structs.FieldInfo]) -> str:
+    """Return where to move a key that belongs one level deeper, or ""."""
+    parents = [
+        f"`{name}:`"
+        for name, field in fields.items()
+        for kind in (typing.get_args(field.type) if isinstance(field.type, types.UnionType) else [field.type])
+        if isinstance(kind, type) and issubclass(kind, msgspec.Struct) and key in _fields(kind)
+    ]
+    return f"Indent `{key}` below {' or '.join(parents)}." if parents else ""
 
 
 @functools.cache

@@ -249,7 +249,8 @@ class _Plan:
     def _title(self, names: _Names, path: ProductionPath) -> str:
         who = path.outsider or ("One person" if path.most == 1 else services.describe_people(path.most))
         who = "A third party" if path.actor == "third_party" else who
-        how = "with a machine account" if path.actor == "machine" else f"through `{path.name}`"
+        route = f"directly in cluster `{path.name}`" if path.type == "cluster" else f"through `{path.name}`"
+        how = "with a machine account" if path.actor == "machine" else route
         return one_line(f"{who} can change production {how}") + names.suffix(self.own.result.container)
 
     def nearness(self, entry: Priority) -> int:
