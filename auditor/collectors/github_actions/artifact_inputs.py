@@ -15,7 +15,6 @@ from auditor.analysis.steps.path_patterns import matches
 from auditor.collectors.github_actions.analyzed import AnalyzedJob
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.outcomes import JobGraph
-from auditor.collectors.github_actions.pipelines import running_jobs
 from auditor.model.facts.inputs import Input
 from auditor.readers.text.regex import compile_lazily
 
@@ -30,7 +29,7 @@ def list_artifact_inputs(job: AnalyzedJob, run: Run, by_node: Jobs, graph: JobGr
     for download in dict.fromkeys(job.actions.fetched.artifacts):
         identifier = run.expand(download.run)
         if _THIS_RUN.fullmatch(identifier):
-            names = [name for name in by_node if job.node.id not in {name, *graph.preceding_jobs(name)}]
+            names = [name for name in by_node if name != job.node.id and job.node.id not in graph.preceding_jobs(name)]
             producers = [other for name in names for other in by_node[name]]
         elif _UPSTREAM_RUN.fullmatch(identifier):
             events = list(_list_upstream_events(job, graph))
@@ -73,7 +72,7 @@ def _list_upstream_events(job: AnalyzedJob, graph: JobGraph) -> Iterator[Event]:
     """Yield an event for each trigger of the other workflow after which the job can run."""
     for event in (event for event in graph.run.events if event.name == "workflow_run"):
         for single in [replace(event, upstream=(name,)) for name in event.upstream] or [event]:
-            if job.node.id in running_jobs(graph.nodes, replace(graph.run, events=(single,))):
+            if job.node.id in graph.running_jobs(replace(graph.run, events=(single,))):
                 yield single
 
 

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from msgspec.structs import replace
-
 from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.parallel_runs import ParallelRuns
 from auditor.collectors.github_actions.workflow import Step
 from auditor.readers.github_expressions import (
     ANY_STATUS,
@@ -37,8 +36,12 @@ def is_possible(condition: Text, lookup: Lookup, status: Status) -> bool:
 
 def follows_failure(condition: Text, lookup: Lookup) -> bool:
     """Return whether the `if` of a job can be true after a job that it needs has failed."""
-    failures = ({f"{lookup.prefix}{need.text}": "failure"} for need in lookup.node.job.needs)
-    return any(is_possible(condition, replace(lookup, results=results), FAILED) for results in failures)
+    failed = {lookup.prefix + need.text: 1 << index for index, need in enumerate(lookup.node.job.needs)}
+    try:
+        expression = parse_condition(condition.text).expression
+    except ExpressionError:
+        return bool(failed)
+    return bool(ParallelRuns(lookup, FAILED, failed).select(expression, sum(failed.values()))[0])
 
 
 def can_be_skipped(step: Step, lookup: Lookup) -> bool:

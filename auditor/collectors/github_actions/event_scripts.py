@@ -15,7 +15,7 @@ from auditor.analysis.steps.commands import HARMLESS
 from auditor.analysis.steps.scripts import describe_repository
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS, CertainValues, list_written
 from auditor.collectors.github_actions.conditions import FAILED, can_be_skipped, is_possible, may_run
-from auditor.collectors.github_actions.expand import JobNode
+from auditor.collectors.github_actions.expand import JobNode, sort_jobs
 from auditor.collectors.github_actions.job_files import UNKNOWN_REVISION, JobFiles
 from auditor.collectors.github_actions.lookup import ActionCall, Lookup, RunContext, output_key
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
@@ -52,7 +52,7 @@ class EventScripts(Struct):
         """Return the known outputs of steps and jobs for `Event.outputs`, and a summary of each job."""
         outputs, summaries = dict[str, Values](), dict[str, Summary]()
         context = replace(context, events=(replace(context.events[0], outputs=outputs),))
-        for node in _sort(nodes):
+        for node in sort_jobs(nodes):
             lookup = Lookup(run=context, node=node, env=(node.job.env, node.workflow.env))
             outputs.update(_list_needed_outputs(lookup, nodes))
             if needs_summaries or any(step.id and step.run and "OUTPUT" in step.run.text for step in node.job.steps):
@@ -190,24 +190,6 @@ def _summarize(command: Command) -> Iterator[tuple[str, ...]]:
         for part in _PART.findall(" ".join([*command.words[1:], *command.prefix.values()])):
             if "$" not in part and (names_production(part) or names_other_environment(part) or part == "latest"):
                 yield "", part
-
-
-def _sort(nodes: Mapping[str, JobNode]) -> list[JobNode]:
-    """Return the jobs, each after its caller, and after the jobs that it needs and those that they call."""
-    order: dict[str, JobNode] = {}
-    seen: set[str] = set()
-    pending = [(name, False) for name in reversed(list(nodes))]
-    while pending:
-        name, is_ready = pending.pop()
-        node = nodes[name]
-        if is_ready:
-            order[name] = node
-        elif name not in seen:
-            seen.add(name)
-            earlier = [other for need in node.needs for other in (need, *nodes[need].called) if other in nodes]
-            earlier += [node.caller.id] if node.caller is not None else []
-            pending += [(name, True), *((other, False) for other in earlier)]
-    return list(order.values())
 
 
 def _list_needed_outputs(lookup: Lookup, nodes: Mapping[str, JobNode]) -> Iterator[tuple[str, Values]]:

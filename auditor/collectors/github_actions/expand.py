@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sized
+from collections.abc import Callable, Iterator, Mapping, Sized
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -50,6 +50,24 @@ def expand_jobs(workflow: Workflow, find_workflow: FindWorkflow) -> dict[str, Jo
     for node in _expand(workflow, None, find_workflow, [workflow], nodes):
         nodes[node.id] = node
     return nodes
+
+
+def sort_jobs(nodes: Mapping[str, JobNode]) -> list[JobNode]:
+    """Return the jobs, each after its caller, and after the jobs that it needs and those that they call."""
+    order: dict[str, JobNode] = {}
+    seen: set[str] = set()
+    pending = [(name, False) for name in reversed(list(nodes))]
+    while pending:
+        name, is_ready = pending.pop()
+        node = nodes[name]
+        if is_ready:
+            order[name] = node
+        elif name not in seen:
+            seen.add(name)
+            earlier = [other for need in node.needs if need in nodes for other in (need, *nodes[need].called)]
+            earlier += [node.caller.id] if node.caller is not None else []
+            pending += [(name, True), *((other, False) for other in earlier if other in nodes)]
+    return list(order.values())
 
 
 def _expand(

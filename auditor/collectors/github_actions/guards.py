@@ -17,7 +17,7 @@ from auditor.collectors.github_actions.legs import environment_names
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.outcomes import JobGraph, Result
 from auditor.collectors.github_actions.outsider_context import Outsider
-from auditor.collectors.github_actions.pipelines import Pipeline, running_jobs
+from auditor.collectors.github_actions.pipelines import Pipeline
 from auditor.collectors.github_actions.workflow import Step
 from auditor.readers.github_expressions import known
 from auditor.readers.text.regex import compile_lazily
@@ -70,7 +70,7 @@ def list_visits(graph: JobGraph) -> list[Visit]:
         for single, outsider in _list_parts(event):
             outsider = replace(outsider, logins=_list_logins(graph.nodes.values()))  # noqa: PLW2901
             run = replace(graph.run, events=(single,), outsider=outsider)
-            skipped = graph.nodes.keys() - running_jobs(graph.nodes, run).keys()
+            skipped = graph.nodes.keys() - graph.running_jobs(run).keys()
             visits.append(Visit(outsider, JobGraph(graph.nodes, run), dict.fromkeys(skipped, "skipped")))
     return visits
 
@@ -81,9 +81,9 @@ def list_closed_events(pipeline: Pipeline, job: str, visits: list[Visit]) -> lis
     closed -= {visit.event.name for visit in visits if visit.results.get(job) != "skipped"}
     graph = pipeline.graph
     manual = [event for event in pipeline.events if event.name == "workflow_dispatch"]
-    if manual and any(node.job.condition is not None for node in graph.nodes.values()):
+    if manual:
         run = replace(graph.run, events=(replace(manual[0], refs=known("refs/heads/a-change")),))
-        closed.update(() if job in running_jobs(graph.nodes, run) else ["workflow_dispatch"])
+        closed.update(() if job in graph.running_jobs(run) else ["workflow_dispatch"])
     return sorted(closed)
 
 

@@ -48,7 +48,7 @@ def _can_be_skipped_by_author(lookup: Lookup, graph: JobGraph) -> bool:
 def list_ignored_failures(identity: str, graph: JobGraph) -> Iterator[str]:
     """Yield the earlier jobs whose failure neither stops a job nor is evaluated by it."""
     if not _evaluates_results(graph.nodes[identity].job):
-        yield from (name for name in sorted(graph.preceding_jobs(identity)) if not graph.stops(name, identity))
+        yield from sorted(graph.preceding_jobs(identity).difference(graph.stopping_jobs(identity)))
 
 
 def _evaluates_results(job: Job) -> bool:

@@ -44,7 +44,7 @@ from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.outsider_context import Outsider
 from auditor.collectors.github_actions.outsider_inputs import OutsiderInputs
 from auditor.collectors.github_actions.permissions import list_token_writes, permissions_of
-from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_branches, running_jobs
+from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_branches
 from auditor.collectors.github_actions.references import TAG_VARIABLES, reference_finder
 from auditor.collectors.github_actions.runners import list_runners
 from auditor.collectors.github_actions.secrets import find_all_secrets, list_secrets, mark_unused_secrets
@@ -103,12 +103,8 @@ def _sort(pipeline: Pipeline) -> list[str]:
     order = [name for name in by_position if not graph.nodes[name].called]
     calls = [name for name, node in graph.nodes.items() if node.called]
     for name in sorted(calls, key=lambda name: -name.count("/")):
-        later = [
-            index
-            for index, other in enumerate(order)
-            if name in graph.preceding_jobs(other) and not other.startswith(name + "/")
-        ]
-        order.insert(min(later, default=len(order)), name)
+        later = (index for index, other in enumerate(order) if name in graph.preceding_jobs(other))
+        order.insert(next((index for index in later if not order[index].startswith(name + "/")), len(order)), name)
     return order
 
 
@@ -221,7 +217,7 @@ def job_facts(
     for job in jobs:
         by_node.setdefault(job.node.id, []).append(job)
     preceding = {
-        name: [other for earlier in graph.nodes if graph.stops(earlier, name) for other in by_node.get(earlier, [])]
+        name: [other for earlier in graph.stopping_jobs(name) for other in by_node.get(earlier, [])]
         for name in by_node
     }
     for job in jobs:
@@ -240,8 +236,8 @@ def _connect_rollbacks(jobs: list[AnalyzedJob], pipeline: Pipeline) -> None:
         if not any(touch.verb == "rollback" for touch in later.actions.touches):
             continue
         for job in jobs:
-            if job.node.id in pipeline.graph.preceding_jobs(later.node.id) and pipeline.graph.can_start(
-                later.node.id, {job.node.id: "failure"}
+            if job.node.id in pipeline.graph.preceding_jobs(later.node.id) and pipeline.graph.starts_after(
+                job.node.id, "failure", later.node.id
             ):
                 job.actions.smokes = [msgspec.structs.replace(smoke, rolls_back=True) for smoke in job.actions.smokes]
 
@@ -320,7 +316,7 @@ def _build_job(
             fetches_request_code=fetches_request,
             has_upstream_files=job.reader.has_upstream_files or msgspec.UNSET,
             excludes_forks=node.id
-            not in running_jobs(pipeline.graph.nodes, msgspec.structs.replace(pipeline.graph.run, outsider=Outsider())),
+            not in pipeline.graph.running_jobs(msgspec.structs.replace(pipeline.graph.run, outsider=Outsider())),
             closed_events=list_closed_events(pipeline, node.id, job.reader.outsiders.guards.visits) or msgspec.UNSET,
             excluded_branches=list_excluded_branches(pipeline, node.id),
             token_writes=list_token_writes(node),

@@ -7,9 +7,12 @@ from typing import Literal
 
 from msgspec import Struct
 
-from auditor.collectors.github_actions.expand import JobNode
+from auditor.collectors.github_actions.conditions import FAILED, SUCCEEDED
+from auditor.collectors.github_actions.expand import JobNode, sort_jobs
 from auditor.collectors.github_actions.lookup import Lookup, RunContext
+from auditor.collectors.github_actions.parallel_runs import ParallelRuns, Runs
 from auditor.readers.github_expressions import (
+    ANY_STATUS,
     Condition,
     ExpressionError,
     Status,
@@ -20,6 +23,8 @@ from auditor.readers.github_expressions import (
 )
 
 Result = Literal["success", "failure", "skipped"]
+_SKIPPED = Status(success=known(False), failure=known(False), cancelled=known(False))
+"""An earlier job was skipped, and none failed."""
 
 
 class JobGraph(Struct):
@@ -29,80 +34,111 @@ class JobGraph(Struct):
     run: RunContext
     _conditions: dict[str, Condition | None] = {}
     _before: dict[str, frozenset[str]] = {}
-    _ancestors: dict[str, frozenset[str]] = {}
-    _simulated: dict[tuple[tuple[str, Result], ...], frozenset[str]] = {}
+    _simulated: dict[frozenset[tuple[str, Result]], dict[str, Runs]] = {}
     """The jobs that start, by the results of others."""
+    _started_after: dict[Result, dict[str, Runs]] = {}
+    """The runs in which each job starts. In each run, the job in `_runs` has this result."""
+    _runs: dict[str, Runs] = {}
+    _skippable: dict[str, bool] = {}
+    _stopping: dict[str, dict[str, JobNode]] = {}
+    _running: list[tuple[RunContext, dict[str, JobNode]]] = []
+
+    def __post_init__(self) -> None:
+        self._runs = {name: 1 << index for index, name in enumerate(self.nodes)}
 
     def preceding_jobs(self, identity: str) -> frozenset[str]:
         """Return the IDs of all jobs that must have ended before a job starts, with those that a needed job calls."""
         if identity not in self.nodes:  # it never runs for this event
             return frozenset()
-        if identity not in self._before:
-            self._before[identity] = frozenset()  # for cycles, which GitHub rejects
-            node, preceding = self.nodes[identity], set[str]()
-            for need in set(node.needs) & set(self.nodes):
-                for other in {need, *self._called_jobs(need)}:
-                    preceding |= {other, *self.preceding_jobs(other)}
-            if node.caller is not None:
-                preceding |= self.preceding_jobs(node.caller.id)
-            self._before[identity] = frozenset(preceding)
+        if not self._before:
+            for node in sort_jobs(self.nodes):
+                self._find_preceding(node)
         return self._before[identity]
 
-    def needed_jobs(self, identity: str) -> frozenset[str]:
-        """Return the IDs of the jobs that a job needs, directly or through others. The status functions of GitHub use these:
-        a called workflow counts as one job."""
-        if identity not in self._ancestors:
-            self._ancestors[identity] = frozenset()  # for cycles, which GitHub rejects
-            needs = [need for need in self.nodes[identity].needs if need in self.nodes]
-            self._ancestors[identity] = frozenset(needs).union(*map(self.needed_jobs, needs))
-        return self._ancestors[identity]
+    def _find_preceding(self, node: JobNode) -> frozenset[str]:
+        if node.id not in self._before:
+            self._before[node.id] = frozenset()  # for cycles, which GitHub rejects
+            preceding = set[str]()
+            for need in (name for name in node.needs if name in self.nodes):
+                preceding.update([need], self._called_jobs(need), self._find_preceding(self.nodes[need]))
+            if node.caller is not None and node.caller.id in self.nodes:
+                preceding |= self._find_preceding(node.caller)
+            self._before[node.id] = frozenset(preceding)
+        return self._before[node.id]
 
     def _called_jobs(self, identity: str) -> set[str]:
-        called = set(self.nodes[identity].called) & set(self.nodes)
+        called = {name for name in self.nodes[identity].called if name in self.nodes}
         return called.union(*(self._called_jobs(other) for other in called))
+
+    def running_jobs(self, run: RunContext) -> dict[str, JobNode]:
+        """Return the jobs that can run for other events or people. A job that needs one that never runs is skipped too,
+        unless its condition allows it."""
+        for known_run, running in self._running:
+            if known_run == run:
+                return running
+        graph, running = JobGraph(self.nodes, run, self._conditions, self._before), {}
+        excluded: dict[str, Result] = {
+            name: "skipped" for name, node in self.nodes.items() if not graph.evaluate(node, ANY_STATUS).can_be(True)
+        }
+        started = _simulate(graph, excluded) if excluded else {}
+        for name, node in self.nodes.items():  # a calling job comes before those that it calls
+            is_called = node.caller is None or node.caller.id in running
+            is_stopped = not started.get(name, 1) and not self.preceding_jobs(name).isdisjoint(excluded)
+            if is_called and name not in excluded and not is_stopped:
+                running[name] = node
+        self._running.append((run, running))
+        return running
 
     def can_start(self, identity: str, forced: Mapping[str, Result]) -> bool:
         """Return whether a job can start although other jobs have certain results. All others succeed if they start."""
         if forced.keys().isdisjoint(self.preceding_jobs(identity)):
             return True
-        key = tuple(sorted(forced.items()))
+        key = frozenset(forced.items())
         if key not in self._simulated:
-            simulation = _Simulation(self, forced)
-            self._simulated[key] = frozenset(name for name in self.nodes if simulation.starts(name))
-        return identity in self._simulated[key]
+            self._simulated[key] = _simulate(self, forced)
+        return bool(self._simulated[key][identity])
 
-    def is_conditional(self, node: JobNode) -> bool:
-        """Return whether the condition of a job depends on the results of others in its own way."""
-        condition, written = self._condition(node), node.job.condition
-        return condition is not None and written is not None and (condition.uses_status or "needs" in written.text)
+    def starts_after(self, earlier: str, result: Result, later: str) -> bool:
+        """Return whether a job can start if one of the preceding jobs has this result."""
+        if result not in self._started_after:
+            failed, skipped = (self._runs, {}) if result == "failure" else ({}, self._runs)
+            self._started_after[result] = _Simulation(self, sum(self._runs.values()), failed, skipped).run()
+        return bool(self._started_after[result][later] & self._runs[earlier])
 
-    def _condition(self, node: JobNode) -> Condition | None:
+    def get_condition(self, node: JobNode) -> Condition | None:
+        """Return the condition of a job, None if it has none or an invalid one."""
         if node.id not in self._conditions:
             self._conditions[node.id] = _parse(node)
         return self._conditions[node.id]
 
-    def evaluate(self, node: JobNode, status: Status, results: Mapping[str, Result] | None = None) -> Values:
+    def evaluate(self, node: JobNode, status: Status) -> Values:
         """Return the possible values of a job's condition. Without one, the job starts if all jobs before it succeeded."""
-        condition = self._condition(node)
+        condition = self.get_condition(node)
         if condition is None:
             return known(True) if node.job.condition is not None else status.success
-        lookup = Lookup(run=self.run, node=node, env=(node.workflow.env,), results=results or {})
-        return evaluate_condition(condition, lookup, status)
+        return evaluate_condition(condition, Lookup(run=self.run, node=node, env=(node.workflow.env,)), status)
 
     def can_be_skipped(self, node: JobNode) -> bool:
         """Return whether a job's own condition, or that of a job that calls it, can skip it although nothing failed."""
-        status = Status(success=known(True), failure=known(False), cancelled=known(False))
-        return self.evaluate(node, status).can_be(False) or (
-            node.caller is not None and self.can_be_skipped(node.caller)
-        )
+        if node.id not in self._skippable:
+            self._skippable[node.id] = self.evaluate(node, SUCCEEDED).can_be(False) or (
+                node.caller is not None and self.can_be_skipped(node.caller)
+            )
+        return self._skippable[node.id]
+
+    def stopping_jobs(self, identity: str) -> Mapping[str, JobNode]:
+        """Return the earlier jobs whose failure prevents a job from starting, in the order of the workflow."""
+        if identity not in self._stopping:
+            self._stopping[identity] = {
+                name: self.nodes[name]
+                for name in sorted(self.preceding_jobs(identity), key=self._runs.__getitem__)
+                if not self._continues_on_error(self.nodes[name]) and not self.starts_after(name, "failure", identity)
+            }
+        return self._stopping[identity]
 
     def stops(self, earlier: str, later: str) -> bool:
         """Return whether a job does not start if an earlier one failed."""
-        return (
-            earlier in self.preceding_jobs(later)
-            and not self._continues_on_error(self.nodes[earlier])
-            and not self.can_start(later, {earlier: "failure"})
-        )
+        return earlier in self.stopping_jobs(later)
 
     def _continues_on_error(self, node: JobNode) -> bool:
         """Return whether GitHub treats a failure of the job as a success, also in `needs`."""
@@ -112,48 +148,71 @@ class JobGraph(Struct):
     def is_required(self, earlier: str, later: str) -> bool:
         """Return whether a job starts only if an earlier one succeeded: neither a failure nor a skipped job lets it start."""
         return self.stops(earlier, later) and not (
-            self.can_be_skipped(self.nodes[earlier]) and self.can_start(later, {earlier: "skipped"})
+            self.can_be_skipped(self.nodes[earlier]) and self.starts_after(earlier, "skipped", later)
         )
 
 
-class _Simulation:
-    """A run in which some jobs have certain results."""
+def _simulate(graph: JobGraph, forced: Mapping[str, Result]) -> dict[str, Runs]:
+    """Return whether each job starts in a single run."""
+    failed, skipped = ({name: 1 for name in forced if forced[name] == result} for result in ("failure", "skipped"))
+    return _Simulation(graph, 1, failed, skipped).run()
 
-    def __init__(self, graph: JobGraph, forced: Mapping[str, Result]) -> None:
-        self.graph, self.forced = graph, forced
-        self._results: dict[str, Result] = {}
-        self._started: dict[str, bool] = {}
 
-    def starts(self, identity: str) -> bool:
-        """Return whether a job can start."""
-        if identity not in self._started:
-            self._started[identity] = False  # for cycles, which GitHub rejects
-            self._started[identity] = self._find_start(self.graph.nodes[identity])
-        return self._started[identity]
+class _Simulation(Struct):
+    """Runs in which some jobs have certain results. The dictionaries contain the runs by the ID of a job."""
 
-    def _find_start(self, node: JobNode) -> bool:
-        if node.caller is not None and node.caller.id in self.graph.nodes and not self.starts(node.caller.id):
-            return False
-        before = {self._result(other) for other in self.graph.needed_jobs(node.id)}
-        if not self.graph.is_conditional(node):
-            return before <= {"success"}
-        status = Status(
-            success=known(before <= {"success"}), failure=known("failure" in before), cancelled=known(False)
-        )
-        return self.graph.evaluate(node, status, self._results).can_be(True)
+    graph: JobGraph
+    runs: Runs
+    forced_failures: Mapping[str, Runs]
+    forced_skips: Mapping[str, Runs]
+    _started: dict[str, Runs] = {}
+    _failed: dict[str, Runs] = {}
+    _skipped: dict[str, Runs] = {}
+    _earlier: dict[str, tuple[Runs, Runs]] = {}
+    """The runs in which a needed job failed, and those in which one was skipped. Like the status functions of GitHub, they
+    include jobs that are needed through others."""
 
-    def _result(self, identity: str) -> Result:
-        if identity not in self._results:
-            self._results[identity] = "skipped"  # for cycles, which GitHub rejects
-            if identity in self.forced:
-                self._results[identity] = self.forced[identity]
-            elif self.starts(identity):
-                nodes = self.graph.nodes
-                called = {self._result(other) for other in nodes[identity].called if other in nodes}
-                self._results[identity] = (
-                    "failure" if "failure" in called else "skipped" if called == {"skipped"} else "success"
-                )
-        return self._results[identity]
+    def run(self) -> dict[str, Runs]:
+        """Return the runs in which each job can start."""
+        return {node.id: self._start(node) for node in sort_jobs(self.graph.nodes)}
+
+    def _start(self, node: JobNode) -> Runs:
+        if node.id in self._started:
+            return self._started[node.id]
+        self._started[node.id], self._earlier[node.id] = 0, (0, 0)  # for cycles, which GitHub rejects
+        nodes, failed, skipped = self.graph.nodes, 0, 0
+        runs = self._start(node.caller) if node.caller is not None and node.caller.id in nodes else self.runs
+        for need in (name for name in node.needs if name in nodes):
+            self._finish(nodes[need])
+            failed |= self._failed[need] | self._earlier[need][0]
+            skipped |= self._skipped[need] | self._earlier[need][1]
+        self._earlier[node.id] = failed, skipped
+        succeeded = runs & ~failed & ~skipped
+        condition, written = self.graph.get_condition(node), node.job.condition
+        if condition is None or written is None or not (condition.uses_status or "needs" in written.text):
+            self._started[node.id] = succeeded
+            return succeeded
+        lookup = Lookup(run=self.graph.run, node=node, env=(node.workflow.env,))
+        for status, group in ((SUCCEEDED, succeeded), (FAILED, runs & failed), (_SKIPPED, runs & skipped & ~failed)):
+            parallel = ParallelRuns(lookup, status, self._failed, self._skipped)
+            self._started[node.id] |= parallel.select(condition.expression, group)[0]
+        return self._started[node.id]
+
+    def _finish(self, node: JobNode) -> None:
+        """Determine the result of a job. A call fails if one of its jobs fails, and is skipped if all are skipped."""
+        if node.id in self._failed:
+            return
+        self._failed[node.id], self._skipped[node.id] = 0, self.runs  # for cycles, which GitHub rejects
+        started = self._start(node)
+        called = [self.graph.nodes[name] for name in node.called if name in self.graph.nodes]
+        failed, skipped = 0, self.runs if called else 0
+        for other in called:
+            self._finish(other)
+            failed |= self._failed[other.id]
+            skipped &= self._skipped[other.id]
+        failures, skips = self.forced_failures.get(node.id, 0), self.forced_skips.get(node.id, 0)
+        self._failed[node.id] = started & failed & ~skips | failures
+        self._skipped[node.id] = (self.runs & ~started | skipped) & ~failures | skips
 
 
 def _parse(node: JobNode) -> Condition | None:

@@ -13,13 +13,10 @@ from auditor.collectors.github_actions.events import Event, Workflows, list_even
 from auditor.collectors.github_actions.expand import FindWorkflow, JobNode, expand_jobs
 from auditor.collectors.github_actions.job_files import JobFiles
 from auditor.collectors.github_actions.lookup import Lookup, RunContext
-from auditor.collectors.github_actions.outcomes import JobGraph, Result
+from auditor.collectors.github_actions.outcomes import JobGraph
 from auditor.collectors.github_actions.targets import find_target
 from auditor.collectors.github_actions.workflow import Step, Workflow
-from auditor.readers.github_expressions import (
-    ANY_STATUS,
-    known,
-)
+from auditor.readers.github_expressions import known
 
 _SWITCHES = frozenset({"push", "load", "publish", "dry-run", "dry_run", "skip", "prod", "production", "deploy"})
 """Inputs of actions whose value changes what a step does."""
@@ -97,6 +94,7 @@ def _list_runs(
     """Return the runs of the usual events, and of the unusual ones that reach further jobs or steps."""
     events = list_events(workflow, others, context.default_branch)
     scripts = EventScripts(files) if files is not None else None
+    graph = JobGraph(nodes, context)
 
     def evaluate(event: Event) -> _Run:
         summaries: dict[str, Summary] = {}
@@ -106,7 +104,7 @@ def _list_runs(
             )
             event = replace(event, outputs=outputs)
         single = replace(context, events=(event,))
-        jobs = running_jobs(nodes, single)
+        jobs = graph.running_jobs(single)
         return _Run(event, jobs, _signature(jobs, single), tuple(map(summaries.get, jobs)))
 
     runs = [evaluate(event) for event in events]
@@ -119,25 +117,9 @@ def _list_runs(
     return runs
 
 
-def running_jobs(nodes: Mapping[str, JobNode], run: RunContext) -> dict[str, JobNode]:
-    """Return the jobs that can run for an event. A job that needs one that never runs is skipped too, unless its
-    condition allows it."""
-    graph = JobGraph(nodes, run)
-    excluded = {name for name, node in nodes.items() if not graph.evaluate(node, ANY_STATUS).can_be(True)}
-    forced: dict[str, Result] = dict.fromkeys(excluded, "skipped")
-    running: dict[str, JobNode] = {}
-    for name, node in nodes.items():  # a calling job comes before those that it calls
-        is_called = node.caller is None or node.caller.id in running
-        if is_called and name not in excluded and graph.can_start(name, forced):
-            running[name] = node
-    return running
-
-
 def list_excluded_branches(pipeline: Pipeline, job: str) -> list[str]:
     """Return the branches that a `push` trigger names, but for which a job is skipped."""
     graph = pipeline.graph
-    if all(node.job.condition is None for node in graph.nodes.values()):
-        return []
     runs = {
         name: replace(graph.run, events=(replace(event, refs=known(f"refs/heads/{name}")),))
         for event in pipeline.events
@@ -145,7 +127,7 @@ def list_excluded_branches(pipeline: Pipeline, job: str) -> list[str]:
         for name in event.trigger.branches
         if set(name).isdisjoint("*?+[!")
     }
-    return [name for name, run in runs.items() if job not in running_jobs(graph.nodes, run)]
+    return [name for name, run in runs.items() if job not in graph.running_jobs(run)]
 
 
 def _signature(nodes: Mapping[str, JobNode], run: RunContext) -> tuple[_JobSignature, ...]:
