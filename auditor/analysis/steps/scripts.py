@@ -19,10 +19,9 @@ from auditor.analysis.steps.origins import Origin
 from auditor.analysis.steps.workspace import Workspace
 from auditor.model.facts.actions import Trace
 from auditor.model.place import At
-from auditor.readers.shell.run import run
+from auditor.readers.shell.run import run_once
 from auditor.readers.shell.state import Command, Constants, Repository, Script, State
 from auditor.readers.shell.tree import ShellError
-from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
@@ -70,11 +69,10 @@ def run_script(
         repository=describe_repository(context.workspace, context.find_own_path),
         constants=constants or Constants(),
     )
-    try:
-        run(text, state)
-    except ShellError as error:
+    state, error = run_once(text, state, needs_all_variables=True)
+    if isinstance(error, ShellError):
         _mark_unreadable(context, f"the script cannot be parsed: {error.reason}", locate(error.line))
-    except Unreadable as error:
+    elif error is not None:
         _mark_unreadable(context, error.reason, locate(0))
     _record_script(state, context)
     return state
@@ -91,7 +89,7 @@ def describe_repository(workspace: Workspace, find_own_path: Callable[[str], str
         path = find_own_path(name)
         return None if path is None else workspace.list_folders(path)
 
-    return Repository(read_file, list_folders, launchers.list_started_words)
+    return Repository(read_file, list_folders, launchers.list_started_words, workspace.memo)
 
 
 def _interpret_commands(state: State, context: JobContext) -> None:

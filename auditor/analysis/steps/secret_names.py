@@ -107,6 +107,7 @@ def platform_of_name(text: str) -> str:
     return next((name for name, platform in _table().platforms.items() if _has_word(platform.words, text)), "")
 
 
+@lru_cache(maxsize=64)  # each secret of a step has the same text
 def platform_of_login(text: str) -> str:
     """Return the platform for which a command or action stores a key, "" if it shows none."""
     platforms = _table().platforms.items()

@@ -7,10 +7,11 @@ import stat
 from collections.abc import Mapping
 from pathlib import Path
 
-from msgspec import Struct
+from msgspec import Struct, field
 
 from auditor.evidence.context import CollectContext
 from auditor.readers.folders import walk
+from auditor.readers.shell.memo import Memo
 from auditor.readers.shell.state import Script
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import PRUNED, Unreadable
@@ -52,8 +53,11 @@ class Workspace(Struct):
     """Chart -> the words in its templates, None if they are unknown."""
     has_rollouts: bool | None = None
     """Whether the repository may contain Argo Rollouts or Canaries, None if it has not been searched."""
+    memo: Memo = field(default_factory=Memo)
     _documents: dict[str, Document | Unreadable | None] = {}
     _scripts: dict[str, Script | None] = {}
+    _task_files: dict[str, Script] = {}
+    _subfolders: dict[str, list[str] | None] = {}
 
     def path(self, name: str) -> Path | None:
         """Return the local path of a file, None if it does not exist or is outside of the repository."""
@@ -140,6 +144,11 @@ class Workspace(Struct):
 
     def list_folders(self, name: str) -> list[str] | None:
         """Return the names of the subfolders of a folder, None if it does not exist or cannot be read."""
+        if name not in self._subfolders:
+            self._subfolders[name] = self._read_subfolders(name)
+        return self._subfolders[name]
+
+    def _read_subfolders(self, name: str) -> list[str] | None:
         try:
             start = self.folder(name)
             entries = list(os.scandir(start)) if start is not None else None
@@ -153,9 +162,10 @@ class Workspace(Struct):
     def task_file(self, name: str) -> Script | None:
         """Return a file of a task runner, such as `package.json`, None if it does not exist. Raises Unreadable."""
         document = self.document(name)
-        if document is None:
-            return None
-        return Script(document.data.decode("utf-8", "replace"), lambda line: document.at(line=line + 1, column=1))
+        if document is not None and name not in self._task_files:
+            text = document.data.decode("utf-8", "replace")
+            self._task_files[name] = Script(text, lambda line: document.at(line=line + 1, column=1))
+        return self._task_files.get(name)
 
     def script(self, name: str) -> Script | None:
         """Return a shell script or Makefile, None if it does not exist. Raises Unreadable."""

@@ -22,10 +22,8 @@ from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
 from auditor.collectors.github_actions.workflow import Script, Step, local_path
 from auditor.readers.github_expressions import Values, known
 from auditor.readers.shell import constants
-from auditor.readers.shell.run import run
+from auditor.readers.shell.run import run_once
 from auditor.readers.shell.state import Command, Options, State
-from auditor.readers.shell.tree import ShellError
-from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
@@ -43,8 +41,6 @@ class EventScripts(Struct):
     """Evaluates the scripts of one workflow."""
 
     files: JobFiles
-    _states: dict[tuple[object, ...], State | None] = {}
-    """The scripts that do not depend on the event."""
 
     def evaluate(
         self, nodes: Mapping[str, JobNode], context: RunContext, *, needs_summaries: bool
@@ -65,10 +61,6 @@ class EventScripts(Struct):
     def run_script(self, script: Script, folder: str, lookup: Lookup, values: CertainValues) -> State | None:
         """Return the state after a script, None if it cannot be evaluated."""
         given = values.list_constants(Text(script.text, script.at), lookup, may_be_replaced=False)
-        text = lookup.fill(script.text)
-        key = (script.at, text, folder, given.guesses, *given.environment.items(), *given.expressions.items())
-        if key in self._states:
-            return self._states[key]
         state = State(
             locate=script.locate,
             find_script=self.files.find_script,
@@ -78,14 +70,8 @@ class EventScripts(Struct):
             folder="" if folder == "." else folder,
             variables={name: options for name, options in given.environment.items() if _is_text(options)},
         )
-        try:
-            run(text, state)
-        except (ShellError, Unreadable):
-            self._states[key] = None
-            return None
-        if not state.uses_constants:
-            self._states[key] = state
-        return state
+        state, error = run_once(lookup.fill(script.text), state, needs_all_variables=False)
+        return state if error is None else None
 
 
 class _Job(Struct):

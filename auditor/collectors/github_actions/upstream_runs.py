@@ -20,14 +20,15 @@ _OTHER_COMMIT = "The run uses the newest commit of the default branch, which may
 def list_run_checks(node: JobNode, graph: JobGraph) -> Iterator[RunCheck]:
     """Yield a check for each workflow whose failure prevents the job."""
     events = [event for event in graph.run.events if event.name == "workflow_run"]
+    if not events:
+        return
     allowed = {
         name: [result for result in _RESULTS if _runs_after(name, result, node, graph)]
-        for event in events[:1]
-        for name in event.upstream_names
+        for name in events[0].upstream_names
     }
     at = node.job.condition.at if node.job.condition is not None else node.job.at
     is_tested = any(_uses_tested_commit(other.job) for other in graph.nodes.values())
-    earlier = events[0].earlier if events else ()
+    earlier = events[0].earlier
     for workflow in earlier:
         statuses = allowed[workflow.name]
         if not statuses or "failure" in statuses:

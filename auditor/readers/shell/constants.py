@@ -70,12 +70,12 @@ def count_arguments(state: State) -> int | None:
 
 def evaluate_variable(name: str, state: State) -> Options:
     """Return the values of a variable."""
+    state.note_variable(name)
     if name in state.certain:
         return state.certain[name]
     if name.isdigit() and name != "0" and count_arguments(state) is not None:
         return ("",) if name not in state.variables else UNKNOWN
     if name in state.constants.variables and name not in state.variables:
-        state.uses_constants = True
         return state.constants.variables[name]
     return UNKNOWN
 

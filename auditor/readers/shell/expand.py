@@ -184,6 +184,7 @@ def _expand_piece(piece: Piece, chosen: Mapping[str, str], state: State, substit
 
 def _expand_variable(piece: Piece, chosen: Mapping[str, str], state: State, substitute: Substitute, depth: int) -> str:
     name = piece.text
+    state.note_variable(name)
     possible_values = state.variables.get(name, ())
     value = chosen.get(name) or (possible_values[0] if len(possible_values) == 1 else "")
     is_set = bool(possible_values)

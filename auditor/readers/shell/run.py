@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from auditor.readers.shell import branches, conditions, constants, option_loops, outcome, simple
 from auditor.readers.shell.assigning import assign
 from auditor.readers.shell.expand import Substitute, certain_values, create_field, expand_arguments, expand_word
+from auditor.readers.shell.memo import Readers
 from auditor.readers.shell.parse import parse
 from auditor.readers.shell.state import MAX_COMMANDS, MAX_LEVEL, MAX_VALUE, Command, Context, Options, State
 from auditor.readers.shell.tree import (
@@ -27,6 +28,7 @@ from auditor.readers.shell.tree import (
     ShellError,
     SimpleCommand,
 )
+from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
 MAX_TESTS = 6
@@ -50,6 +52,37 @@ def run(text: str, state: State) -> None:
     for command in state.commands if state.hides_failures else []:
         command.fails = command.stops = False
         command.why = command.why or "a trap always ends the script successfully"
+
+
+def run_once(text: str, start: State, *, needs_all_variables: bool) -> tuple[State, ShellError | Unreadable | None]:
+    """Return the state after a script, and the error that ended it. Do not modify the state, because later calls share
+    it. `needs_all_variables`: whether `Command.variables` must also be correct for those that the script does not read."""
+    given, variables, repository = start.constants, dict(start.variables), start.repository
+
+    def evaluate(readers: Readers) -> tuple[tuple[State, ShellError | None], int]:
+        start.find_script, start.resolve_expression = readers["script"], readers["expression"]
+        start.repository = replace(repository, read_file=readers["file"], list_folders=readers["folders"])
+        start.note_variable = readers["variable"]
+        try:
+            run(text, start)
+        except ShellError as error:
+            return (start, error.with_traceback(None)), start.steps
+        return (start, None), start.steps
+
+    sources: Readers = {
+        "script": start.find_script,
+        "expression": start.resolve_expression,
+        "file": repository.read_file,
+        "folders": repository.list_folders,
+        "variable": lambda name: (variables.get(name), given.environment.get(name), given.variables.get(name)),
+    }
+    values = (start.files, given.expressions, variables if needs_all_variables else {})
+    settings = (start.folder, start.errexit, start.pipefail, given.guesses, needs_all_variables)
+    key = (text, start.locate, *settings, *(tuple(each.items()) for each in values))
+    try:
+        return repository.memo.evaluate(key, sources, evaluate)
+    except Unreadable as error:
+        return start, error
 
 
 def run_nested(tree: tuple[Item, ...], state: State, context: Context) -> str:

@@ -145,9 +145,13 @@ def _find_tasks(name: str, words: list[str], call: Invocation, state: State) -> 
         return None
     if state.level >= MAX_LEVEL - 2 or _describe_call(words, state) in state.in_files:
         return None
-    variables = state.variables | {key: (value,) for key, value in call.prefix.items()}
+
+    def find_variable(variable: str) -> tuple[str, ...] | None:
+        state.note_variable(variable)
+        return (call.prefix[variable],) if variable in call.prefix else state.variables.get(variable)
+
     read_file = state.find_script if RUNNERS[name] == "makefile" else state.repository.read_file
-    return read_tasks(Call(name, words[1:], state.folder, variables, state.repository, read_file))
+    return read_tasks(Call(name, words[1:], state.folder, find_variable, state.repository, read_file))
 
 
 def _describe_call(words: list[str], state: State) -> str:

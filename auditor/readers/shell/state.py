@@ -12,6 +12,7 @@ from msgspec import Struct, field
 from msgspec.structs import replace
 
 from auditor.model.place import At
+from auditor.readers.shell.memo import Memo
 from auditor.readers.shell.tree import Item
 
 MAX_VALUE = 4096
@@ -152,6 +153,7 @@ class Repository(Struct, frozen=True):
     """Returns the names of the subfolders of a folder, None if it does not exist."""
     find_launched: Callable[[list[str]], list[str]] = lambda _: []
     """Returns the command that a launcher such as `uv run` starts, [] for other commands."""
+    memo: Memo = field(default_factory=Memo)
 
 
 class Constants(Struct, frozen=True):
@@ -197,8 +199,8 @@ class State(Struct):
     """Returns the text that replaces an expression `${{ }}`."""
     repository: Repository = field(default_factory=Repository)
     constants: Constants = field(default_factory=Constants)
-    uses_constants: bool = False
-    """Whether the script has read one of `constants.variables`."""
+    note_variable: Callable[[str], object] = lambda _: None
+    """Receives the name of each variable that the script reads."""
     has_left_folder: bool = False
     """Whether `cd` has changed to a folder that is not followed."""
     shell: TaskShell | None = None

@@ -138,9 +138,9 @@ def record_check(command: Command, context: JobContext) -> bool:
 
 def record_check_command(command: Command, context: JobContext) -> None:
     """Record the check of a program that also does other work, such as `rails test` or `terraform validate`."""
-    given = set(command.words[1:])
-    for kind, (program, *required) in _PHRASES:
-        if program == command.name and given.issuperset(required) and given.isdisjoint({"--version", "version"}):
+    name, given = command.name, set(command.words[1:])
+    for kind, words in _PHRASES:
+        if words[0] == name and given.issuperset(words[1:]) and given.isdisjoint({"--version", "version"}):
             _add_check(kind, command, context)
     if command.name in _FRAMEWORKS and any(map(_TEST_TASK.fullmatch, command.words[1:])):
         _add_check("tests", command, context)

@@ -64,6 +64,14 @@ class Audit:
         """Return the jobs that publish an image, by its name with or without a tag."""
         return [(identity, self.facts["job"][identity]) for identity in self._publishers.get(split(image)[0], ())]
 
+    def select_publishers(self, repository: str) -> list[tuple[str, Job]]:
+        """Return the jobs of a repository that publish any image."""
+        return [(name, self.facts["job"][name]) for name in _starting_with(self._all_publishers, f"{repository}#")]
+
+    @cached_property
+    def _all_publishers(self) -> list[str]:
+        return sorted({identity for jobs in self._publishers.values() for identity in jobs})
+
     @cached_property
     def _publishers(self) -> dict[str, list[str]]:
         by_image: dict[str, list[str]] = {}

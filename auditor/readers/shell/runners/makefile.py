@@ -2,9 +2,15 @@
 
 from __future__ import annotations
 
+import re
+from collections import ChainMap
+from collections.abc import Callable
+
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.model.place import At
+from auditor.readers.shell.memo import Readers
 from auditor.readers.shell.runners.task import Call, Task, join, split_all_options, values_of
 from auditor.readers.shell.state import Script
 from auditor.readers.text.regex import compile_lazily
@@ -54,8 +60,8 @@ def read_tasks(call: Call) -> list[Task] | None:
     folder = join(call.folder, "/".join(values_of(options, "-C", "--directory")))
     file = call.read(folder, values_of(options, "-f", "--file", "--makefile")[-1:] or NAMES)
     given = {assign[1]: assign[3] for assign in map(_ASSIGN.fullmatch, words + more) if assign is not None}
-    makefile = _Makefile(call, folder, given, {"MAKE": "make"} | given)
-    if file is None or not _parse_makefile(file, makefile):
+    makefile = _read_makefile(file, call, folder, given) if file is not None else None
+    if makefile is None:
         return None
     first = makefile.values.get(".DEFAULT_GOAL") or next((name for name in makefile.rules if name[0] != "."), "")
     targets = [word for word in words + more if not _ASSIGN.fullmatch(word) and not word.isdigit()]
@@ -64,8 +70,22 @@ def read_tasks(call: Call) -> list[Task] | None:
     return None if script is None else [Task(script, folder, given, pipefail="pipefail" in shell)]
 
 
-def _parse_makefile(file: Script, makefile: _Makefile, depth: int = 0) -> bool:
-    """Add the variables and rules of a file. Return False if the files are too long."""
+def _read_makefile(file: Script, call: Call, folder: str, given: dict[str, str]) -> _Makefile | None:
+    """Return the variables and rules of a file and of those that it includes, None if they are too long."""
+
+    def parse(readers: Readers) -> tuple[_Makefile, int]:
+        own = replace(call, read_file=readers["file"], find_variable=readers["variable"])
+        makefile = _Makefile(own, folder, given, {"MAKE": "make"} | given)
+        _parse_makefile(file, makefile)
+        return makefile, makefile.line_count // 4  # a line needs less memory than a command
+
+    sources: Readers = {"file": call.read_file, "variable": call.find_variable}
+    parsed = call.repository.memo.evaluate((file, folder, *given.items()), sources, parse)
+    return replace(parsed, values=dict(parsed.values)) if parsed.line_count <= MAX_LINES else None
+
+
+def _parse_makefile(file: Script, makefile: _Makefile, depth: int = 0) -> None:
+    """Add the variables and rules of a file."""
     lines = file.text.replace("\r\n", "\n").split("\n")
     makefile.line_count += len(lines)
     current: list[_Rule] = []
@@ -86,12 +106,11 @@ def _parse_makefile(file: Script, makefile: _Makefile, depth: int = 0) -> bool:
             for rule in current:
                 rule.lines.append((line[1:], file, number))
         elif (include := _INCLUDE.fullmatch(text)) is not None and depth < MAX_INCLUDES:
-            for path in _expand_references(include[1], makefile.values).split():
+            for path in _expand_references(include[1], makefile.values.get).split():
                 if path.endswith((".mk", "akefile")) and (other := makefile.call.read(makefile.folder, [path])):
                     _parse_makefile(other, makefile, depth + 1)
         elif text and not text.startswith("#"):
             current = _parse_line(line, makefile) if len(line) < 4000 else []
-    return makefile.line_count <= MAX_LINES
 
 
 def _parse_line(line: str, makefile: _Makefile) -> list[_Rule]:
@@ -118,15 +137,19 @@ def _assign(text: str, values: dict[str, str], makefile: _Makefile) -> bool:
     if assign is None:
         return False
     name, operator, value = assign.groups()
-    if name not in makefile.given and not (operator == "?" and name in makefile.call.variables):
+    if name not in makefile.given and not (operator == "?" and makefile.call.find_variable(name) is not None):
         values[name] = f"{values.get(name, '')} {value}" if operator == "+" else value
     return True
 
 
 def _evaluate_condition(kind: str, text: str, makefile: _Makefile) -> bool | None:
     """Return the result of `ifeq` or a similar line, None if it is unknown."""
-    known = {name: values[0] for name, values in makefile.call.variables.items() if len(values) == 1}
-    filled = _expand_references(f"$({text})" if kind.endswith("def") else text, known | makefile.values)
+
+    def find_value(name: str) -> str | None:
+        values = (makefile.values[name],) if name in makefile.values else makefile.call.find_variable(name) or ()
+        return values[0] if len(values) == 1 else None
+
+    filled = _expand_references(f"$({text})" if kind.endswith("def") else text, find_value)
     if "$" in filled:
         return None
     if kind.endswith("def"):
@@ -158,12 +181,12 @@ def _join_recipes(targets: list[str], makefile: _Makefile) -> Script | None:
         rule, stem = found
         own = outer | rule.values
         for prerequisite in rule.prerequisites:
-            for target in _expand_references(prerequisite.replace("%", stem), makefile.values | own).split():
+            for target in _expand_references(prerequisite.replace("%", stem), ChainMap(own, makefile.values).get).split():
                 add_target(target, own, level + 1)
         continued, after_failure, end = False, "", ""
         for text, file, number in rule.lines:
             _set_variables(text, makefile.values)
-            filled = _expand_references(text, makefile.values | own | {"@": name, "*": stem})
+            filled = _expand_references(text, ChainMap({"@": name, "*": stem}, own, makefile.values).get)
             bare = filled if continued else filled.lstrip("-@+ ")
             if not continued:
                 after_failure = "true" if "-" in filled[: len(filled) - len(bare)] else "exit 1"
@@ -208,14 +231,14 @@ def _expand_functions(text: str) -> str:
     return "".join(parts) + text[position:]
 
 
-def _expand_references(text: str, values: dict[str, str]) -> str:
+def _expand_references(text: str, find_value: Callable[[str], str | None]) -> str:
+    def expand(match: re.Match[str]) -> str:
+        name = match[1] or match[2] or match[3]
+        value = find_value(name) if name else match[0]
+        return f"${{{name}}}" if value is None else value
+
     for _ in range(4):
-        filled = _REFERENCE.sub(
-            lambda match: (
-                match[0] if match[0] == "$$" else values.get(name := match[1] or match[2] or match[3], f"${{{name}}}")
-            ),
-            _expand_functions(text),
-        )
+        filled = _REFERENCE.sub(expand, _expand_functions(text))
         if filled == text or len(filled) > 8192:
             break
         text = filled

@@ -9,7 +9,9 @@ from fnmatch import fnmatchcase
 from typing import Any
 
 from msgspec import Struct
+from msgspec.structs import replace
 
+from auditor.readers.shell.memo import Readers
 from auditor.readers.shell.runners.task import MAX_TASKS, Call, join
 from auditor.readers.shell.state import Script
 from auditor.readers.text.yaml import TextError, parse
@@ -56,6 +58,17 @@ def find_package(call: Call, folder: str) -> Package | None:
 
 def find_workspace(call: Call, folder: str) -> tuple[Package, list[Package]] | None:
     """Return the root of the workspace that contains a folder, and its other packages. Return None if they are unknown."""
+
+    def find(readers: Readers) -> tuple[tuple[Package, list[Package]] | None, int]:
+        repository = replace(call.repository, list_folders=readers["folders"])
+        found = _read_workspace(replace(call, read_file=readers["file"], repository=repository), folder)
+        return found, 10 * len(found[1]) if found is not None else 0
+
+    sources: Readers = {"file": call.read_file, "folders": call.repository.list_folders}
+    return call.repository.memo.evaluate(("workspace", folder), sources, find)
+
+
+def _read_workspace(call: Call, folder: str) -> tuple[Package, list[Package]] | None:
     for root_folder, file in call.find_upward(folder, ["package.json"]):
         root = parse_package(root_folder, file)
         if root is None or not (patterns := _list_patterns(call, root)):

@@ -35,7 +35,8 @@ class Call(Struct, frozen=True):
     arguments: list[str]
     folder: str
     """The current folder, "" for the root of the repository."""
-    variables: Mapping[str, tuple[str, ...]]
+    find_variable: Callable[[str], tuple[str, ...] | None]
+    """Returns the possible values of a variable, None if it is not set."""
     repository: Repository
     read_file: Callable[[str], Script | None]
 

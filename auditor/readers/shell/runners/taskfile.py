@@ -155,7 +155,7 @@ class _Run(Struct):
     def _list_environment(self, taskfile: _Taskfile, task: Node, values: Mapping[str, str]) -> dict[str, str]:
         """Return the variables in `env`. They do not replace those that the job sets."""
         variables = _select_values(taskfile.root.get("env"), values) | _select_values(task.get("env"), values)
-        return {name: value for name, value in variables.items() if name not in self.call.variables}
+        return {name: value for name, value in variables.items() if self.call.find_variable(name) is None}
 
 
 def _has_name(key: str, node: Node, name: str) -> bool:

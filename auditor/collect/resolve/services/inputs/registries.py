@@ -69,7 +69,7 @@ def find_publishers(use: Use) -> list[tuple[str, pipelines.Job]]:
     audit, name = use.repository.audit, _name_image(use)
     if name or use.input.type != "image":
         return audit.list_publishers(name)
-    return [(identity, job) for identity, job in audit.select("job", f"{use.repository.name}#") if job.publishes]
+    return audit.select_publishers(use.repository.name)
 
 
 def _name_image(use: Use) -> str:
