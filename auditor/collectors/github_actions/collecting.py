@@ -13,6 +13,7 @@ from auditor.analysis.steps.commands import helm_settings
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions import KINDS, PRODUCT, Config, known_actions
 from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
+from auditor.collectors.github_actions.budget import Budget, TooLargeError
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.job_files import JobFiles
 from auditor.collectors.github_actions.jobs import analyze_jobs, job_facts
@@ -65,9 +66,7 @@ def _collect_folder(
     for path, reason in files.unreadable:
         source = context.mention(path, status=reason).source
         text = sentence(f"{context.uri(path)} could not be read: {reason}")
-        gap = Gap(kind="deployment", path=context.fact_id(path), reason=text, source=source, hint=READABLE)
-        yield from (replace(gap, kind=kind) for kind in KINDS)
-        yield replace(gap, origin="history")  # its jobs may have `deployment: false`
+        yield from _file_gaps(context.fact_id(path), text, source, READABLE)
     workflows = {file.workflow.path: file.workflow for _, file in files.parsed if file.workflow is not None}
     by_name: dict[str, list[Workflow]] = {}
     for each in workflows.values():
@@ -96,20 +95,31 @@ def _collect_folder(
         job_files = JobFiles(
             workspace=repository.workspace, find_own_action=repository.find_action, others=repository.others
         )
-        divided = divide(
-            workflow,
-            by_name,
-            find_workflow,
-            hosted_name,
-            branch,
-            host=host,
-            has_callers=workflow.path in called,
-            files=job_files,
-        )
-        pipelines = {_pipeline_id(repository.name, file_name, pipeline): pipeline for pipeline in divided}
+        budget = Budget(is_limited=True)
+        try:
+            divided = divide(
+                workflow,
+                by_name,
+                find_workflow,
+                hosted_name,
+                branch,
+                host=host,
+                has_callers=workflow.path in called,
+                files=job_files,
+                budget=budget,
+            )
+            pipelines = {_pipeline_id(repository.name, file_name, pipeline): pipeline for pipeline in divided}
+            results = {name: analyze_jobs(pipeline, name, repository) for name, pipeline in pipelines.items()}
+        except TooLargeError as error:
+            repository.analyzed.pop(workflow.path, None)
+            repository.finished.pop(workflow.path, None)
+            reason = f"{document.uri} was not evaluated, because {error}."
+            yield from _file_gaps(file_id, reason, document.at().source, "Divide the workflow into several files.")
+            continue
+        budget.is_limited = False  # building the facts cannot be stopped
         yield from _file_facts(file, file_id, next(iter(pipelines), ""), document)
         for identity, pipeline in pipelines.items():
-            jobs = analyze_jobs(pipeline, identity, repository)
+            jobs = results[identity]
             yield identity, _pipeline_fact(pipeline, jobs, workflow, repository.name)
             analyzed.append((identity, pipeline, jobs))
     yield from decide([job.signs for _, _, jobs in analyzed for job in jobs], context.scope)
@@ -181,6 +191,13 @@ def _is_only_called(workflow: Workflow) -> bool:
 def _pipeline_id(repository: str, file_name: str, pipeline: Pipeline) -> str:
     """Return the ID of a pipeline: the name of its file, with its events if others run different steps."""
     return f"{repository}#{file_name} ({pipeline.label})" if pipeline.label else f"{repository}#{file_name}"
+
+
+def _file_gaps(identity: str, reason: str, source: str, hint: str) -> Iterator[Gap]:
+    """Yield the gaps for a workflow file whose jobs are unknown."""
+    gap = Gap(kind="deployment", path=identity, reason=reason, source=source, hint=hint)
+    yield from (replace(gap, kind=kind) for kind in KINDS)
+    yield replace(gap, origin="history")  # its jobs may have `deployment: false`
 
 
 def _file_facts(

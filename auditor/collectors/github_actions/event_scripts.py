@@ -13,6 +13,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.steps.commands import HARMLESS
 from auditor.analysis.steps.scripts import describe_repository
+from auditor.collectors.github_actions.budget import STEP
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS, CertainValues, list_written
 from auditor.collectors.github_actions.conditions import FAILED, can_be_skipped, is_possible, may_run
 from auditor.collectors.github_actions.expand import JobNode, sort_jobs
@@ -71,6 +72,7 @@ class EventScripts(Struct):
             variables={name: options for name, options in given.environment.items() if _is_text(options)},
         )
         state, error = run_once(lookup.fill(script.text), state, needs_all_variables=False)
+        lookup.run.budget.spend(STEP // 5 + len(given.environment) + state.steps)
         return state if error is None else None
 
 

@@ -15,7 +15,7 @@ from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.legs import environment_names
 from auditor.collectors.github_actions.lookup import Lookup
-from auditor.collectors.github_actions.outcomes import JobGraph, Result
+from auditor.collectors.github_actions.outcomes import JobGraph, Simulation
 from auditor.collectors.github_actions.outsider_context import Outsider
 from auditor.collectors.github_actions.pipelines import Pipeline
 from auditor.collectors.github_actions.workflow import Step
@@ -51,16 +51,26 @@ class Visit(Struct):
     """One kind of run in which an outsider takes part."""
 
     outsider: Outsider
-    graph: JobGraph
-    """The jobs, with the values that their conditions have in this run."""
-    results: dict[str, Result]
-    """The jobs that do not succeed."""
+    simulation: Simulation
+    """The run, with the jobs that are skipped and those that fail."""
     doubts: dict[str, str] = {}
     """ID of a job -> why it may stop the run."""
 
     @property
     def event(self) -> Event:
         return self.graph.run.events[0]
+
+    @property
+    def graph(self) -> JobGraph:
+        """The jobs, with the values that their conditions have in this run."""
+        return self.simulation.graph
+
+    def can_start(self, job: str) -> bool:
+        """Return whether a job can start. The jobs before it must have been evaluated."""
+        simulation, earlier = self.simulation, self.graph.preceding_jobs(job)
+        starts = simulation.start(self.graph.nodes[job])
+        is_affected = any(not earlier.isdisjoint(jobs) for jobs in (simulation.forced_skips, simulation.forced_failures))
+        return job not in simulation.forced_skips and (bool(starts) or not is_affected)
 
 
 def list_visits(graph: JobGraph) -> list[Visit]:
@@ -71,14 +81,14 @@ def list_visits(graph: JobGraph) -> list[Visit]:
             outsider = replace(outsider, logins=_list_logins(graph.nodes.values()))  # noqa: PLW2901
             run = replace(graph.run, events=(single,), outsider=outsider)
             skipped = graph.nodes.keys() - graph.running_jobs(run).keys()
-            visits.append(Visit(outsider, JobGraph(graph.nodes, run), dict.fromkeys(skipped, "skipped")))
+            visits.append(Visit(outsider, Simulation(JobGraph(graph.nodes, run), 1, {}, dict.fromkeys(skipped, 1))))
     return visits
 
 
 def list_closed_events(pipeline: Pipeline, job: str, visits: list[Visit]) -> list[str]:
     """Return the events for which a job is skipped in all visits, and `workflow_dispatch` if it is for a new branch."""
     closed = {visit.event.name for visit in visits}
-    closed -= {visit.event.name for visit in visits if visit.results.get(job) != "skipped"}
+    closed -= {visit.event.name for visit in visits if job not in visit.simulation.forced_skips}
     graph = pipeline.graph
     manual = [event for event in pipeline.events if event.name == "workflow_dispatch"]
     if manual:
@@ -122,7 +132,7 @@ class Guards(Struct):
         self._started, self._failed = {}, set()
         node = lookup.node
         for index, visit in enumerate(self.visits):
-            if visit.results.get(node.id) == "skipped" or not visit.graph.can_start(node.id, visit.results):
+            if not visit.can_start(node.id):
                 continue
             setting = node.job.environment
             names = environment_names(lookup.enter(visit.graph.run).value_of(setting.name)) if setting else ()
@@ -177,7 +187,8 @@ class Guards(Struct):
             visit = self.visits[index]
             if not can_be_skipped(step, lookup.enter(visit.graph.run)):
                 self._failed.add(index)
-                visit.results |= {lookup.node.id: "failure"} if lookup.node.job.continue_on_error is None else {}
+                if lookup.node.job.continue_on_error is None:
+                    visit.simulation.forced_failures[lookup.node.id] = 1
 
 
 def _can_decide(step: Step, lookup: Lookup) -> bool:

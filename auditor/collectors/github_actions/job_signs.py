@@ -48,13 +48,15 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
         branches=_list_branches(pipeline, lookup.node.id),
         choices=[target] if target else _list_choices(lookup),
         has_gate=lookup.node.job.environment is not None,
-        has_deploying_neighbor=any(
-            names_deployment(name) for name, node in pipeline.graph.nodes.items() if node is not lookup.node
-        ),
+        has_deploying_neighbor=any(node is not lookup.node for node in pipeline.graph.select_jobs(_names_deployment)),
         has_own_runner=any("self-hosted" in lookup.fill(text.text) for text in lookup.node.job.runs_on),
         has_identity=permissions_of(lookup.node).allows_write("id-token"),
         git_tokens=list_git_tokens(lookup) if context.secrets else (),
     )
+
+
+def _names_deployment(node: JobNode) -> bool:
+    return names_deployment(node.id)
 
 
 def _list_branches(pipeline: Pipeline, job: str) -> list[str]:

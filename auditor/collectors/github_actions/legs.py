@@ -107,7 +107,9 @@ def _choose_inputs(lookup: Lookup, name: Text) -> list[Lookup]:
         return [lookup]
     inputs = {key for event in lookup.run.events for key in event.trigger.inputs}
     choices = {key: lookup.run.dispatch_input(key).options for key in sorted(inputs) if _selects(key, lookup, name)}
-    for key in sorted({key for event in lookup.run.events for key in event.outputs}):
+    parts = lookup.node.id.lower().split("/")  # only the outputs that the job or its callers read
+    readers = tuple(f"{'/'.join(parts[: index + 1])}#" for index in range(len(parts)))
+    for key in sorted({key for event in lookup.run.events for key in event.outputs if key.startswith(readers)}):
         if _selects(key, lookup, name, lookup.run.output(key)):
             choices[key] = lookup.run.output(key).options
     if math.prod(map(len, choices.values())) > MAX_LEGS:

@@ -6,10 +6,11 @@ import re
 from collections.abc import Callable, Iterable, Mapping
 from typing import TypeVar
 
-from msgspec import Struct
+from msgspec import Struct, field
 from msgspec.structs import replace
 
 from auditor.analysis.steps.traced_values import Traced
+from auditor.collectors.github_actions.budget import Budget
 from auditor.collectors.github_actions.event_context import github_context
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode
@@ -50,6 +51,7 @@ class RunContext(Struct, frozen=True):
     """The host of the remote, "" if it is unknown."""
     outsider: Outsider | None = None
     """The part of a person without write access, if only such runs are evaluated."""
+    budget: Budget = field(default_factory=Budget)
 
     def github(self, path: Path) -> Values:
         """Return a value of the context `github`."""
@@ -134,6 +136,7 @@ class Lookup(Struct, frozen=True, kw_only=True):
 
     def __call__(self, path: Path) -> Values:
         """Return the value at a path, such as `github.ref`."""
+        self.run.budget.spend(1)
         context, rest = path[0].lower(), path[1:]
         if context == "github" and rest == ("action_path",) and self.call is not None and self.call.folder:
             return known(self.call.folder)
@@ -265,9 +268,12 @@ class Lookup(Struct, frozen=True, kw_only=True):
         if "${{" not in text:
             return text
         text = fill(text, self)
-        parts, position = list[str](), 0
+        parts, position, filled = list[str](), 0, dict[str, str]()
         for start, end, body in find_expressions(text):
-            parts += [text[position:start], self._globalize(body, text[start:end])]
+            if body not in filled:
+                filled[body] = self._globalize(body, text[start:end])
+            self.run.budget.spend(len(filled[body]) // 20)  # callers that repeat an input multiply its length
+            parts += [text[position:start], filled[body]]
             position = end
         return "".join([*parts, text[position:]])
 

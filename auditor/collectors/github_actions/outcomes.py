@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Literal
 
 from msgspec import Struct
@@ -34,17 +34,22 @@ class JobGraph(Struct):
     run: RunContext
     _conditions: dict[str, Condition | None] = {}
     _before: dict[str, frozenset[str]] = {}
-    _simulated: dict[frozenset[tuple[str, Result]], dict[str, Runs]] = {}
-    """The jobs that start, by the results of others."""
     _started_after: dict[Result, dict[str, Runs]] = {}
     """The runs in which each job starts. In each run, the job in `_runs` has this result."""
     _runs: dict[str, Runs] = {}
+    _selected: dict[Callable[[JobNode], bool], list[JobNode]] = {}
     _skippable: dict[str, bool] = {}
     _stopping: dict[str, dict[str, JobNode]] = {}
     _running: list[tuple[RunContext, dict[str, JobNode]]] = []
 
     def __post_init__(self) -> None:
         self._runs = {name: 1 << index for index, name in enumerate(self.nodes)}
+
+    def select_jobs(self, test: Callable[[JobNode], bool]) -> list[JobNode]:
+        """Return the jobs that pass a test. Each job is tested once for all calls with the same function."""
+        if test not in self._selected:
+            self._selected[test] = list(filter(test, self.nodes.values()))
+        return self._selected[test]
 
     def preceding_jobs(self, identity: str) -> frozenset[str]:
         """Return the IDs of all jobs that must have ended before a job starts, with those that a needed job calls."""
@@ -77,10 +82,10 @@ class JobGraph(Struct):
             if known_run == run:
                 return running
         graph, running = JobGraph(self.nodes, run, self._conditions, self._before), {}
-        excluded: dict[str, Result] = {
-            name: "skipped" for name, node in self.nodes.items() if not graph.evaluate(node, ANY_STATUS).can_be(True)
+        excluded = {
+            name: 1 for name, node in self.nodes.items() if not graph.evaluate(node, ANY_STATUS).can_be(True)
         }
-        started = _simulate(graph, excluded) if excluded else {}
+        started = Simulation(graph, 1, {}, excluded).run() if excluded else {}
         for name, node in self.nodes.items():  # a calling job comes before those that it calls
             is_called = node.caller is None or node.caller.id in running
             is_stopped = not started.get(name, 1) and not self.preceding_jobs(name).isdisjoint(excluded)
@@ -89,20 +94,11 @@ class JobGraph(Struct):
         self._running.append((run, running))
         return running
 
-    def can_start(self, identity: str, forced: Mapping[str, Result]) -> bool:
-        """Return whether a job can start although other jobs have certain results. All others succeed if they start."""
-        if forced.keys().isdisjoint(self.preceding_jobs(identity)):
-            return True
-        key = frozenset(forced.items())
-        if key not in self._simulated:
-            self._simulated[key] = _simulate(self, forced)
-        return bool(self._simulated[key][identity])
-
     def starts_after(self, earlier: str, result: Result, later: str) -> bool:
         """Return whether a job can start if one of the preceding jobs has this result."""
         if result not in self._started_after:
             failed, skipped = (self._runs, {}) if result == "failure" else ({}, self._runs)
-            self._started_after[result] = _Simulation(self, sum(self._runs.values()), failed, skipped).run()
+            self._started_after[result] = Simulation(self, sum(self._runs.values()), failed, skipped).run()
         return bool(self._started_after[result][later] & self._runs[earlier])
 
     def get_condition(self, node: JobNode) -> Condition | None:
@@ -152,18 +148,12 @@ class JobGraph(Struct):
         )
 
 
-def _simulate(graph: JobGraph, forced: Mapping[str, Result]) -> dict[str, Runs]:
-    """Return whether each job starts in a single run."""
-    failed, skipped = ({name: 1 for name in forced if forced[name] == result} for result in ("failure", "skipped"))
-    return _Simulation(graph, 1, failed, skipped).run()
-
-
-class _Simulation(Struct):
+class Simulation(Struct):
     """Runs in which some jobs have certain results. The dictionaries contain the runs by the ID of a job."""
 
     graph: JobGraph
     runs: Runs
-    forced_failures: Mapping[str, Runs]
+    forced_failures: dict[str, Runs]
     forced_skips: Mapping[str, Runs]
     _started: dict[str, Runs] = {}
     _failed: dict[str, Runs] = {}
@@ -174,14 +164,15 @@ class _Simulation(Struct):
 
     def run(self) -> dict[str, Runs]:
         """Return the runs in which each job can start."""
-        return {node.id: self._start(node) for node in sort_jobs(self.graph.nodes)}
+        return {node.id: self.start(node) for node in sort_jobs(self.graph.nodes)}
 
-    def _start(self, node: JobNode) -> Runs:
+    def start(self, node: JobNode) -> Runs:
+        """Return the runs in which a job can start. The results of the jobs before it must not change afterward."""
         if node.id in self._started:
             return self._started[node.id]
         self._started[node.id], self._earlier[node.id] = 0, (0, 0)  # for cycles, which GitHub rejects
         nodes, failed, skipped = self.graph.nodes, 0, 0
-        runs = self._start(node.caller) if node.caller is not None and node.caller.id in nodes else self.runs
+        runs = self.start(node.caller) if node.caller is not None and node.caller.id in nodes else self.runs
         for need in (name for name in node.needs if name in nodes):
             self._finish(nodes[need])
             failed |= self._failed[need] | self._earlier[need][0]
@@ -203,7 +194,7 @@ class _Simulation(Struct):
         if node.id in self._failed:
             return
         self._failed[node.id], self._skipped[node.id] = 0, self.runs  # for cycles, which GitHub rejects
-        started = self._start(node)
+        started = self.start(node)
         called = [self.graph.nodes[name] for name in node.called if name in self.graph.nodes]
         failed, skipped = 0, self.runs if called else 0
         for other in called:

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.collectors.github_actions.budget import MAX_RUN_JOBS, Budget, TooLargeError
 from auditor.collectors.github_actions.conditions import may_run
 from auditor.collectors.github_actions.event_scripts import EventScripts, Summary
 from auditor.collectors.github_actions.events import Event, Workflows, list_events, list_unusual_events
@@ -61,11 +62,15 @@ def divide(
     host: str = "",
     has_callers: bool = False,
     files: JobFiles | None = None,
+    budget: Budget | None = None,
 ) -> list[Pipeline]:
     """Return the pipelines of a workflow, in the order of its events. `has_callers`: whether a workflow of the same
-    repository calls it. `files`: without them, scripts are not evaluated."""
-    context = RunContext((), repository, branch, host)
-    runs = _list_runs(workflow, others, expand_jobs(workflow, find_workflow), context, files, has_callers=has_callers)
+    repository calls it. `files`: without them, scripts are not evaluated. Raises TooLargeError."""
+    context = RunContext((), repository, branch, host, budget=budget or Budget())
+    nodes = expand_jobs(workflow, find_workflow)
+    if len(nodes) > MAX_RUN_JOBS:
+        raise TooLargeError(f"it has more than {MAX_RUN_JOBS:,} jobs")
+    runs = _list_runs(workflow, others, nodes, context, files, has_callers=has_callers)
     has_pushes = any(run.event.cause == "push" for run in runs)
     groups: dict[object, list[_Run]] = {}
     for run in [run for run in runs if run.jobs] or runs:  # an event that runs no job is no pipeline

@@ -79,7 +79,7 @@ def find_secrets(text: str, lookup: Lookup) -> list[str]:
     computed from unknown values, return the expression."""
     if "${{" not in text or lookup.level > MAX_LOOKUP_LEVELS:
         return []
-    bodies = (body for _, _, body in find_expressions(text) if _MAY_BE_SECRET.search(body))
+    bodies = dict.fromkeys(body for _, _, body in find_expressions(text) if _MAY_BE_SECRET.search(body))
     names = (name for body in bodies for name in _evaluate_secrets(body, lookup))
     return [name for name in dict.fromkeys(names) if name.upper() != AUTOMATIC]
 

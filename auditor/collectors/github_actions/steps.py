@@ -18,6 +18,7 @@ from auditor.analysis.steps.scripts import read_outputs, run_script
 from auditor.analysis.steps.uploading import record_powershell_uploads
 from auditor.collectors.github_actions import DeclaredAction, known_actions, other_actions, request_code
 from auditor.collectors.github_actions.account_uses import AccountUses
+from auditor.collectors.github_actions.budget import COMMAND, STEP
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS
 from auditor.collectors.github_actions.conditions import (
     FAILED,
@@ -131,6 +132,7 @@ class StepReader(Struct, kw_only=True):
             outer = [{name: text for name, text in layer.items() if name not in written} for layer in lookup.env]
             inner = replace(lookup, env=(step.env, *outer))
             if may_run(step, inner):
+                lookup.run.budget.spend(STEP + len(self.context.variables))
                 before = count_effects(self.context.actions)
                 audience = self.outsiders.enter_step(step, inner, self.value_inputs.code)
                 self._run_step(step, inner, level, ordered[position + 1 :])
@@ -218,6 +220,7 @@ class StepReader(Struct, kw_only=True):
                 Text(script.text, script.at), lookup, may_be_replaced=may_be_replaced
             ),
         )
+        lookup.run.budget.spend(COMMAND * state.steps)
         if actions.unreadable_reason:  # the effects of other steps are still known
             at, command = actions.unreadable_at or script.at, actions.unreadable_script or "run"
             self.context.add_unknown_effect(actions.unreadable_reason, at, command)

@@ -8,7 +8,6 @@ from msgspec.structs import replace
 
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.outcomes import JobGraph
-from auditor.collectors.github_actions.workflow import Job
 from auditor.model.facts.actions import RunCheck
 from auditor.model.record import Remark
 from auditor.readers.github_expressions import ANY_STATUS
@@ -27,7 +26,7 @@ def list_run_checks(node: JobNode, graph: JobGraph) -> Iterator[RunCheck]:
         for name in events[0].upstream_names
     }
     at = node.job.condition.at if node.job.condition is not None else node.job.at
-    is_tested = any(_uses_tested_commit(other.job) for other in graph.nodes.values())
+    is_tested = bool(graph.select_jobs(_uses_tested_commit))
     earlier = events[0].earlier
     for workflow in earlier:
         statuses = allowed[workflow.name]
@@ -62,8 +61,9 @@ def _runs_after(name: str, result: str, node: JobNode, graph: JobGraph) -> bool:
     )
 
 
-def _uses_tested_commit(job: Job) -> bool:
+def _uses_tested_commit(node: JobNode) -> bool:
     """Return whether a step uses the commit or the artifacts of the other run."""
+    job = node.job
     values = [*job.env.values(), *job.inputs.values()]
     values += [value for step in job.steps for value in (*step.inputs.values(), *step.env.values())]
     texts = [value.text for value in values] + [step.run.text for step in job.steps if step.run is not None]

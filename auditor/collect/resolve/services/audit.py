@@ -35,6 +35,7 @@ class Audit:
         self._hosted = {name.lower(): name for name in self.hosting.hosted}
         self._patterns = [name for name in self.hosting.hosted if "*" in name]
         self._ids: dict[str, list[str]] = {}
+        self._open_jobs: dict[str, Job] = {}
         self._gaps: dict[str, dict[str, list[Gap]]] = {}
         for gap in gaps:
             self._gaps.setdefault(gap.kind, {}).setdefault(gap.path, []).append(gap)
@@ -58,15 +59,25 @@ class Audit:
         """Yield the facts whose ID starts with `prefix`."""
         if kind not in self._ids:
             self._ids[kind] = sorted(self.facts[kind])
-        return ((identity, self.facts[kind][identity]) for identity in _starting_with(self._ids[kind], prefix))
+        read = self.get_job if kind == "job" else self.facts[kind].__getitem__
+        return ((identity, read(identity)) for identity in _starting_with(self._ids[kind], prefix))
+
+    def open_jobs(self, repository: str) -> dict[str, Job]:
+        """Return the jobs of a repository. Until the next call, other lookups do not decode them again."""
+        self._open_jobs = dict(self.select("job", f"{repository}#"))
+        return self._open_jobs
+
+    def get_job(self, identity: str) -> Job:
+        """Return a job. Raises KeyError."""
+        return self._open_jobs.get(identity) or self.facts["job"][identity]
 
     def list_publishers(self, image: str) -> list[tuple[str, Job]]:
         """Return the jobs that publish an image, by its name with or without a tag."""
-        return [(identity, self.facts["job"][identity]) for identity in self._publishers.get(split(image)[0], ())]
+        return [(identity, self.get_job(identity)) for identity in self._publishers.get(split(image)[0], ())]
 
     def select_publishers(self, repository: str) -> list[tuple[str, Job]]:
         """Return the jobs of a repository that publish any image."""
-        return [(name, self.facts["job"][name]) for name in _starting_with(self._all_publishers, f"{repository}#")]
+        return [(name, self.get_job(name)) for name in _starting_with(self._all_publishers, f"{repository}#")]
 
     @cached_property
     def _all_publishers(self) -> list[str]:

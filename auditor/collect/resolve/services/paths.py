@@ -55,7 +55,7 @@ class PathFinder:
     def find(self, name: str) -> ServicePaths:
         """Return the paths of a repository. It is a service if they have a location."""
         audit, paths = self._audit, ServicePaths(name)
-        jobs: dict[str, pipelines.Job] = dict(audit.select("job", f"{name}#"))
+        jobs = audit.open_jobs(name)
         selected, deployed = select_jobs(jobs, audit), self._gitops.deployed.get(name, [])
         selected += select_token_holders(name, selected, jobs, audit)
         unread = (*audit.gaps(name, *_UNREAD_PIPELINES), *self._gitops.unread.get(name, ()))

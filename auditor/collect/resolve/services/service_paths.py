@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from msgspec import Struct
+from msgspec import Struct, field
 
 from auditor.analysis.people.permissions import DirectAccess, Group, Job, Unread
 from auditor.model.facts.access import GrantState, Permission
@@ -22,6 +22,14 @@ class Holding(NamedTuple):
     state: GrantState = "granted"
     through: str = ""
     at: At | None = None
+
+
+class Effort(Struct):
+    """The work for the inputs of a service. It grows with the square of the jobs if these share caches or outputs."""
+
+    inputs: int = 0
+    indirect_paths: int = 0
+    """Paths through the inputs of other jobs."""
 
 
 class ServicePaths(Struct):
@@ -50,6 +58,7 @@ class ServicePaths(Struct):
     updates: BotUpdates | None = None
     update_gaps: Unread = ()
     """Why it is unknown whether some of `updates` need a person."""
+    effort: Effort = field(default_factory=Effort)
     _keys: set[object] = set()
 
     def list_groups(self) -> Iterator[Group]:

@@ -20,6 +20,9 @@ from auditor.model.facts.inputs import InputOrigin
 
 MAX_JOBS = 200
 """Jobs that are followed from one production job."""
+MAX_INPUTS, MAX_INDIRECT_PATHS = 200_000, 2000
+"""For one service. The writers of further inputs are unknown."""
+_TOO_MANY = f"The service has more than {MAX_INPUTS:,} inputs, or {MAX_INDIRECT_PATHS:,} paths through other jobs."
 _HIDDEN = frozenset({"cache", "runner", "unknown"})
 """Origins whose content no reviewer of a later job sees."""
 _OF_VALUES = frozenset({"event", "starter", "variable"})
@@ -27,7 +30,8 @@ _OF_VALUES = frozenset({"event", "starter", "variable"})
 
 def _follow_job(use: Use) -> Iterator[Write]:
     """Yield the writers of the inputs of an earlier job. Its result exists before the reviewers of a later job approve."""
-    earlier = use.repository.audit.facts["job"].get(use.input.source)
+    audit = use.repository.audit
+    earlier = audit.get_job(use.input.source) if use.input.source in audit.facts["job"] else None
     if earlier is None or len(use.followed) > MAX_JOBS:
         yield from members.list_unknown(use, f"Job `{use.input.source.partition('#')[2]}` was not evaluated.")
     elif use.input.source not in use.followed:
@@ -104,7 +108,10 @@ def list_writes(uses: Iterable[Use]) -> Iterator[Write]:
     for use in uses:
         if use.input.outsiders and use.input.origin == "run" and use.input.fixed:
             continue  # an artifact of this run: the job that uploads it is another input
-        writes = list(WRITERS[use.input.origin](use))
+        use.effort.inputs += 1
+        is_over = use.effort.inputs > MAX_INPUTS or use.effort.indirect_paths > MAX_INDIRECT_PATHS
+        is_unknown = is_over and use.input.origin != "pinned"
+        writes = list(members.list_unknown(use, _TOO_MANY) if is_unknown else WRITERS[use.input.origin](use))
         yield from outsiders.list_writers(use, writes)
         yield from writes
 
@@ -121,7 +128,9 @@ def add_input_paths(
     """Add the paths through inputs. `runs`: how the job runs; `later`: the gates in another repository that follow it.
     `detail` follows the name of each input, and `fix` replaces its fix."""
     existing = [run for run in runs if not run.needs_edit]
-    for own, write in ((each, found) for each in (uses if existing else ()) for found in list_writes([each])):
+    counted = (replace(each, effort=paths.effort) for each in (uses if existing else ()))
+    for own, write in ((each, found) for each in counted for found in list_writes([each])):
+        paths.effort.indirect_paths += write.use.job is not own.job
         use = write.through or write.use
         named = JobInput(
             name=describe(write.use) + _describe_carrier(write, own) + detail,

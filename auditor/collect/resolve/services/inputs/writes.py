@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from msgspec import Struct
+from msgspec import Struct, field
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Fix, Gate, Unread
 from auditor.collect.resolve.services.handovers import Handovers
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
+from auditor.collect.resolve.services.service_paths import Effort
 from auditor.model.facts import pipelines
 from auditor.model.facts.inputs import Input, InputType
 from auditor.model.facts.services import PathActor
@@ -42,6 +43,7 @@ class Use(Struct, frozen=True, kw_only=True):
     """Receives what stays outside of the number."""
     followed: set[str]
     """IDs of the jobs whose inputs were listed."""
+    effort: Effort = field(default_factory=Effort)
 
     def of_job(self, identity: str, job: pipelines.Job) -> Iterator[Use]:
         """Yield the inputs of another job on the same path."""
