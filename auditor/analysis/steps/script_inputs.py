@@ -319,6 +319,8 @@ class ScriptInputs(Struct, kw_only=True):
             value = either(output) if output else OTHER
             return join([plain("<("), value]) if piece.text.startswith("<(") else value
         if piece.kind != "variable":
+            if "${{ #" not in piece.text:
+                return plain(piece.text)
             parts = enumerate(_EXPRESSION.split(piece.text))
             return join(self._find_expression(part) if index % 2 else plain(part) for index, part in parts if part)
         value = self._read(piece.text)

@@ -7,11 +7,13 @@ from __future__ import annotations
 
 from msgspec import Struct
 
-MAX_OPERATIONS = 1_000_000
-STEP, COMMAND = 50, 5
+MAX_OPERATIONS = 500_000
+STEP, COMMAND = 50, 2
 """The operations for a step and for a command. Reading a value in an expression is one operation."""
 MAX_RUN_JOBS = 1200
 """Jobs of one workflow, with those of the workflows that it calls."""
+MAX_RUN_STEPS = MAX_OPERATIONS // STEP
+"""Their steps for all events and matrix values. They are counted before the work begins."""
 
 
 class TooLargeError(Exception):

@@ -17,27 +17,30 @@ def github_context(
 ) -> Callable[[tuple[str, ...]], Values]:
     """Return a function that looks up a path in the context `github`, without the first part. `repository`: OWNER/NAME.
     `host`: the host of its remote. Both are "" if they are unknown."""
-    request_branch = ANY_TEXT if _may_contain(event, "pull_request") else known("")
-    ref_values: dict[str, Values] = {
-        "event_name": ANY_TEXT if event.name == "workflow_call" else known(event.name),
-        "ref": event.refs,
-        "ref_name": _short_names(event.refs),
-        "ref_type": _ref_types(event.refs),
-        "repository": known(repository) if repository else ANY_TEXT,
-        "repository_owner": known(repository.partition("/")[0]) if repository else ANY_TEXT,
-        "workspace": known("/workspace"),
-        "server_url": known("https://github.com" if host in {"", "github.com"} else Prefix("https://")),
-        "head_ref": request_branch,
-        "base_ref": request_branch,
-    }
 
     def look_up(path: tuple[str, ...]) -> Values:
         names = tuple(part.lower() for part in path)
         if names[:1] == ("event",):
             return _event_value(event, names[1:], repository, default_branch)
-        return ref_values.get(names[0], ANY_TEXT) if len(names) == 1 else UNKNOWN
+        return _run_value(names[0], event, repository, host) if len(names) == 1 else UNKNOWN
 
     return look_up
+
+
+def _run_value(name: str, event: Event, repository: str, host: str) -> Values:
+    """Return a member of the context `github` other than `event`."""
+    if name in {"head_ref", "base_ref"}:
+        return ANY_TEXT if _may_contain(event, "pull_request") else known("")
+    if name in {"ref", "ref_name", "ref_type"}:
+        return event.refs if name == "ref" else (_short_names if name == "ref_name" else _ref_types)(event.refs)
+    texts: dict[str, Value] = {
+        "event_name": "" if event.name == "workflow_call" else event.name,
+        "repository": repository,
+        "repository_owner": repository.partition("/")[0],
+        "workspace": "/workspace",
+        "server_url": "https://github.com" if host in {"", "github.com"} else Prefix("https://"),
+    }
+    return known(texts[name]) if texts.get(name) else ANY_TEXT
 
 
 def _may_contain(event: Event, key: str) -> bool:

@@ -5,7 +5,7 @@ This gives the outputs that conditions and environments depend on, and shows whi
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -42,21 +42,23 @@ class EventScripts(Struct):
     """Evaluates the scripts of one workflow."""
 
     files: JobFiles
+    has_several_events: bool
 
     def evaluate(
-        self, nodes: Mapping[str, JobNode], context: RunContext, *, needs_summaries: bool
+        self, nodes: Mapping[str, JobNode], context: RunContext, summarized: Container[str] = ()
     ) -> tuple[dict[str, Values], dict[str, Summary]]:
-        """Return the known outputs of steps and jobs for `Event.outputs`, and a summary of each job."""
+        """Return the known outputs of steps and jobs for `Event.outputs`, and a summary of the jobs in `summarized`."""
         outputs, summaries = dict[str, Values](), dict[str, Summary]()
         context = replace(context, events=(replace(context.events[0], outputs=outputs),))
         for node in sort_jobs(nodes):
             lookup = Lookup(run=context, node=node, env=(node.job.env, node.workflow.env))
             outputs.update(_list_needed_outputs(lookup, nodes))
-            if needs_summaries or any(step.id and step.run and "OUTPUT" in step.run.text for step in node.job.steps):
+            steps = node.job.steps
+            if self.has_several_events or any(step.id and step.run and "OUTPUT" in step.run.text for step in steps):
                 self.files.clear()
-                job = _Job(self, outputs)
-                job.run_steps(node.job.steps, lookup, 0)
-                summaries[node.id] = frozenset(job.summary)
+                job = _Job(self, outputs, set() if node.id in summarized else None)
+                job.run_steps(steps if job.summary is not None else steps[: _count_writing_steps(steps)], lookup, 0)
+                summaries[node.id] = frozenset(job.summary or ())
         return outputs, summaries
 
     def run_script(self, script: Script, folder: str, lookup: Lookup, values: CertainValues) -> State | None:
@@ -72,7 +74,7 @@ class EventScripts(Struct):
             variables={name: options for name, options in given.environment.items() if _is_text(options)},
         )
         state, error = run_once(lookup.fill(script.text), state, needs_all_variables=False)
-        lookup.run.budget.spend(STEP // 5 + len(given.environment) + state.steps)
+        lookup.run.budget.spend(STEP // 5 + len(given.environment) + state.steps // 2)
         return state if error is None else None
 
 
@@ -81,9 +83,10 @@ class _Job(Struct):
 
     scripts: EventScripts
     outputs: dict[str, Values]
+    summary: set[tuple[str, ...]] | None
+    """None if only the outputs are needed."""
     values: CertainValues | None = None
     """None until the first script."""
-    summary: set[tuple[str, ...]] = set()
     _count: int = 0
 
     def run_steps(self, steps: Iterable[Step], lookup: Lookup, level: int) -> None:
@@ -124,7 +127,8 @@ class _Job(Struct):
             return
         is_optional = can_be_skipped(step, lookup)
         self.values.record_variables(state, is_optional=is_optional or lookup.call is not None)
-        self.summary.update(entry for command in state.commands for entry in _summarize(command))
+        if self.summary is not None:
+            self.summary.update(entry for command in state.commands for entry in _summarize(command))
         has_other_writers = bool(state.unread) or any(command.name not in HARMLESS for command in state.commands)
         unset = constants.ANY if has_other_writers else ""
         written = list_written(state, OUTPUTS)
@@ -144,6 +148,12 @@ class _Job(Struct):
             for name, values in texts.items():
                 if _is_selecting(name, values):
                     self.outputs[output_key(lookup.node, "steps", lookup.step_prefix + step.id, name)] = known(*values)
+
+
+def _count_writing_steps(steps: Sequence[Step]) -> int:
+    """Return the number of steps up to the last one that can write an output, also within a composite action."""
+    writes = [bool(local_path(step.uses.text) if step.uses is not None else step.id) for step in steps]
+    return len(steps) - writes[::-1].index(True) if any(writes) else 0
 
 
 def _without(layer: Mapping[str, Text], names: Mapping[str, Options]) -> Mapping[str, Text]:

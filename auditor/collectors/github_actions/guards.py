@@ -69,7 +69,9 @@ class Visit(Struct):
         """Return whether a job can start. The jobs before it must have been evaluated."""
         simulation, earlier = self.simulation, self.graph.preceding_jobs(job)
         starts = simulation.start(self.graph.nodes[job])
-        is_affected = any(not earlier.isdisjoint(jobs) for jobs in (simulation.forced_skips, simulation.forced_failures))
+        is_affected = any(
+            not earlier.isdisjoint(jobs) for jobs in (simulation.forced_skips, simulation.forced_failures)
+        )
         return job not in simulation.forced_skips and (bool(starts) or not is_affected)
 
 

@@ -217,8 +217,7 @@ def job_facts(
     for job in jobs:
         by_node.setdefault(job.node.id, []).append(job)
     preceding = {
-        name: [other for earlier in graph.stopping_jobs(name) for other in by_node.get(earlier, [])]
-        for name in by_node
+        name: [other for earlier in graph.stopping_jobs(name) for other in by_node.get(earlier, [])] for name in by_node
     }
     for job in jobs:
         earlier = [other.actions for other in preceding[job.node.id]]

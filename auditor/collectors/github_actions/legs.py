@@ -55,6 +55,12 @@ def divide_by_environment(lookup: Lookup) -> list[EnvironmentLegs]:
     return [EnvironmentLegs(name, tuple(variants)) for name, variants in groups.values()]
 
 
+def count_legs(node: JobNode) -> int:
+    """Return the number of variants that the matrix of a job gives."""
+    count = len(node.job.matrix.legs) if node.job.matrix is not None else 0
+    return count if 0 < count <= MAX_LEGS else 1
+
+
 def is_free_text(lookup: Lookup) -> bool:
     """Return whether the person who starts a run enters the environment of the job as text, and the job has the same
     credentials in every environment."""

@@ -82,9 +82,7 @@ class JobGraph(Struct):
             if known_run == run:
                 return running
         graph, running = JobGraph(self.nodes, run, self._conditions, self._before), {}
-        excluded = {
-            name: 1 for name, node in self.nodes.items() if not graph.evaluate(node, ANY_STATUS).can_be(True)
-        }
+        excluded = {name: 1 for name, node in self.nodes.items() if not graph.evaluate(node, ANY_STATUS).can_be(True)}
         started = Simulation(graph, 1, {}, excluded).run() if excluded else {}
         for name, node in self.nodes.items():  # a calling job comes before those that it calls
             is_called = node.caller is None or node.caller.id in running

@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping
+from functools import partial
 
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.collectors.github_actions.budget import MAX_RUN_JOBS, Budget, TooLargeError
+from auditor.collectors.github_actions.budget import MAX_RUN_JOBS, MAX_RUN_STEPS, Budget, TooLargeError
 from auditor.collectors.github_actions.conditions import may_run
 from auditor.collectors.github_actions.event_scripts import EventScripts, Summary
 from auditor.collectors.github_actions.events import Event, Workflows, list_events, list_unusual_events
 from auditor.collectors.github_actions.expand import FindWorkflow, JobNode, expand_jobs
 from auditor.collectors.github_actions.job_files import JobFiles
+from auditor.collectors.github_actions.legs import count_legs
 from auditor.collectors.github_actions.lookup import Lookup, RunContext
 from auditor.collectors.github_actions.outcomes import JobGraph
 from auditor.collectors.github_actions.targets import find_target
@@ -44,7 +47,6 @@ class _Run(Struct, frozen=True):
     event: Event
     jobs: dict[str, JobNode]
     signature: tuple[_JobSignature, ...]
-    scripts: tuple[Summary | None, ...]
 
     @property
     def steps(self) -> set[tuple[str, int | None]]:
@@ -70,7 +72,11 @@ def divide(
     nodes = expand_jobs(workflow, find_workflow)
     if len(nodes) > MAX_RUN_JOBS:
         raise TooLargeError(f"it has more than {MAX_RUN_JOBS:,} jobs")
-    runs = _list_runs(workflow, others, nodes, context, files, has_callers=has_callers)
+    usual = list_events(workflow, others, branch)
+    scripts = EventScripts(files, has_several_events=len(usual) > 1) if files is not None else None
+    unusual = partial(list_unusual_events, workflow, others, has_callers=has_callers)
+    runs = _list_runs(usual, unusual, JobGraph(nodes, context), scripts)
+    signatures = Counter(run.signature for run in runs)
     has_pushes = any(run.event.cause == "push" for run in runs)
     groups: dict[object, list[_Run]] = {}
     for run in [run for run in runs if run.jobs] or runs:  # an event that runs no job is no pipeline
@@ -78,7 +84,14 @@ def divide(
         has_own_tags = has_pushes and event.cause in {"tag", "pull_request"} and _derives_image_tags(run.jobs)
         # `pull_request_target` is always separate, because its jobs have the secrets of the repository.
         is_target = event.name == "pull_request_target" and not event.merged
-        groups.setdefault((run.signature, run.scripts, is_target, has_own_tags and event.cause), []).append(run)
+        summaries: dict[str, Summary] = {}
+        if scripts is not None and signatures[run.signature] > 1:  # only the commands can tell these events apart
+            summaries = scripts.evaluate(nodes, replace(context, events=(event,)), run.jobs)[1]
+        commands = tuple(map(summaries.get, run.jobs))
+        groups.setdefault((run.signature, commands, is_target, has_own_tags and event.cause), []).append(run)
+    counts = (len(steps) * count_legs(nodes[job]) for first, *_ in groups.values() for job, steps, _ in first.signature)
+    if sum(counts) > MAX_RUN_STEPS:
+        raise TooLargeError(f"it has more than {MAX_RUN_STEPS:,} steps for all events and matrix values")
     pipelines = []
     for members in groups.values():
         events = tuple(run.event for run in members)
@@ -88,34 +101,22 @@ def divide(
 
 
 def _list_runs(
-    workflow: Workflow,
-    others: Workflows,
-    nodes: Mapping[str, JobNode],
-    context: RunContext,
-    files: JobFiles | None,
-    *,
-    has_callers: bool,
+    events: Iterable[Event], list_unusual: Callable[[], Iterable[Event]], graph: JobGraph, scripts: EventScripts | None
 ) -> list[_Run]:
     """Return the runs of the usual events, and of the unusual ones that reach further jobs or steps."""
-    events = list_events(workflow, others, context.default_branch)
-    scripts = EventScripts(files) if files is not None else None
-    graph = JobGraph(nodes, context)
+    nodes, context = graph.nodes, graph.run
 
     def evaluate(event: Event) -> _Run:
-        summaries: dict[str, Summary] = {}
         if scripts is not None:
-            outputs, summaries = scripts.evaluate(
-                nodes, replace(context, events=(event,)), needs_summaries=len(events) > 1
-            )
-            event = replace(event, outputs=outputs)
+            event = replace(event, outputs=scripts.evaluate(nodes, replace(context, events=(event,)))[0])
         single = replace(context, events=(event,))
         jobs = graph.running_jobs(single)
-        return _Run(event, jobs, _signature(jobs, single), tuple(map(summaries.get, jobs)))
+        return _Run(event, jobs, _signature(jobs, single))
 
     runs = [evaluate(event) for event in events]
     reached = {step for run in runs for step in run.steps}
     if len(reached) < sum(len(node.job.steps) + 1 for node in nodes.values()):
-        for unusual in map(evaluate, list_unusual_events(workflow, others, has_callers=has_callers)):
+        for unusual in map(evaluate, list_unusual()):
             if not unusual.steps <= reached:
                 key = (unusual.event.name, unusual.event.label)
                 runs = [*(run for run in runs if (run.event.name, run.event.label) != key), unusual]

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 import os.path
-from collections import Counter
 from collections.abc import Callable, Iterable
 from itertools import product
 
@@ -115,7 +114,7 @@ def _unite(results: Iterable[Result]) -> Result:
 
 def _to_result(values: Iterable[Value]) -> Result:
     options = combine(values).options
-    return Result(options, frozenset().union(*map(get_truth, options)))
+    return Result(options, get_truth(options[0]) if len(options) == 1 else frozenset().union(*map(get_truth, options)))
 
 
 def _to_boolean(truth: Truth) -> Result:
@@ -127,7 +126,7 @@ class _Evaluation:
 
     def __init__(self, read_context: ReadContext, context_values: dict[Path, Values]) -> None:
         self.read_context, self.found = read_context, context_values
-        self.reads: Counter[Path] = Counter()
+        self.reads: dict[Path, int] = {}
         self.steps = 0
 
     def evaluate(self, expression: Expression) -> Result:
@@ -153,7 +152,7 @@ class _Evaluation:
         key = tuple(map(str.lower, path))
         if key not in self.found:
             self.found[key] = known(*self.read_context(path).options)
-        self.reads[key] += 1
+        self.reads[key] = self.reads.get(key, 0) + 1
         return self.found[key]
 
     def _join(self, expression: Logical) -> Result:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 
 from msgspec import Struct
 
@@ -49,6 +50,7 @@ class Condition(Struct, frozen=True):
     """Whether there is text outside of `${{ }}`, as in `${{ a }} == 'b'`. The text is true, whatever the expressions are."""
 
 
+@lru_cache(maxsize=256)  # like `parse`
 def parse_condition(text: str) -> Condition:
     """Parse the text of an `if`, with or without `${{ }}`. Raises ExpressionError."""
     if OPEN not in text:

@@ -53,7 +53,11 @@ def merge(paths: list[dict[str, Options]]) -> dict[str, Options]:
     merged = {}
     for name in {name: None for path in paths for name in path}:
         missing = (UNSET,) if name.startswith(PRINTED) else UNKNOWN
-        merged[name] = unite(value for path in paths for value in path.get(name, missing))
+        values: Options = ()
+        for path in paths:
+            options = path.get(name, missing)
+            values = values if options is values else values + options
+        merged[name] = values if len(values) == 1 and len(values[0]) <= MAX_VALUE else unite(values)
     return merged
 
 
@@ -82,6 +86,8 @@ def evaluate_variable(name: str, state: State) -> Options:
 
 def evaluate_word(word: Word, state: State) -> Options:
     """Return the values of a word, without splitting it."""
+    if len(word.pieces) == 1:
+        return evaluate_piece(word.pieces[0], state)
     return _concatenate(evaluate_piece(piece, state) for piece in word.pieces)
 
 
@@ -109,7 +115,7 @@ def evaluate_piece(piece: Piece, state: State) -> Options:
 
 def evaluate_text(text: str, state: State) -> Options:
     """Return the values of literal text, into which the CI product or a runner may have inserted others."""
-    if any(guess in text for guess in state.guesses):
+    if state.guesses and any(guess in text for guess in state.guesses):
         return UNKNOWN
     if "${{" not in text:
         return (text,)

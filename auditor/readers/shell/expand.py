@@ -110,9 +110,10 @@ def expand_word(word: Word, state: State, substitute: Substitute) -> tuple[str, 
 def choose_values(words: tuple[Word, ...], state: State) -> list[dict[str, str]]:
     """Return all combinations of values for the variables with several values. If there are too many, the variables
     with the most values stay references."""
-    names = sorted({name for name in _find_variables(words, 0) if len(state.variables.get(name, ())) > 1})
+    names = [name for name in _find_variables(words, 0) if len(state.variables.get(name, ())) > 1]
     if not names:
         return [{}]
+    names.sort()
     values = {name: list_values(name, state) for name in names}
     count = math.prod(map(len, values.values()))
     for name in sorted(names, key=lambda name: -len(values[name])):
@@ -135,6 +136,8 @@ def _find_variables(words: tuple[Word, ...], depth: int) -> set[str]:
 
 def join_word(word: Word, chosen: Mapping[str, str], state: State, substitute: Substitute, depth: int = 0) -> str:
     """Return a word as one text."""
+    if len(word.pieces) == 1:
+        return _expand_piece(word.pieces[0], chosen, state, substitute, depth)[: MAX_VALUE * 2]
     return "".join(_expand_piece(piece, chosen, state, substitute, depth) for piece in word.pieces)[: MAX_VALUE * 2]
 
 

@@ -11,8 +11,8 @@ from typing import Any, TypeVar, cast
 
 from msgspec import Struct
 
-MAX_SIZE = 20_000
-"""Commands and lines of all results that are kept."""
+MAX_SIZE = 30_000
+"""Size of all results that are kept, in recorded commands. One needs about 3 KB."""
 MAX_RESULTS = 64
 """Results for one key."""
 T = TypeVar("T")

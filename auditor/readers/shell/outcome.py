@@ -26,7 +26,7 @@ def find_tested_commands(words: list[str], state: State) -> list[Command]:
     for word in words:
         name = word.strip("${}")
         tested += state.saved_statuses.get(name, []) if name != "?" else state.last_commands
-    text, variables = "\0".join(words), state.mentioned_variables
+    text, variables = "\0".join(words), find_variables(word.raw for word in state.written_words)
     return tested + [
         command
         for command in state.commands

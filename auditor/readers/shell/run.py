@@ -66,8 +66,8 @@ def run_once(text: str, start: State, *, needs_all_variables: bool) -> tuple[Sta
         try:
             run(text, start)
         except ShellError as error:
-            return (start, error.with_traceback(None)), start.steps
-        return (start, None), start.steps
+            return (start, error.with_traceback(None)), len(start.commands)
+        return (start, None), len(start.commands)
 
     sources: Readers = {
         "script": start.find_script,
@@ -496,9 +496,9 @@ def _find_certain_output(commands: list[Command], printed: str) -> Options:
 def _run_simple(
     node: SimpleCommand, redirects: tuple[Redirect, ...], context: Context, state: State, stdin: str
 ) -> str:
-    written = (*node.words, *(word for _, word in node.assigns))
-    if any("$((" in word.raw and _CHANGES_NUMBER.search(word.raw) for word in written):
-        branches.forget_numbers(state)
+    for word in (*node.words, *(value for _, value in node.assigns)) if node.assigns else node.words:
+        if "$((" in word.raw and _CHANGES_NUMBER.search(word.raw):
+            branches.forget_numbers(state)
     if not node.words:
         state.assigned_variables += [name for name, _ in node.assigns]
         for name, word in node.assigns:
@@ -530,7 +530,7 @@ def _run_simple(
     before, ends = state.certain, []
     for words in vectors:
         state.certain = dict(before) if len(vectors) > 1 else before
-        state.mentioned_variables = outcome.find_variables([word.raw for word in node.words if "$" in word.raw])
+        state.written_words = node.words
         if words:
             printed = simple.run_command(words, call, context, state)
         ends.append(state.certain)

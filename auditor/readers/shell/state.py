@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from auditor.model.place import At
 from auditor.readers.shell.memo import Memo
-from auditor.readers.shell.tree import Item
+from auditor.readers.shell.tree import Item, Word
 
 MAX_VALUE = 4096
 MAX_VALUES = 8
@@ -230,8 +230,8 @@ class State(Struct):
     """Commands of a trap for failures."""
     assigned_variables: list[str] = []
     """Variables in the order in which they were set."""
-    mentioned_variables: frozenset[str] = frozenset()
-    """Variables in the arguments of the current command."""
+    written_words: tuple[Word, ...] = ()
+    """The arguments of the current command before expansion."""
     assigned_values: list[str] = []
     """The values of assignments, in order."""
     certain: dict[str, Options] = {}

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections import ChainMap
 from collections.abc import Callable
 
 from msgspec import Struct
@@ -181,12 +180,12 @@ def _join_recipes(targets: list[str], makefile: _Makefile) -> Script | None:
         rule, stem = found
         own = outer | rule.values
         for prerequisite in rule.prerequisites:
-            for target in _expand_references(prerequisite.replace("%", stem), ChainMap(own, makefile.values).get).split():
+            for target in _expand_references(prerequisite.replace("%", stem), (makefile.values | own).get).split():
                 add_target(target, own, level + 1)
         continued, after_failure, end = False, "", ""
         for text, file, number in rule.lines:
             _set_variables(text, makefile.values)
-            filled = _expand_references(text, ChainMap({"@": name, "*": stem}, own, makefile.values).get)
+            filled = _expand_references(text, (makefile.values | own | {"@": name, "*": stem}).get)
             bare = filled if continued else filled.lstrip("-@+ ")
             if not continued:
                 after_failure = "true" if "-" in filled[: len(filled) - len(bare)] else "exit 1"

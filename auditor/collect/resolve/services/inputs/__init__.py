@@ -20,7 +20,7 @@ from auditor.model.facts.inputs import InputOrigin
 
 MAX_JOBS = 200
 """Jobs that are followed from one production job."""
-MAX_INPUTS, MAX_INDIRECT_PATHS = 200_000, 2000
+MAX_INPUTS, MAX_INDIRECT_PATHS = 200_000, 5000
 """For one service. The writers of further inputs are unknown."""
 _TOO_MANY = f"The service has more than {MAX_INPUTS:,} inputs, or {MAX_INDIRECT_PATHS:,} paths through other jobs."
 _HIDDEN = frozenset({"cache", "runner", "unknown"})
@@ -130,8 +130,7 @@ def add_input_paths(
     existing = [run for run in runs if not run.needs_edit]
     counted = (replace(each, effort=paths.effort) for each in (uses if existing else ()))
     for own, write in ((each, found) for each in counted for found in list_writes([each])):
-        paths.effort.indirect_paths += write.use.job is not own.job
-        use = write.through or write.use
+        use, count = write.through or write.use, len(paths.jobs)
         named = JobInput(
             name=describe(write.use) + _describe_carrier(write, own) + detail,
             action=write.action,
@@ -156,6 +155,7 @@ def add_input_paths(
             )
             for owned in write.owner.with_owners(path) if write.owner is not None else [path]:
                 paths.add(owned)
+        paths.effort.indirect_paths += 0 if write.use.job is own.job else len(paths.jobs) - count
 
 
 def _describe_carrier(write: Write, own: Use) -> str:
