@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping
+from functools import lru_cache
 from operator import attrgetter
 from typing import Any
 
@@ -238,8 +239,9 @@ def _results(evidence: Evidence, evaluation: Evaluation, controls: Mapping[str, 
     rows = [(entry, row, waiver) for entry in evaluation.results for row, waiver in entry.rows]
     object_ids = objects.object_ids(evidence, (failure.at for _, row, _ in rows for failure in row.failures))
     described = {*evidence.change, *evidence.deployment, *evidence.live.image, *evidence.image}
+    find_source = lru_cache(maxsize=16)(evidence.sources.get)  # each access decodes all quoted lines of a file
     results = [
-        _result(evidence, entry, row, waiver, controls, object_ids)
+        _result(evidence, entry, row, waiver, controls, object_ids, find_source)
         if row.status != "pass" or row.subject in described
         else _plain_pass(entry, row, controls[entry.control.id].enforced)
         for entry, row, waiver in rows
@@ -288,6 +290,7 @@ def _result(
     waiver: int | None,
     controls: Mapping[str, AskedControl],
     object_ids: Mapping[objects.Entry, str],
+    find_source: Callable[[str], Source | None],
 ) -> Result:
     reasons = [Reason(gap=number) for number in row.gaps]
     reasons += [
@@ -295,9 +298,7 @@ def _result(
         for failure in row.uncertain
     ]
     source_ids = {failure.at.source for failure in row.failures}
-    sources = {
-        source_id: evidence.sources[source_id] for source_id in source_ids if source_id in evidence.sources
-    }  # decode each source once, because a result can have many findings
+    sources = {source_id: source for source_id in source_ids if (source := find_source(source_id)) is not None}
     if row.error:
         reasons.append(Reason(text=row.error))
     change = evidence.change.get(row.subject) if row.subject in evidence.change else None

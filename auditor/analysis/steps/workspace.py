@@ -49,11 +49,11 @@ class Workspace(Struct):
     context: CollectContext
     mount: str = "/workspace"
     """The path of the repository in jobs."""
+    memo: Memo = field(default_factory=Memo)
     template_words: dict[str, frozenset[str] | None] = {}
     """Chart -> the words in its templates, None if they are unknown."""
     has_rollouts: bool | None = None
     """Whether the repository may contain Argo Rollouts or Canaries, None if it has not been searched."""
-    memo: Memo = field(default_factory=Memo)
     _documents: dict[str, Document | Unreadable | None] = {}
     _scripts: dict[str, Script | None] = {}
     _task_files: dict[str, Script] = {}

@@ -66,19 +66,20 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
     done: dict[str, Actions] = {}  # by job ID
     jobs: list[AnalyzedJob] = []
     nodes, traced = pipeline.graph.nodes, dict[str, Any]()
+    keys = {name: f"{identity}/{name}" for name in nodes}
     visits = list_visits(pipeline.graph)
     for name in _sort(pipeline):
         node = nodes[name]
         lookup = Lookup(run=pipeline.graph.run, node=node, env=(node.job.env, node.workflow.env), traced=traced)
         if node.is_call and not node.problem:
             keep_call_outputs(lookup, nodes)
-            done[f"{identity}/{name}"] = call_outputs(node, nodes, identity, done, repository.workspace)
+            done[keys[name]] = call_outputs(node, nodes, identity, done, repository.workspace)
             continue
         groups = divide_by_environment(lookup)
         earlier = {
-            key: done[key]
+            keys[other]: done[keys[other]]
             for other in sorted(pipeline.graph.preceding_jobs(name))
-            if (key := f"{identity}/{other}") in done
+            if keys[other] in done
         }
         earlier |= upstream_artifacts(pipeline.events, repository.finished)
         for legs in groups:
@@ -88,7 +89,7 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
             _complete_changes(job, repository)
             jobs.append(job)
         variants = [(job.actions, job.variants) for job in jobs[-len(groups) :]]
-        done[f"{identity}/{name}"] = combine_variants(node, f"{identity}/{name}", variants)
+        done[keys[name]] = combine_variants(node, keys[name], variants)
     path = next((node.workflow.path for node in nodes.values() if node.caller is None), "")
     repository.analyzed.setdefault(path, []).extend(jobs)
     if any(event.cause != "pull_request" for event in pipeline.events):
@@ -273,10 +274,12 @@ def _build_job(
         uses = job.reader.unread_scan
         reason = f"what `{uses.text[:120]}` scans for, and whether it can fail the job, is unknown"
         yield job_gap(repository.name, "checks.of", reason, "Run the scanner directly in the workflow.", uses.at)
+    optional = {other.id for other in pipeline.graph.select_jobs(pipeline.graph.can_be_skipped)}
     gating = [
         other
         for other in preceding
-        if len(by_node[other.node.id]) == 1 and pipeline.graph.is_required(other.node.id, node.id)
+        if other.environment != "" and len(by_node[other.node.id]) == 1
+        if other.node.id not in optional or pipeline.graph.is_required(other.node.id, node.id)
     ]
     environments = [other.environment for other in gating]
     changes_production = any(on_production(touch, repository.scope) for touch in lists["touches"] or ())

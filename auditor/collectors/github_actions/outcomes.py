@@ -27,7 +27,7 @@ _SKIPPED = Status(success=known(False), failure=known(False), cancelled=known(Fa
 """An earlier job was skipped, and none failed."""
 
 
-class JobGraph(Struct):
+class JobGraph(Struct, eq=False):
     """The jobs of a pipeline, with their conditions."""
 
     nodes: Mapping[str, JobNode]
@@ -94,10 +94,13 @@ class JobGraph(Struct):
 
     def starts_after(self, earlier: str, result: Result, later: str) -> bool:
         """Return whether a job can start if one of the preceding jobs has this result."""
+        return bool(self._simulate(result)[later] & self._runs[earlier])
+
+    def _simulate(self, result: Result) -> dict[str, Runs]:
         if result not in self._started_after:
             failed, skipped = (self._runs, {}) if result == "failure" else ({}, self._runs)
             self._started_after[result] = Simulation(self, sum(self._runs.values()), failed, skipped).run()
-        return bool(self._started_after[result][later] & self._runs[earlier])
+        return self._started_after[result]
 
     def get_condition(self, node: JobNode) -> Condition | None:
         """Return the condition of a job, None if it has none or an invalid one."""
@@ -123,11 +126,11 @@ class JobGraph(Struct):
     def stopping_jobs(self, identity: str) -> Mapping[str, JobNode]:
         """Return the earlier jobs whose failure prevents a job from starting, in the order of the workflow."""
         if identity not in self._stopping:
-            self._stopping[identity] = {
-                name: self.nodes[name]
-                for name in sorted(self.preceding_jobs(identity), key=self._runs.__getitem__)
-                if not self._continues_on_error(self.nodes[name]) and not self.starts_after(name, "failure", identity)
-            }
+            ignored = self._simulate("failure")[identity]
+            for node in self.select_jobs(self._continues_on_error):
+                ignored |= self._runs[node.id]
+            earlier = sorted(self.preceding_jobs(identity), key=self._runs.__getitem__)
+            self._stopping[identity] = {name: self.nodes[name] for name in earlier if not ignored & self._runs[name]}
         return self._stopping[identity]
 
     def stops(self, earlier: str, later: str) -> bool:

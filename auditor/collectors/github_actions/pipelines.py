@@ -9,7 +9,7 @@ from functools import partial
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.collectors.github_actions.budget import MAX_RUN_JOBS, MAX_RUN_STEPS, Budget, TooLargeError
+from auditor.collectors.github_actions.budget import MAX_PAIRS, MAX_RUN_JOBS, MAX_RUN_STEPS, Budget, TooLargeError
 from auditor.collectors.github_actions.conditions import may_run
 from auditor.collectors.github_actions.event_scripts import EventScripts, Summary
 from auditor.collectors.github_actions.events import Event, Workflows, list_events, list_unusual_events
@@ -97,6 +97,8 @@ def divide(
         events = tuple(run.event for run in members)
         label = ", ".join(dict.fromkeys(event.label for event in events)) if len(groups) > 1 else ""
         pipelines.append(Pipeline(label=label, graph=JobGraph(members[0].jobs, replace(context, events=events))))
+    if sum(len(each.graph.preceding_jobs(job)) for each in pipelines for job in each.graph.nodes) > MAX_PAIRS:
+        raise TooLargeError(f"it has more than {MAX_PAIRS:,} pairs of jobs of which one waits for the other")
     return pipelines
 
 

@@ -89,9 +89,10 @@ class ValueInputs(Struct):
     def start_job(self, lookup: Lookup) -> None:
         """Forget the earlier variant, and record the values that select the machine or reach an unread workflow."""
         job, traced = lookup.node.job, lookup.traced
-        for key in [key for key in traced if key.startswith(f"{lookup.node.id}#")]:
+        own = f"{lookup.node.id}#"
+        for key in [key for key in traced if key.startswith(own)] if f"{own}checked" in traced else ():
             del traced[key]
-        traced[f"{lookup.node.id}#checked"] = dict(_list_earlier_checks(lookup))
+        traced[f"{own}checked"] = dict(_list_earlier_checks(lookup))
         self._record("runner", job.runs_on, lookup)
         self._record("action", (text for _, text in job.images), lookup)
         if lookup.node.problem:

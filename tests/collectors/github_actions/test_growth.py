@@ -1,0 +1,109 @@
+"""The work for a workflow grows linearly with its size, and a workflow beyond a limit is a gap. Work is counted in calls."""
+
+import shutil
+import sys
+
+import pytest
+
+from auditor.collectors.github_actions import budget, pipelines
+from auditor.readers.shell import run
+from auditor.readers.shell.runners import makefile
+
+PUSH = "on: {push: {branches: [main]}}\njobs:\n"
+DEPLOY = "helm upgrade app ./chart -n production"
+
+
+def job(name, needs=(), more="", script="make test"):
+    return f"  {name}: {{runs-on: x, needs: [{', '.join(needs)}], {more} steps: [{{run: '{script}'}}]}}\n"
+
+
+def chain(count, more="", head=PUSH, script="make test"):
+    return head + "".join(job(f"j{index}", [f"j{index - 1}"][:index], more, script) for index in range(count))
+
+
+def accepts_skipped(count):
+    return chain(count, "if: '!failure() && !cancelled()',")
+
+
+def fails_for_outsiders(count):
+    return chain(count, "if: always(),", "on: issue_comment\njobs:\n", "exit 1")
+
+
+def reads_all_results(count):
+    names = [f"j{index}" for index in range(count)]
+    tests = " && ".join(f"(needs.{name}.result == 'success' || needs.{name}.result == 'skipped')" for name in names)
+    last = job("deploy", names, f'if: "always() && {tests}",', DEPLOY)
+    return PUSH + "".join(job(name, more="if: vars.TEST, environment: test,") for name in names) + last
+
+
+def reads_inputs(count):
+    head = "on: {workflow_dispatch: {inputs: {go: {type: boolean}}}}\njobs:\n"
+    return head + "".join(job(f"j{index}", more="if: inputs.go,", script=DEPLOY) for index in range(count))
+
+
+@pytest.fixture
+def count_calls(collect_jobs, tmp_path):
+    """Return how often a function, or any function, is called for a workflow."""
+
+    def count_calls(text, function=None):
+        calls = 0
+
+        def count(frame, event, _):
+            nonlocal calls
+            calls += event == "call" and (function is None or frame.f_code is function.__code__)
+
+        shutil.rmtree(tmp_path / ".github", ignore_errors=True)
+        outer = sys.getprofile()
+        sys.setprofile(count)
+        try:
+            assert collect_jobs(text)
+        finally:
+            sys.setprofile(outer)
+        return calls
+
+    return count_calls
+
+
+@pytest.mark.parametrize("shape", [chain, accepts_skipped, fails_for_outsiders, reads_all_results, reads_inputs])
+def test_ten_times_the_jobs_take_at_most_twelve_times_the_calls(count_calls, shape):
+    count_calls(shape(2))  # imports modules and compiles patterns
+    assert count_calls(shape(80)) <= 12 * count_calls(shape(8))
+
+
+def test_a_script_and_a_makefile_are_evaluated_once_for_all_matrix_values(count_calls, tmp_path):
+    (tmp_path / "Makefile").write_text("a b c:\n\tpytest\n")
+    matrix = "strategy: {matrix: {to: [a, b, c]}},"
+    assert count_calls(PUSH + job("test", more=matrix, script="make a"), run.run) == 1
+    assert count_calls(PUSH + job("test", more=matrix, script="make ${{ matrix.to }}"), makefile._parse_makefile) == 1
+
+
+@pytest.mark.parametrize(
+    ("script", "recipes"),
+    [
+        ("helm upgrade app ./chart -n $TO", ""),
+        ("make deploy", "TO ?= test\ndeploy:\n\thelm upgrade app ./chart -n $(TO)\n"),
+        ("make deploy", "deploy:\nifeq ($(TO),production)\n\t" + DEPLOY + "\nelse\n\tpytest\nendif\n"),
+    ],
+)
+def test_a_script_is_evaluated_again_if_it_reads_what_differs(collect_jobs, tmp_path, script, recipes):
+    (tmp_path / "Makefile").write_text(recipes)
+    head = (
+        "on: [schedule, push]\nenv: {TO: \"${{ github.event_name == 'push' && 'production' || 'staging' }}\"}\njobs:\n"
+    )
+    jobs = collect_jobs(head + job("deploy", script=script))
+    assert ["production" in {touch.namespace for touch in each.touches} for each in jobs] == [False, True]
+
+
+@pytest.mark.parametrize(
+    ("module", "limit", "reason"),
+    [
+        (pipelines, "MAX_RUN_JOBS", "more than 4 jobs"),
+        (pipelines, "MAX_RUN_STEPS", "more than 4 steps"),
+        (pipelines, "MAX_PAIRS", "more than 4 pairs of jobs"),
+        (budget, "MAX_OPERATIONS", "more than 4 operations"),
+    ],
+)
+def test_a_workflow_beyond_a_limit_is_a_gap(collect_jobs, monkeypatch, module, limit, reason):
+    monkeypatch.setattr(module, limit, 4)
+    assert collect_jobs(chain(5)) == []
+    assert {gap.kind for gap in collect_jobs.gaps if reason in gap.reason} >= {"pipeline", "job", "gate", "deployment"}
