@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from auditor.collect.resolve.services import inputs
 from auditor.errors import ConfigurationError
 from tests.services.organization import (
     HELM,
@@ -328,6 +329,12 @@ def test_inputs_of_gocdnext(tmp_path, name):
 def test_a_path_names_the_earlier_job_that_has_the_input(tmp_path):
     (path, *_) = audit(tmp_path, after(build(WEAK))).service[PAY].paths
     assert path.input == "the action `my-org/tools/setup@main`, through job `build`"
+
+
+@pytest.mark.parametrize("limit", ["MAX_INPUTS", "MAX_INDIRECT_PATHS"])
+def test_the_writers_of_inputs_beyond_a_limit_are_unknown(tmp_path, monkeypatch, limit):
+    monkeypatch.setattr(inputs, limit, -1)
+    assert interval(audit(tmp_path, after(build(WEAK)))) == OPEN
 
 
 @pytest.mark.parametrize("owners", ["someone", [""], ["someone/setup@v1"], ["https://get.example.com"], ["a, b"]])
