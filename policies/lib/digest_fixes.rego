@@ -86,12 +86,26 @@ _builds(id, setting) := named if {
 _names(setting, image) if contains(setting.trace.text, concat("", [regex.replace(image, `^.*/`, "/"), ":"]))
 
 _pushed(id) := [{"job": other, "build": build} |
-	some other, job in data.lib.pipelines.jobs(input.job[id].pipeline)
+	some other in _building[input.job[id].pipeline]
+	job := input.job[other]
 	not id in job.after
-	is_array(job.builds)
 	some build in job.builds
 	build.pushes == true
 ]
+
+# Pipeline -> the IDs of its jobs that build an image.
+_building[job.pipeline] contains id if {
+	some id, job in input.job
+	is_array(job.builds)
+	count(job.builds) > 0
+}
+
+# Pipeline -> the IDs of its jobs that check a digest.
+_verifying[job.pipeline] contains id if {
+	some id, job in input.job
+	is_array(job.digest_checks)
+	count(job.digest_checks) > 0
+}
 
 # The digest of a build, if the job can already read it.
 _digest(id, pushed) := object.union(digest, {"job": id, "image": image}) if {
@@ -102,9 +116,8 @@ _digest(id, pushed) := object.union(digest, {"job": id, "image": image}) if {
 } else := _output(id, pushed.job, pushed.build.digest_output, data.lib.workflow_images.name(pushed.build))
 
 _verified(id) := [_output(id, other, check.output, "FILL_IN_IMAGE") |
-	some other, job in data.lib.pipelines.jobs(input.job[id].pipeline)
-	is_array(job.digest_checks)
-	some check in job.digest_checks
+	some other in _verifying[input.job[id].pipeline]
+	some check in input.job[other].digest_checks
 ]
 
 _output(id, other, output, image) := {

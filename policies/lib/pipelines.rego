@@ -184,16 +184,18 @@ _reviewed(job, item) if {
 }
 
 # A pipeline that tests, builds or publishes something, also in its production jobs.
-has_other_purposes(id) if {
-	some job in jobs(id)
+has_other_purposes(id) if id in _with_other_purposes
+
+_with_other_purposes contains job.pipeline if {
+	some job in input.job
 	some field in ["builds", "publishes", "uploads", "tag_creations"]
 	is_array(job[field])
 	count(job[field]) > 0
 }
 
 # The tests of a production job are smoke tests.
-has_other_purposes(id) if {
-	some job_id, job in jobs(id)
+_with_other_purposes contains job.pipeline if {
+	some job_id, job in input.job
 	not data.lib.jobs.production[job_id]
 	is_array(job.checks)
 	count(job.checks) > 0
