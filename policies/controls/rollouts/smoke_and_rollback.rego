@@ -191,9 +191,9 @@ _in_place(job, deployment) if {
 	not _other_release(touch, deployment.touch)
 }
 
-# The job itself, and in GitHub Actions also the jobs that need it.
+# The job itself, and in GitHub Actions also the jobs with a rollback that need it.
 _reacting(job) := array.concat([input.job[job]], [other |
-	some other in input.job
+	some other in _rolling_back
 	job in other.needs
 	data.lib.ci.is_github(other)
 ])
@@ -211,13 +211,17 @@ _elsewhere(job) := ", because the rollback is in a later job, which is then skip
 _elsewhere(job) := "" if count(_later_rollbacks(job)) == 0
 
 _later_rollbacks(job) := [id |
-	some id, other in input.job
+	some id, other in _rolling_back
 	is_array(other.after)
 	job in other.after
-	is_array(other.touches)
-	some touch in other.touches
-	touch.verb == "rollback"
 ]
+
+_rolling_back[id] := job if {
+	some id, job in input.job
+	is_array(job.touches)
+	some touch in job.touches
+	touch.verb == "rollback"
+}
 
 # The remediation of the control applies to other deployments to Kubernetes.
 _fix(deployment) := sprintf("Add a smoke test and a rollback to job `%v`. %v", [
