@@ -12,7 +12,7 @@ STEP, COMMAND = 50, 2
 """The operations for a step and for a command. Reading a value in an expression is one operation."""
 MAX_RUN_JOBS = 1200
 """Jobs of one workflow, with those of the workflows that it calls."""
-MAX_PAIRS = 300_000
+MAX_PAIRS = 125_000
 """Pairs of jobs of which one waits for the other, also through further jobs."""
 MAX_RUN_STEPS = MAX_OPERATIONS // STEP
 """Steps of one workflow for all events and matrix values. They are counted before the work begins."""
