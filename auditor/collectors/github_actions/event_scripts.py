@@ -5,7 +5,7 @@ This gives the outputs that conditions and environments depend on, and shows whi
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -13,19 +13,18 @@ from msgspec.structs import replace
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.steps.commands import HARMLESS
 from auditor.analysis.steps.scripts import describe_repository
+from auditor.collectors.github_actions.budget import STEP
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS, CertainValues, list_written
 from auditor.collectors.github_actions.conditions import FAILED, can_be_skipped, is_possible, may_run
-from auditor.collectors.github_actions.expand import JobNode
+from auditor.collectors.github_actions.expand import JobNode, sort_jobs
 from auditor.collectors.github_actions.job_files import UNKNOWN_REVISION, JobFiles
 from auditor.collectors.github_actions.lookup import ActionCall, Lookup, RunContext, output_key
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
 from auditor.collectors.github_actions.workflow import Script, Step, local_path
 from auditor.readers.github_expressions import Values, known
 from auditor.readers.shell import constants
-from auditor.readers.shell.run import run
+from auditor.readers.shell.run import run_once
 from auditor.readers.shell.state import Command, Options, State
-from auditor.readers.shell.tree import ShellError
-from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
@@ -43,32 +42,28 @@ class EventScripts(Struct):
     """Evaluates the scripts of one workflow."""
 
     files: JobFiles
-    _states: dict[tuple[object, ...], State | None] = {}
-    """The scripts that do not depend on the event."""
+    has_several_events: bool
 
     def evaluate(
-        self, nodes: Mapping[str, JobNode], context: RunContext, *, needs_summaries: bool
+        self, nodes: Mapping[str, JobNode], context: RunContext, summarized: Container[str] = ()
     ) -> tuple[dict[str, Values], dict[str, Summary]]:
-        """Return the known outputs of steps and jobs for `Event.outputs`, and a summary of each job."""
+        """Return the known outputs of steps and jobs for `Event.outputs`, and a summary of the jobs in `summarized`."""
         outputs, summaries = dict[str, Values](), dict[str, Summary]()
         context = replace(context, events=(replace(context.events[0], outputs=outputs),))
-        for node in _sort(nodes):
+        for node in sort_jobs(nodes):
             lookup = Lookup(run=context, node=node, env=(node.job.env, node.workflow.env))
             outputs.update(_list_needed_outputs(lookup, nodes))
-            if needs_summaries or any(step.id and step.run and "OUTPUT" in step.run.text for step in node.job.steps):
+            steps = node.job.steps
+            if self.has_several_events or any(step.id and step.run and "OUTPUT" in step.run.text for step in steps):
                 self.files.clear()
-                job = _Job(self, outputs)
-                job.run_steps(node.job.steps, lookup, 0)
-                summaries[node.id] = frozenset(job.summary)
+                job = _Job(self, outputs, set() if node.id in summarized else None)
+                job.run_steps(steps if job.summary is not None else steps[: _count_writing_steps(steps)], lookup, 0)
+                summaries[node.id] = frozenset(job.summary or ())
         return outputs, summaries
 
     def run_script(self, script: Script, folder: str, lookup: Lookup, values: CertainValues) -> State | None:
         """Return the state after a script, None if it cannot be evaluated."""
         given = values.list_constants(Text(script.text, script.at), lookup, may_be_replaced=False)
-        text = lookup.fill(script.text)
-        key = (script.at, text, folder, given.guesses, *given.environment.items(), *given.expressions.items())
-        if key in self._states:
-            return self._states[key]
         state = State(
             locate=script.locate,
             find_script=self.files.find_script,
@@ -78,14 +73,9 @@ class EventScripts(Struct):
             folder="" if folder == "." else folder,
             variables={name: options for name, options in given.environment.items() if _is_text(options)},
         )
-        try:
-            run(text, state)
-        except (ShellError, Unreadable):
-            self._states[key] = None
-            return None
-        if not state.uses_constants:
-            self._states[key] = state
-        return state
+        state, error = run_once(lookup.fill(script.text), state, needs_all_variables=False)
+        lookup.run.budget.spend(STEP // 5 + len(given.environment) + state.steps // 2)
+        return state if error is None else None
 
 
 class _Job(Struct):
@@ -93,9 +83,10 @@ class _Job(Struct):
 
     scripts: EventScripts
     outputs: dict[str, Values]
+    summary: set[tuple[str, ...]] | None
+    """None if only the outputs are needed."""
     values: CertainValues | None = None
     """None until the first script."""
-    summary: set[tuple[str, ...]] = set()
     _count: int = 0
 
     def run_steps(self, steps: Iterable[Step], lookup: Lookup, level: int) -> None:
@@ -136,7 +127,8 @@ class _Job(Struct):
             return
         is_optional = can_be_skipped(step, lookup)
         self.values.record_variables(state, is_optional=is_optional or lookup.call is not None)
-        self.summary.update(entry for command in state.commands for entry in _summarize(command))
+        if self.summary is not None:
+            self.summary.update(entry for command in state.commands for entry in _summarize(command))
         has_other_writers = bool(state.unread) or any(command.name not in HARMLESS for command in state.commands)
         unset = constants.ANY if has_other_writers else ""
         written = list_written(state, OUTPUTS)
@@ -156,6 +148,12 @@ class _Job(Struct):
             for name, values in texts.items():
                 if _is_selecting(name, values):
                     self.outputs[output_key(lookup.node, "steps", lookup.step_prefix + step.id, name)] = known(*values)
+
+
+def _count_writing_steps(steps: Sequence[Step]) -> int:
+    """Return the number of steps up to the last one that can write an output, also within a composite action."""
+    writes = [bool(local_path(step.uses.text) if step.uses is not None else step.id) for step in steps]
+    return len(steps) - writes[::-1].index(True) if any(writes) else 0
 
 
 def _without(layer: Mapping[str, Text], names: Mapping[str, Options]) -> Mapping[str, Text]:
@@ -190,24 +188,6 @@ def _summarize(command: Command) -> Iterator[tuple[str, ...]]:
         for part in _PART.findall(" ".join([*command.words[1:], *command.prefix.values()])):
             if "$" not in part and (names_production(part) or names_other_environment(part) or part == "latest"):
                 yield "", part
-
-
-def _sort(nodes: Mapping[str, JobNode]) -> list[JobNode]:
-    """Return the jobs, each after its caller, and after the jobs that it needs and those that they call."""
-    order: dict[str, JobNode] = {}
-    seen: set[str] = set()
-    pending = [(name, False) for name in reversed(list(nodes))]
-    while pending:
-        name, is_ready = pending.pop()
-        node = nodes[name]
-        if is_ready:
-            order[name] = node
-        elif name not in seen:
-            seen.add(name)
-            earlier = [other for need in node.needs for other in (need, *nodes[need].called) if other in nodes]
-            earlier += [node.caller.id] if node.caller is not None else []
-            pending += [(name, True), *((other, False) for other in earlier)]
-    return list(order.values())
 
 
 def _list_needed_outputs(lookup: Lookup, nodes: Mapping[str, JobNode]) -> Iterator[tuple[str, Values]]:

@@ -45,7 +45,7 @@ from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.outsider_context import Outsider
 from auditor.collectors.github_actions.outsider_inputs import OutsiderInputs
 from auditor.collectors.github_actions.permissions import list_token_writes, permissions_of
-from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_branches, running_jobs
+from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_branches
 from auditor.collectors.github_actions.references import TAG_VARIABLES, reference_finder
 from auditor.collectors.github_actions.runners import list_runners
 from auditor.collectors.github_actions.secrets import find_all_secrets, list_secrets, mark_unused_secrets
@@ -67,19 +67,20 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
     done: dict[str, Actions] = {}  # by job ID
     jobs: list[AnalyzedJob] = []
     nodes, traced = pipeline.graph.nodes, dict[str, Any]()
+    keys = {name: f"{identity}/{name}" for name in nodes}
     visits = list_visits(pipeline.graph)
     for name in _sort(pipeline):
         node = nodes[name]
         lookup = Lookup(run=pipeline.graph.run, node=node, env=(node.job.env, node.workflow.env), traced=traced)
         if node.is_call and not node.problem:
             keep_call_outputs(lookup, nodes)
-            done[f"{identity}/{name}"] = call_outputs(node, nodes, identity, done, repository.workspace)
+            done[keys[name]] = call_outputs(node, nodes, identity, done, repository.workspace)
             continue
         groups = divide_by_environment(lookup)
         earlier = {
-            key: done[key]
+            keys[other]: done[keys[other]]
             for other in sorted(pipeline.graph.preceding_jobs(name))
-            if (key := f"{identity}/{other}") in done
+            if keys[other] in done
         }
         earlier |= upstream_artifacts(pipeline.events, repository.finished)
         for legs in groups:
@@ -89,7 +90,7 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
             _complete_changes(job, repository)
             jobs.append(job)
         variants = [(job.actions, job.variants) for job in jobs[-len(groups) :]]
-        done[f"{identity}/{name}"] = combine_variants(node, f"{identity}/{name}", variants)
+        done[keys[name]] = combine_variants(node, keys[name], variants)
     path = next((node.workflow.path for node in nodes.values() if node.caller is None), "")
     repository.analyzed.setdefault(path, []).extend(jobs)
     if any(event.cause != "pull_request" for event in pipeline.events):
@@ -104,12 +105,8 @@ def _sort(pipeline: Pipeline) -> list[str]:
     order = [name for name in by_position if not graph.nodes[name].called]
     calls = [name for name, node in graph.nodes.items() if node.called]
     for name in sorted(calls, key=lambda name: -name.count("/")):
-        later = [
-            index
-            for index, other in enumerate(order)
-            if name in graph.preceding_jobs(other) and not other.startswith(name + "/")
-        ]
-        order.insert(min(later, default=len(order)), name)
+        later = (index for index, other in enumerate(order) if name in graph.preceding_jobs(other))
+        order.insert(next((index for index in later if not order[index].startswith(name + "/")), len(order)), name)
     return order
 
 
@@ -223,8 +220,7 @@ def job_facts(
     for job in jobs:
         by_node.setdefault(job.node.id, []).append(job)
     preceding = {
-        name: [other for earlier in graph.nodes if graph.stops(earlier, name) for other in by_node.get(earlier, [])]
-        for name in by_node
+        name: [other for earlier in graph.stopping_jobs(name) for other in by_node.get(earlier, [])] for name in by_node
     }
     for job in jobs:
         earlier = [other.actions for other in preceding[job.node.id]]
@@ -242,8 +238,8 @@ def _connect_rollbacks(jobs: list[AnalyzedJob], pipeline: Pipeline) -> None:
         if not any(touch.verb == "rollback" for touch in later.actions.touches):
             continue
         for job in jobs:
-            if job.node.id in pipeline.graph.preceding_jobs(later.node.id) and pipeline.graph.can_start(
-                later.node.id, {job.node.id: "failure"}
+            if job.node.id in pipeline.graph.preceding_jobs(later.node.id) and pipeline.graph.starts_after(
+                job.node.id, "failure", later.node.id
             ):
                 job.actions.smokes = [msgspec.structs.replace(smoke, rolls_back=True) for smoke in job.actions.smokes]
 
@@ -281,10 +277,12 @@ def _build_job(
         uses = job.reader.unread_scan
         reason = f"what `{uses.text[:120]}` scans for, and whether it can fail the job, is unknown"
         yield job_gap(repository.name, "checks.of", reason, "Run the scanner directly in the workflow.", uses.at)
+    optional = {other.id for other in pipeline.graph.select_jobs(pipeline.graph.can_be_skipped)}
     gating = [
         other
         for other in preceding
-        if len(by_node[other.node.id]) == 1 and pipeline.graph.is_required(other.node.id, node.id)
+        if other.environment != "" and len(by_node[other.node.id]) == 1
+        if other.node.id not in optional or pipeline.graph.is_required(other.node.id, node.id)
     ]
     environments = [other.environment for other in gating]
     changes_production = any(on_production(touch, repository.scope) for touch in lists["touches"] or ())
@@ -323,7 +321,7 @@ def _build_job(
             fetches_request_code=fetches_request,
             has_upstream_files=job.reader.has_upstream_files or msgspec.UNSET,
             excludes_forks=node.id
-            not in running_jobs(pipeline.graph.nodes, msgspec.structs.replace(pipeline.graph.run, outsider=Outsider())),
+            not in pipeline.graph.running_jobs(msgspec.structs.replace(pipeline.graph.run, outsider=Outsider())),
             closed_events=list_closed_events(pipeline, node.id, job.reader.outsiders.guards.visits) or msgspec.UNSET,
             excluded_branches=list_excluded_branches(pipeline, node.id),
             token_writes=list_token_writes(node),

@@ -55,6 +55,12 @@ def divide_by_environment(lookup: Lookup) -> list[EnvironmentLegs]:
     return [EnvironmentLegs(name, tuple(variants)) for name, variants in groups.values()]
 
 
+def count_legs(node: JobNode) -> int:
+    """Return the number of variants that the matrix of a job gives."""
+    count = len(node.job.matrix.legs) if node.job.matrix is not None else 0
+    return count if 0 < count <= MAX_LEGS else 1
+
+
 def is_free_text(lookup: Lookup) -> bool:
     """Return whether the person who starts a run enters the environment of the job as text, and the job has the same
     credentials in every environment."""
@@ -107,7 +113,9 @@ def _choose_inputs(lookup: Lookup, name: Text) -> list[Lookup]:
         return [lookup]
     inputs = {key for event in lookup.run.events for key in event.trigger.inputs}
     choices = {key: lookup.run.dispatch_input(key).options for key in sorted(inputs) if _selects(key, lookup, name)}
-    for key in sorted({key for event in lookup.run.events for key in event.outputs}):
+    parts = lookup.node.id.lower().split("/")  # only the outputs that the job or its callers read
+    readers = tuple(f"{'/'.join(parts[: index + 1])}#" for index in range(len(parts)))
+    for key in sorted({key for event in lookup.run.events for key in event.outputs if key.startswith(readers)}):
         if _selects(key, lookup, name, lookup.run.output(key)):
             choices[key] = lookup.run.output(key).options
     if math.prod(map(len, choices.values())) > MAX_LEGS:

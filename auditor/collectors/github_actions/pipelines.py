@@ -7,24 +7,25 @@ added pipeline for `pull_request_target` or comments.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping
+from functools import partial
 
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.collectors.github_actions.budget import MAX_PAIRS, MAX_RUN_JOBS, MAX_RUN_STEPS, Budget, TooLargeError
 from auditor.collectors.github_actions.conditions import may_run
 from auditor.collectors.github_actions.event_scripts import EventScripts, Summary
 from auditor.collectors.github_actions.events import Event, Workflows, list_events, list_unusual_events
 from auditor.collectors.github_actions.expand import FindWorkflow, JobNode, expand_jobs
 from auditor.collectors.github_actions.job_files import JobFiles
+from auditor.collectors.github_actions.legs import count_legs
 from auditor.collectors.github_actions.lookup import Lookup, RunContext
-from auditor.collectors.github_actions.outcomes import JobGraph, Result
+from auditor.collectors.github_actions.outcomes import JobGraph
 from auditor.collectors.github_actions.targets import find_target
 from auditor.collectors.github_actions.workflow import Step, Workflow
-from auditor.readers.github_expressions import (
-    ANY_STATUS,
-    known,
-)
+from auditor.readers.github_expressions import known
 
 _WITH_PREVIEWS = frozenset({"azure/static-web-apps-deploy", "cloudflare/pages-action", "nwtgck/actions-netlify"})
 _SWITCHES = frozenset({"push", "load", "publish", "dry-run", "dry_run", "skip", "prod", "production", "deploy"})
@@ -52,7 +53,6 @@ class _Run(Struct, frozen=True):
     event: Event
     jobs: dict[str, JobNode]
     signature: tuple[_JobSignature, ...]
-    scripts: tuple[Summary | None, ...]
 
     @property
     def steps(self) -> set[tuple[str, int | None]]:
@@ -70,11 +70,19 @@ def divide(
     host: str = "",
     has_callers: bool = False,
     files: JobFiles | None = None,
+    budget: Budget | None = None,
 ) -> list[Pipeline]:
     """Return the pipelines of a workflow, in the order of its events. `has_callers`: whether a workflow of the same
-    repository calls it. `files`: without them, scripts are not evaluated."""
-    context = RunContext((), repository, branch, host)
-    runs = _list_runs(workflow, others, expand_jobs(workflow, find_workflow), context, files, has_callers=has_callers)
+    repository calls it. `files`: without them, scripts are not evaluated. Raises TooLargeError."""
+    context = RunContext((), repository, branch, host, budget=budget or Budget())
+    nodes = expand_jobs(workflow, find_workflow)
+    if len(nodes) > MAX_RUN_JOBS:
+        raise TooLargeError(f"it has more than {MAX_RUN_JOBS:,} jobs")
+    usual = list_events(workflow, others, branch)
+    scripts = EventScripts(files, has_several_events=len(usual) > 1) if files is not None else None
+    unusual = partial(list_unusual_events, workflow, others, has_callers=has_callers)
+    runs = _list_runs(usual, unusual, JobGraph(nodes, context), scripts)
+    signatures = Counter(run.signature for run in runs)
     has_pushes = any(run.event.cause == "push" for run in runs)
     groups: dict[object, list[_Run]] = {}
     for run in [run for run in runs if run.jobs] or runs:  # an event that runs no job is no pipeline
@@ -82,68 +90,50 @@ def divide(
         has_own_tags = has_pushes and event.cause in {"tag", "pull_request"} and _derives_image_tags(run.jobs)
         # `pull_request_target` is always separate, because its jobs have the secrets of the repository.
         is_target = event.name == "pull_request_target" and not event.merged
-        groups.setdefault((run.signature, run.scripts, is_target, has_own_tags and event.cause), []).append(run)
+        summaries: dict[str, Summary] = {}
+        if scripts is not None and signatures[run.signature] > 1:  # only the commands can tell these events apart
+            summaries = scripts.evaluate(nodes, replace(context, events=(event,)), run.jobs)[1]
+        commands = tuple(map(summaries.get, run.jobs))
+        groups.setdefault((run.signature, commands, is_target, has_own_tags and event.cause), []).append(run)
+    counts = (len(steps) * count_legs(nodes[job]) for first, *_ in groups.values() for job, steps, _ in first.signature)
+    if sum(counts) > MAX_RUN_STEPS:
+        raise TooLargeError(f"it has more than {MAX_RUN_STEPS:,} steps for all events and matrix values")
     pipelines = []
     for members in groups.values():
         events = tuple(run.event for run in members)
         label = ", ".join(dict.fromkeys(event.label for event in events)) if len(groups) > 1 else ""
         pipelines.append(Pipeline(label=label, graph=JobGraph(members[0].jobs, replace(context, events=events))))
+    if sum(len(each.graph.preceding_jobs(job)) for each in pipelines for job in each.graph.nodes) > MAX_PAIRS:
+        raise TooLargeError(f"it has more than {MAX_PAIRS:,} pairs of jobs of which one waits for the other")
     return pipelines
 
 
 def _list_runs(
-    workflow: Workflow,
-    others: Workflows,
-    nodes: Mapping[str, JobNode],
-    context: RunContext,
-    files: JobFiles | None,
-    *,
-    has_callers: bool,
+    events: Iterable[Event], list_unusual: Callable[[], Iterable[Event]], graph: JobGraph, scripts: EventScripts | None
 ) -> list[_Run]:
     """Return the runs of the usual events, and of the unusual ones that reach further jobs or steps."""
-    events = list_events(workflow, others, context.default_branch)
-    scripts = EventScripts(files) if files is not None else None
+    nodes, context = graph.nodes, graph.run
 
     def evaluate(event: Event) -> _Run:
-        summaries: dict[str, Summary] = {}
         if scripts is not None:
-            outputs, summaries = scripts.evaluate(
-                nodes, replace(context, events=(event,)), needs_summaries=len(events) > 1
-            )
-            event = replace(event, outputs=outputs)
+            event = replace(event, outputs=scripts.evaluate(nodes, replace(context, events=(event,)))[0])
         single = replace(context, events=(event,))
-        jobs = running_jobs(nodes, single)
-        return _Run(event, jobs, _signature(jobs, single), tuple(map(summaries.get, jobs)))
+        jobs = graph.running_jobs(single)
+        return _Run(event, jobs, _signature(jobs, single))
 
     runs = [evaluate(event) for event in events]
     reached = {step for run in runs for step in run.steps}
     if len(reached) < sum(len(node.job.steps) + 1 for node in nodes.values()):
-        for unusual in map(evaluate, list_unusual_events(workflow, others, has_callers=has_callers)):
+        for unusual in map(evaluate, list_unusual()):
             if not unusual.steps <= reached:
                 key = (unusual.event.name, unusual.event.label)
                 runs = [*(run for run in runs if (run.event.name, run.event.label) != key), unusual]
     return runs
 
 
-def running_jobs(nodes: Mapping[str, JobNode], run: RunContext) -> dict[str, JobNode]:
-    """Return the jobs that can run for an event. A job that needs one that never runs is skipped too, unless its
-    condition allows it."""
-    graph = JobGraph(nodes, run)
-    excluded = {name for name, node in nodes.items() if not graph.evaluate(node, ANY_STATUS).can_be(True)}
-    forced: dict[str, Result] = dict.fromkeys(excluded, "skipped")
-    running: dict[str, JobNode] = {}
-    for name, node in nodes.items():  # a calling job comes before those that it calls
-        is_called = node.caller is None or node.caller.id in running
-        if is_called and name not in excluded and graph.can_start(name, forced):
-            running[name] = node
-    return running
-
-
 def list_excluded_branches(pipeline: Pipeline, job: str) -> list[str]:
     """Return the branches that a `push` trigger names, but for which a job is skipped."""
     graph = pipeline.graph
-    if all(node.job.condition is None for node in graph.nodes.values()):
-        return []
     runs = {
         name: replace(graph.run, events=(replace(event, refs=known(f"refs/heads/{name}")),))
         for event in pipeline.events
@@ -151,7 +141,7 @@ def list_excluded_branches(pipeline: Pipeline, job: str) -> list[str]:
         for name in event.trigger.branches
         if set(name).isdisjoint("*?+[!")
     }
-    return [name for name, run in runs.items() if job not in running_jobs(graph.nodes, run)]
+    return [name for name, run in runs.items() if job not in graph.running_jobs(run)]
 
 
 def _signature(nodes: Mapping[str, JobNode], run: RunContext) -> tuple[_JobSignature, ...]:

@@ -8,7 +8,6 @@ from msgspec.structs import replace
 
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.outcomes import JobGraph
-from auditor.collectors.github_actions.workflow import Job
 from auditor.model.facts.actions import RunCheck
 from auditor.model.record import Remark
 from auditor.readers.github_expressions import ANY_STATUS
@@ -20,14 +19,15 @@ _OTHER_COMMIT = "The run uses the newest commit of the default branch, which may
 def list_run_checks(node: JobNode, graph: JobGraph) -> Iterator[RunCheck]:
     """Yield a check for each workflow whose failure prevents the job."""
     events = [event for event in graph.run.events if event.name == "workflow_run"]
+    if not events:
+        return
     allowed = {
         name: [result for result in _RESULTS if _runs_after(name, result, node, graph)]
-        for event in events[:1]
-        for name in event.upstream_names
+        for name in events[0].upstream_names
     }
     at = node.job.condition.at if node.job.condition is not None else node.job.at
-    is_tested = any(_uses_tested_commit(other.job) for other in graph.nodes.values())
-    earlier = events[0].earlier if events else ()
+    is_tested = bool(graph.select_jobs(_uses_tested_commit))
+    earlier = events[0].earlier
     for workflow in earlier:
         statuses = allowed[workflow.name]
         if not statuses or "failure" in statuses:
@@ -61,8 +61,9 @@ def _runs_after(name: str, result: str, node: JobNode, graph: JobGraph) -> bool:
     )
 
 
-def _uses_tested_commit(job: Job) -> bool:
+def _uses_tested_commit(node: JobNode) -> bool:
     """Return whether a step uses the commit or the artifacts of the other run."""
+    job = node.job
     values = [*job.env.values(), *job.inputs.values()]
     values += [value for step in job.steps for value in (*step.inputs.values(), *step.env.values())]
     texts = [value.text for value in values] + [step.run.text for step in job.steps if step.run is not None]
