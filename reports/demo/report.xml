@@ -509,12 +509,12 @@ How to fix it: Start with a small share of the traffic, and add a pause and an a
           - analysis: {templates: [{templateName: error-rate}]}</failure></testcase>
     <testcase classname="rollouts.deploy_uses_rollout" name="my-org/shop#main/deploy-preview (design)"><failure message="A production deployment bypasses progressive delivery. Job `deploy-preview` does not pass `rollout.enabled=true`, so the chart renders no Rollout." type="high">A production deployment bypasses progressive delivery
 my-org/shop/.gocdnext/main.yaml:40: Job `deploy-preview` does not pass `rollout.enabled=true`, so the chart renders no Rollout.
-How to fix it: Add this option to the command that deploys the chart. Remove options that set another value.
+How to fix it: Add the following option to the command that deploys the chart. Remove options that set another value.
 
     --set rollout.enabled=true</failure></testcase>
     <testcase classname="rollouts.deploy_uses_rollout" name="my-org/shop#prod/deploy-prod (design)"><failure message="A production deployment bypasses progressive delivery. Job `deploy-prod` does not pass `rollout.enabled=true`, so the chart renders no Rollout." type="high">A production deployment bypasses progressive delivery
 my-org/shop/.gocdnext/prod.yaml:53: Job `deploy-prod` does not pass `rollout.enabled=true`, so the chart renders no Rollout.
-How to fix it: Add this option to the command that deploys the chart. Remove options that set another value.
+How to fix it: Add the following option to the command that deploys the chart. Remove options that set another value.
 
     --set rollout.enabled=true</failure></testcase>
     <testcase classname="rollouts.deployments_forbidden" name="production/prod#Deployment (implementation)"><failure message="Plain Deployments can bypass progressive delivery. ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod`. No admission policy rejects every Deployment in namespace `prod` on CREATE and UPDATE." type="high">Plain Deployments can bypass progressive delivery
@@ -576,8 +576,8 @@ How to fix it: Add a job that tests the service after the rollout. If the test f
             helm rollback shop-preview --namespace shop-preview --wait --timeout 10m
             exit 1
           fi</failure></testcase>
-    <testcase classname="rollouts.smoke_and_rollback" name="my-org/shop#prod/deploy-prod (design)"><failure message="A broken release can stay in production or go unnoticed. The job succeeds even if the smoke test fails: its failure only decides which command runs next." type="high">A broken release can stay in production or go unnoticed
-my-org/shop/.gocdnext/prod.yaml:91: The job succeeds even if the smoke test fails: its failure only decides which command runs next.
+    <testcase classname="rollouts.smoke_and_rollback" name="my-org/shop#prod/deploy-prod (design)"><failure message="A broken release can stay in production or go unnoticed. The job succeeds even if the smoke test fails: the script uses its exit code only as a condition." type="high">A broken release can stay in production or go unnoticed
+my-org/shop/.gocdnext/prod.yaml:91: The job succeeds even if the smoke test fails: the script uses its exit code only as a condition.
 How to fix it: Test the service after the rollout. If the test fails, roll back the deployment and exit with an error
 in the same script.
 
@@ -860,8 +860,8 @@ How to fix it: Correct the job that creates the provenance (`attestations.proven
 a new release, because provenance cannot be corrected afterwards. If the builder is trusted, add it to
 `scope.builders` in auditor.yaml.
 
-If the commit differs from that of the tag, find out whether the tag was moved. If a release commits its
-version, it must tag this commit first and then build the tag.</failure></testcase>
+If the commit differs from that of the tag, find out whether the tag was moved. If your release job
+commits a new version number, it must tag that commit first and then build the tag.</failure></testcase>
     <testcase classname="attestations.running_images_attested" name="organization/image/ghcr.io/my-org/shop@sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf (implementation)"><failure message="A production image lacks a trusted SBOM or provenance. `ghcr.io/my-org/shop:v1.4.0` has no SBOM from a trusted signer. `ghcr.io/my-org/shop:v1.4.0` has no provenance from a trusted signer." type="high">A production image lacks a trusted SBOM or provenance
 kubectl get rollout shop -n prod-shop: `ghcr.io/my-org/shop:v1.4.0` has no SBOM from a trusted signer.
 kubectl get rollout shop -n prod-shop: `ghcr.io/my-org/shop:v1.4.0` has no provenance from a trusted signer.
