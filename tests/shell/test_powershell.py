@@ -47,6 +47,24 @@ Publish-AzWebApp -Name shop"""
     ]
 
 
+@pytest.mark.parametrize(
+    ("statement", "expected"),
+    [
+        ("C:\\tools\\zork.exe $a", ["C:\\tools\\zork.exe $a"]),
+        ("&$tool $a", ["&$tool $a"]),
+        ('&"./zork.ps1"', ['&"./zork.ps1"']),
+        ("return zork up", ["zork up"]),
+        ('Write-Host "$(zork up) $($a.b)"', ["zork up"]),
+        ("Copy-Item dist $a -ToSession $b", ["Copy-Item dist $a -ToSession $b"]),
+        ("Copy-Item dist \\\\web\\site", ["Copy-Item dist \\\\web\\site"]),
+        ("$client.UploadFile($a, $b)", ["$client.UploadFile"]),
+        ("Copy-Item dist $a; $a.StartsWith('b'); $a.Publisher; return $a; Write-Host '$(zork)'", []),
+    ],
+)
+def test_other_ways_to_have_an_effect(statement, expected):
+    assert [command for _, command in powershell.list_commands(statement)] == expected
+
+
 def test_only_the_last_program_fails_the_step(tmp_path):
     write(tmp_path, {"go": job(step("ruff check .\npytest", ""), **{"runs-on": "windows-2025"})})
     (fact,) = auditing.collect(tmp_path).job.values()

@@ -21,6 +21,13 @@ _LOCAL_CMDLET = compile_lazily(
     r"|\w+-(?:Archive|Content|Item|Location|Sleep)|echo"
 )
 """Commands that only read, print or change files of the job."""
+_REMOTE = compile_lazily(r"""(?i)^\w+-Item .*(?:-ToSession|(?<= )["']?\\\\\w)""")
+"""A change of files on another machine."""
+_CALL = compile_lazily(r"(?i)&.*|[a-z]:[\\/].*")
+"""The call operator, or a program on a drive."""
+_METHOD = compile_lazily(r"(?i)(?:\.|::)(?:Start|(?:Deploy|Execute|Invoke|Post|Publish|Put|Send|Upload)\w*)$")
+"""A method of .NET that sends data or starts a program."""
+_SUBEXPRESSION = compile_lazily(r"(?<!`)\$\(([^()]*)\)")
 _KEYWORDS = compile_lazily(
     r"(?i)break|catch|continue|do|else|elseif|exit|finally|for|foreach|function|if|param|return|switch|throw|try|while"
 )
@@ -57,17 +64,23 @@ def list_commands(script: str) -> list[tuple[int, str]]:
         is_assignment = lexeme == "=" and "".join(parts).lstrip()[:1] in {"$", "["}
         if is_assignment or lexeme in {"\n", ";", "|", "{", "}", "(", ")", "&&"}:
             words = "".join(parts).replace("\ue000", " ").split()
-            if words and _has_effect(words[0]):
+            words = words[1:] if words and words[0].lower() == "return" else words
+            if words and (_has_effect(words) or (lexeme == "(" and _METHOD.search(words[0]))):
                 commands.append((first, " ".join(words)))
             parts = []
         elif not lexeme.startswith("#"):
             first = first if parts else line
             parts.append(lexeme)
+            for inner in _SUBEXPRESSION.findall(lexeme) if lexeme.startswith(('"', '@"')) else ():
+                commands += [(line, command) for _, command in list_commands(inner)]
         line += lexeme.count("\n") + lexeme.count("\ue000")
     return commands
 
 
-def _has_effect(name: str) -> bool:
-    """Return whether the first word of a statement starts a program, or a cmdlet that is not local."""
-    is_command = name == "&" or (_PROGRAM.fullmatch(name) is not None and not name.isdigit())
+def _has_effect(words: list[str]) -> bool:
+    """Return whether a statement starts a program, or a cmdlet that is not local."""
+    name = words[0]
+    if _CALL.fullmatch(name) or _REMOTE.match(" ".join(words)):
+        return True
+    is_command = _PROGRAM.fullmatch(name) is not None and not name.isdigit()
     return is_command and not (_KEYWORDS.fullmatch(name) or _LOCAL_CMDLET.fullmatch(name))
