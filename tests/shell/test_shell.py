@@ -321,6 +321,16 @@ def test_a_script_starts_another_in_its_folder(start):
     assert lines("ci/a.sh", scripts={"ci/a.sh": start, "/workspace/ci/b.sh": "zork"})[-1] == "zork"
 
 
+def test_a_function_starts_a_script_beside_its_own_file():
+    scripts = {
+        "ci/a.sh": "source lib/functions.sh\nstart",
+        "lib/functions.sh": 'start() { "$(dirname "${BASH_SOURCE[0]}")/b.sh"; }',
+        "/workspace/ci/b.sh": "echo",
+        "/workspace/lib/b.sh": "zork",
+    }
+    assert lines("ci/a.sh", scripts=scripts)[-1] == "zork"
+
+
 def test_a_guard_in_a_recipe_is_no_command():
     makefile = "all:\n\t$(if $(TAG), , $(error Set TAG, please))\n\t$(if $(TAG),zork)\n"
     assert [line for line in lines("make all", scripts={"Makefile": makefile}) if "$" in line] == ["${if}"]

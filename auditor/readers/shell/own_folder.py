@@ -30,6 +30,7 @@ def evaluate_folder(text: str, state: State) -> str:
     own = {"0": (state.started_script,), "BASH_SOURCE": (state.current_script,)}
 
     def insert(name: str, written: str) -> str:
+        state.note_variable(name)
         values = own.get(name) or state.variables.get(name, ())
         return values[0] if len(values) == 1 else written
 

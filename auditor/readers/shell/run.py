@@ -293,7 +293,7 @@ def _read_input(redirect: Redirect, state: State) -> list[str]:
 
 def _run_compound(node: If | Loop | Case | Group | Function, context: Context, state: State) -> str:
     if isinstance(node, Function):
-        state.functions[node.name] = node.body
+        state.functions[node.name], state.function_scripts[node.name] = node.body, state.current_script
         return ""
     if isinstance(node, Group):
         return _run_subshell(node.body, context, state) if node.subshell else _run_items(node.body, context, state)

@@ -355,7 +355,9 @@ def _call_function(words: list[str], context: Context, state: State) -> str:
     first, is_in_rounds, state.is_in_rounds = len(state.left), state.is_in_rounds, False
     state.local_variables.append({})
     with local_arguments(words[1:], state, is_complete=has_certain_count(words[0])):
+        outer, state.current_script = state.current_script, state.function_scripts[words[0]]
         printed = context.run_nested(state.functions[words[0]], state, context)
+        state.current_script = outer
         may_return = any(ending == "return" for ending, _ in state.left[first:])
         branches.rejoin(state, "return", first=first)
     state.restore(state.local_variables.pop())

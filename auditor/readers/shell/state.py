@@ -225,6 +225,8 @@ class State(Struct):
     """The absolute path in `$0`, "" outside of the scripts of the repository."""
     current_script: str = ""
     """The absolute path in `$BASH_SOURCE`."""
+    function_scripts: dict[str, str] = {}
+    """Name of a function -> `current_script` where it was defined."""
     is_sourced: bool = False
     """Whether `source` runs the current script."""
     background: dict[str, list[Command]] = {}
