@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from auditor.analysis import rollouts
 from auditor.collectors import Program
+from auditor.collectors.helm.value_entries import PLACEHOLDER_DIGEST
 from auditor.discovery.base import Discovery, Tree
 from auditor.evidence.context import ChartInstallation, CollectContext
 from auditor.installation import extra_hint, stored_hint
@@ -27,7 +28,7 @@ ELSEWHERE = {"implementation": "sources.kubernetes.context", "operation": "a clu
 HINT_INSTALL = stored_hint("helm")
 DEFAULT_NAMESPACE = "default"
 """The namespace that a chart is rendered for if its deployment namespace is unknown."""
-VARIABLES = {"${TAG}": "1.0.0", "${DIGEST}": "sha256:" + "a0d17042" * 8}
+VARIABLES = {"${TAG}": "1.0.0", "${DIGEST}": f"sha256:{PLACEHOLDER_DIGEST}"}
 """Variable in `set` -> the example with which the chart is rendered."""
 
 
