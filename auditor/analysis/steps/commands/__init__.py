@@ -8,7 +8,6 @@ from collections.abc import Callable
 from msgspec.structs import replace
 
 from auditor.analysis.production.access import may_be_deploy_hook
-from auditor.analysis.production.purposes import names_test
 from auditor.analysis.steps import file_text, messages, sboms, smoke_targets, uploading
 from auditor.analysis.steps.commands import (
     checks,
@@ -94,6 +93,11 @@ TOOLS: dict[str, Handler] = {
 HARMLESS = _LISTS.words("harmless")
 _INTERPRETERS = _LISTS.words("interpreters")
 _TESTS = compile_lazily(r"smoke|e2e|integration|acceptance|health|probe|canary-test", re.IGNORECASE)
+_TEST_SCRIPT = compile_lazily(
+    rf"(?:^|/)(?:(?:run|check|verify)[-_]?)?(?i:test(?![-_]?data)|{_TESTS.pattern})[^/]*\.\w+$"
+    r"|(?<![-_]to)(?:[-_.](?:tests?|e2e|smoke)|Tests?)\.\w+$"
+)
+"""A file whose name begins or ends with a word for tests. `seed_test_data.py` is no test."""
 _VERSION = compile_lazily(r"[-_]?v?\d[\d.]*$")  # in program names such as kubectl-1.29
 _SENDS = compile_lazily(r"-[fgikLsSv]*(?:[dTF].*|X(?:POST|PUT|PATCH|DELETE))|--(?:data|form|json|upload-file).*")
 _POSTS = compile_lazily(r"--(?:post|body)-.*")  # options of wget
@@ -191,7 +195,7 @@ def _run_other_program(command: Command, context: JobContext) -> None:
         checks.record_unknown_check(command, context)
     if name in HTTP_CLIENTS:
         _record_request(command, context)
-    elif _TESTS.search(name) or (name in _INTERPRETERS and any(map(_is_test_script, command.words[1:2]))):
+    elif _TESTS.search(name) or (name in _INTERPRETERS and any(map(_TEST_SCRIPT.search, command.words[1:2]))):
         smoke_tests.record_probe(command, context, name)
         context.add_unknown_command(text, command.at)
     elif name.startswith("$"):
@@ -201,11 +205,6 @@ def _run_other_program(command: Command, context: JobContext) -> None:
             context.add_unknown_command(text, command.at)
     elif (name in {"npm", "yarn", "pnpm", "bundle", "cargo", "uv"} and len(command.words) > 2) or name not in HARMLESS:
         context.add_unknown_command(text, command.at)
-
-
-def _is_test_script(path: str) -> bool:
-    name = path.rpartition("/")[2]
-    return "." in name and (_TESTS.search(name) is not None or names_test(name))
 
 
 def _record_request(command: Command, context: JobContext) -> None:

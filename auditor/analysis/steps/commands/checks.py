@@ -46,7 +46,8 @@ _KIND_PATTERNS: tuple[tuple[str, re.Pattern[str]], ...] = (
     (
         "tests",
         compile_lazily(
-            r"(?:^|[:_-])(?:tests?|verify|check|e2e|integration|unit|spec|coverage|pytest|jest|vitest|mocha)"
+            r"^(?!(?:notify|seed|upload)[:_-](?!and))(?:.*[:_-])?"
+            r"(?:tests?|verify|check|e2e|integration|unit|spec|coverage|pytest|jest|vitest|mocha)"
             r"(?:$|[:_-])|^test|Test$|^verify$"
         ),
     ),
