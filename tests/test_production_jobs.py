@@ -360,11 +360,64 @@ def test_the_name_of_a_product_is_no_environment(tmp_path, file, expected):
     assert statuses(tmp_path) == {"go": expected}
 
 
-@pytest.mark.parametrize(("script", "count"), [("ci/test-site.js", 1), ("ci/smoke.js", 1), ("test/announce.js", 0)])
+@pytest.mark.parametrize(
+    ("script", "count"),
+    [
+        ("ci/test-site.js", 1),
+        ("ci/smoke.js", 1),
+        ("site.test.js", 1),
+        ("test/announce.js", 0),
+        ("seed-test-data.js", 0),
+        ("notify-integration.js", 0),
+    ],
+)
 def test_a_test_script_after_a_deployment_is_a_smoke_test(tmp_path, script, count):
     write(tmp_path, {"go": job(step("flyctl deploy"), step(f"node {script}", ""))})
     (fact,) = auditing.collect(tmp_path).job.values()
     assert len(fact.smokes) == count
+
+
+@pytest.mark.parametrize(
+    ("commands", "expected"),
+    [
+        (["zork cleanup"], ["change"]),
+        (["zork cleanup", "zork up"], ["change", "deploy"]),
+        (["zork up", "zork db upgrade"], ["change", "deploy", "migrate"]),
+    ],
+)
+def test_each_unknown_command_adds_possible_changes(tmp_path, commands, expected):
+    write(tmp_path, {"go": job(*(step(command, "AWS_SECRET_ACCESS_KEY") for command in commands))})
+    assert [fact.possible_changes for fact in auditing.collect(tmp_path).job.values()] == [expected]
+
+
+def test_the_unknown_tag_of_an_image_after_a_merge_is_a_gap(tmp_path):
+    push = job(step('docker push "${{ vars.IMAGE }}"', "REGISTRY_TOKEN"), **{"if": "github.event.pull_request.merged"})
+    write(tmp_path, {"go": push}, {"pull_request": {"types": ["closed"]}})
+    assert "job.publishes.tag" in {gap.kind for gap in auditing.collect(tmp_path).gaps}
+
+
+@pytest.mark.parametrize(("environment", "expected"), [("staging", []), ("production", None)])
+def test_a_staging_workflow_that_changes_production_can_release(tmp_path, environment, expected):
+    jobs = {
+        "image": job(step("zork push", "REGISTRY_TOKEN")),
+        "go": job(step("flyctl deploy"), environment=environment),
+    }
+    write(tmp_path, jobs, file="staging")
+    assert [fact.publishes for fact in auditing.collect(tmp_path).job.values() if fact.name == "image"] == [expected]
+
+
+def test_a_step_for_production_in_a_staging_workflow(tmp_path):
+    action = step("azure/webapps-deploy@v3", name="Deploy to production", **{"with": {"app-name": "${{ vars.APP }}"}})
+    write(tmp_path, {"go": job(action)}, file="staging")
+    assert statuses(tmp_path) == {"go": "named"}
+
+
+@pytest.mark.parametrize(
+    ("script", "count"), [("run_site_tests_now", 1), ("seed_test_data", 0), ("upload-test-log", 0)]
+)
+def test_a_script_that_only_serves_tests_is_no_smoke_test(tmp_path, script, count):
+    write(tmp_path, {"go": job(step("flyctl deploy"), step(f"python {script}.py", ""))})
+    assert [len(fact.smokes) for fact in auditing.collect(tmp_path).job.values()] == [count]
 
 
 def test_the_default_of_a_chosen_environment_does_not_exclude_production(tmp_path):

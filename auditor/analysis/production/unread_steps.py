@@ -53,7 +53,7 @@ class UnreadStep(NamedTuple):
 
 
 def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
-    """Return the unknown commands that deploy, or else the one that most likely does."""
+    """Return the unknown commands that deploy, or else those that may do so, the most likely first."""
     actions, declaration = job.context.actions, job.declaration(scope)
     changes = [touch for touch in actions.touches if touch.verb != "observe"]
     effects = [effect for effect in actions.unknown_effects if not job.clues(effect.at).handles_failure]
@@ -69,7 +69,7 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
     if changes:
         steps = [step for step in steps if _adds_to(changes, step, job, scope)]
     deploying = _select_deployments([step for step in steps if step.deploys], job)
-    return deploying or sorted(steps, key=lambda step: not _is_named_deployment(step.effect, job))[:1]
+    return deploying or sorted(steps, key=lambda step: not _is_named_deployment(step.effect, job))
 
 
 def _restarts(clues: Clues) -> bool:
@@ -97,19 +97,30 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
     """Record the deployments of unknown commands. Return the question about a command that may deploy."""
     context = job.context
     for effect, credentials, deploys in steps:
-        texts = [effect.command, *job.clues(effect.at).titles, *job.names]
-        nearest = next((text for text in texts if names_deployment(text) or names_maintenance(text)), "")
         if not deploys:
-            if effect.runs not in {"hidden", "deployment"}:
-                limit_question(context.actions, [*texts, *credentials], may_deploy=not names_maintenance(nearest))
+            if all(step.effect.runs not in {"hidden", "deployment"} for step in steps):
+                names = [name for step in steps for name in (*_list_names(step.effect, job), *step.credentials)]
+                may_deploy = not all(_is_maintenance(step.effect, job) for step in steps)
+                limit_question(context.actions, names, may_deploy=may_deploy)
             reason = f"{effect.message}, and the job receives {credentials[0] or _IDENTITY}"
             return job.ask(reason, effect.at, job.clues(effect.at).hint)
-        verb = "change" if names_maintenance(nearest) or _is_typed(effect) else "deploy"
+        verb = "change" if _is_maintenance(effect, job) or _is_typed(effect) else "deploy"
         tool = TYPED_COMMAND if _is_typed(effect) else find_program(effect.command)
         record_touch(context, effect.at, verb, tool, credentials=credentials[:_MAX_CREDENTIALS], unread=True)
         if verb == "deploy":
             _mark_later_probes(effect, context.actions)
     return None
+
+
+def _list_names(effect: UnknownCommand, job: JobSigns) -> list[str]:
+    """Return a command and the names around it, the nearest first."""
+    return [effect.command, *job.clues(effect.at).titles, *job.names]
+
+
+def _is_maintenance(effect: UnknownCommand, job: JobSigns) -> bool:
+    """Return whether the nearest name that shows the purpose of a command names a change that is no deployment."""
+    names = (name for name in _list_names(effect, job) if names_deployment(name) or names_maintenance(name))
+    return names_maintenance(next(names, ""))
 
 
 def limit_question(actions: Actions, names: list[str], *, may_deploy: bool) -> None:

@@ -227,8 +227,11 @@ def job_facts(
         across_jobs.add_smoke_tests(job.actions, earlier, scope)
         across_jobs.resolve_release_tags(job.actions, earlier, by_tag="tag" in causes)
     _connect_rollbacks(jobs, pipeline)
+    has_production = any(on_production(touch, scope) for job in jobs for touch in job.actions.touches)
     for job in jobs:
-        yield from _build_job(job, preceding[job.node.id], by_node, pipeline, identity, repository)
+        may_release = has_production or _may_release(job, pipeline)
+        earlier_jobs = preceding[job.node.id]
+        yield from _build_job(job, earlier_jobs, by_node, pipeline, identity, repository, may_release=may_release)
     yield from call_facts(graph, identity)
 
 
@@ -251,6 +254,8 @@ def _build_job(
     pipeline: Pipeline,
     identity: str,
     repository: Repository,
+    *,
+    may_release: bool,
 ) -> Iterator[tuple[str, Fact] | Gap]:
     node, actions, at = job.node, job.actions, job.node.job.at
     runner = describe_runner(job.lookup, has_identity=job.has_identity)
@@ -262,7 +267,7 @@ def _build_job(
     if job.secrets or node.job.inherits_secrets or list_token_writes(node) or releases:
         yield from (job_gap(job.id, "inputs.outsiders", *doubt) for doubt in job.reader.outsiders.doubts[:1])
     secrets = [secret.name for secret in job.secrets]
-    lists, gaps = action_fields(actions, job.id, at, secrets, may_release=_may_release(job, pipeline))
+    lists, gaps = action_fields(actions, job.id, at, secrets, may_release=may_release)
     yield from gaps
     if job.signs.question is not None and lists["touches"] is not None:
         yield job_gap(job.id, "touches.namespace", *job.signs.question)
@@ -360,7 +365,7 @@ def _build_job(
 
 def _may_release(job: AnalyzedJob, pipeline: Pipeline) -> bool:
     """Return whether an image of a job can be a release. Previews and workflows for other environments publish none."""
-    if {event.name for event in pipeline.events} == {"pull_request"}:
+    if all(event.name == "pull_request" and not event.merged for event in pipeline.events):
         return not job.actions.publishes  # `pipelines.pr_never_publishes` needs to know whether there is an image
     stages = {stage for name in job.signs.pipeline_names for stage in stages_of_title(name)}
     return stages != {"other"} or not {"tag", "release", "pull_request"}.isdisjoint(job.signs.causes)

@@ -219,8 +219,8 @@ class Job(Fact, frozen=True, kw_only=True):
     touches: list[Touch] | None
     """Deployments, migrations and other actions on external systems."""
     possible_changes: list[PossibleChange] | UnsetType = UNSET
-    """What the job can do if `touches` is `null` because of one unknown command or workflow, according to its names and
-    credentials. Missing if it can do anything, or if `touches` is known."""
+    """What the job can do if `touches` is `null` because of unknown commands or an unread workflow, according to their
+    names and credentials. Missing if it can do anything, or if `touches` is known."""
     builds: list[Build] | None
     """Image builds."""
     publishes: list[Publish] | None

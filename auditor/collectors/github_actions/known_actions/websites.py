@@ -17,11 +17,11 @@ from auditor.readers.text.references import split_words
 
 def _production_of(step: ActionStep, *names: str) -> str:
     """Return the environment of the main site of a project. That of `shop-staging` is not production. If the files do not
-    contain the name of the project, those of the workflow and the job count."""
+    contain the name of the project, and the workflow is for another environment, return "": the nearest name decides."""
     known = [name for name in names if name and "$" not in name]
     own = [part.partition(" (")[0].split(".")[0] for part in step.context.identity.partition("#")[2].split("/")]
     if not known and {stage for name in own for stage in stages_of_title(name)} == {"other"}:
-        return next(filter(stages_of_title, own))
+        return ""
     return next(filter(ends_with_other_environment, known), "production")
 
 
