@@ -420,6 +420,15 @@ def test_a_script_that_only_serves_tests_is_no_smoke_test(tmp_path, script, coun
     assert [len(fact.smokes) for fact in auditing.collect(tmp_path).job.values()] == [count]
 
 
+@pytest.mark.parametrize(
+    ("name", "file", "expected"), [("helm", "apply", "unknown"), ("go", "helm", "unknown"), ("docs", "apply", "no")]
+)
+def test_an_unread_call_for_helm_may_deploy(tmp_path, name, file, expected):
+    secrets = {"KUBECONFIG": "${{ secrets.KUBECONFIG }}"}
+    write(tmp_path, {name: {"uses": f"someone/shared/.github/workflows/{file}.yml@v1", "secrets": secrets}})
+    assert statuses(tmp_path) == {name: expected}
+
+
 def test_the_default_of_a_chosen_environment_does_not_exclude_production(tmp_path):
     name = "${{ inputs.environment || 'dev' }}"
     on = {"workflow_dispatch": {"inputs": {"environment": {"type": "environment"}}}}

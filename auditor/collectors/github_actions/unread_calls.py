@@ -7,7 +7,7 @@ from collections.abc import Mapping
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.access import is_harmless, may_deploy_with
+from auditor.analysis.production.access import is_for_infrastructure, is_harmless, may_deploy_with
 from auditor.analysis.production.purposes import (
     names_deployment,
     names_documentation,
@@ -32,6 +32,8 @@ from auditor.readers.text.located import Text
 _HARMLESS_CALL = re.compile(
     r"label|issue|stale|triage|assign|comment|welcome|add-.*project|references|auto-?merge|dependabot", re.IGNORECASE
 )
+# Names of calls that publish a chart, or deploy it.
+_CHART = re.compile(r"helm|chart", re.IGNORECASE)
 
 
 def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str, DeclaredAction], scope: Scope) -> None:
@@ -55,7 +57,9 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     secrets += [name for name in context.secrets if is_named and not is_harmless(name)]
     has_access = bool(secrets) or permissions_of(node).allows_write("id-token")
     names = [name for name in (file_name, *job.names) if "build" not in name.lower()]
-    is_other_work = any(map(names_other_work, names)) or any(map(names_documentation, [file_name, *job.names]))
+    titles = [name for name in (file_name, *job.names) if not _CHART.search(name)]
+    titles += [] if node.job.inherits_secrets or any(map(is_for_infrastructure, secrets)) else [file_name]
+    is_other_work = any(map(names_other_work, names)) or any(map(names_documentation, titles))
     is_routine = is_other_work and not (is_named or suggests_deployment(file_name))
     may_deploy = node.job.inherits_secrets or (has_access and not is_routine)
     stages = {stage for name in job.names for stage in stages_of_title(name)}
