@@ -52,7 +52,21 @@ def statuses(root: Path, scope: Scope | None = None) -> dict[str, str]:
     return result
 
 
+WINDOWS, WINDOWS_SERVER = {"runs-on": "windows-2025"}, {"runs-on": ["self-hosted", "windows"]}
 SINGLE_JOBS = [
+    ("go", job(step("Copy-Item out/* C:\\inetpub\\shop -Recurse", ""), **WINDOWS_SERVER), "assumed"),
+    ("go", job(step("Stop-WebAppPool shop\nCopy-Item out/* $site", ""), **WINDOWS_SERVER), "assumed"),
+    ("go", job(step("dotnet test; if ($?) { flyctl deploy }"), **WINDOWS), "assumed"),
+    ("test", job(step("iisreset\ndotnet test", ""), **WINDOWS_SERVER), "no"),
+    ("go", job(step("$a = 1\nhelm upgrade shop . -n production", "KUBECONFIG"), **WINDOWS), "named"),
+    ("go", job(step("$a = 1\naz webapp deploy --slot staging", "AZURE_KEY"), **WINDOWS), "no"),
+    ("test", job(step("<#\ndeploy it\n#>\ndotnet test", "KUBECONFIG"), **WINDOWS), "no"),
+    ("go", job(step("az webapp deployment slot swap -n shop --slot staging", "AZURE_KEY")), "assumed"),
+    ("go", job(step("az webapp deployment slot swap -s dev --target-slot staging", "AZURE_KEY")), "no"),
+    ("go", job(step("scp -r dist scp://app@shop.example/srv", "SSH_KEY")), "assumed"),
+    ("go", job(step('rsync -a dist/ "${{ secrets.TARGET }}/www"', "SSH_KEY")), "assumed"),
+    ("go", job(step('rsync -a dist/ "$TEMPLATE_TARGET"', "SSH_KEY")), "assumed"),
+    ("from-staging", job(step("azure/webapps-deploy@v3", **{"with": {"app-name": "${{ vars.PROD_APP }}"}})), "scope"),
     ("go", job(step("flyctl deploy")), "assumed"),
     ("go", job(step("npx zork deploy")), "assumed"),
     ("ship", job(step("zork up")), "assumed"),

@@ -31,6 +31,7 @@ def exit_code(
     """Return the exit code. If several apply, the order is 2, 1, 3, 4, 0. If production is unknown, 4 comes before 3.
 
     Unknown results do not count if `allow_unknown` accepts them, or if they only need a source that is not configured.
+    Results about the audit itself count as an evaluation only if no other control is selected.
     """
     limit = SEVERITIES.index(fail_on)
     allowed = list(allow_unknown)
@@ -54,7 +55,8 @@ def exit_code(
         for result in results
         if result.status != "not_applicable" and not needs_unconfigured_source(result, gaps)
     )
-    return OK if any(not controls[result.control].of_the_audit for result in evaluated) else NOTHING
+    only_audit = all(control.of_the_audit or control.excluded_by for control in controls.values())
+    return OK if any(only_audit or not controls[result.control].of_the_audit for result in evaluated) else NOTHING
 
 
 def prerequisites(

@@ -1,5 +1,6 @@
 """`auditor check` in a Git repository."""
 
+import json
 import os
 import shutil
 from pathlib import Path
@@ -222,3 +223,23 @@ def test_dropping_a_leaver_weakens_the_audit(pay, capfd, file, old, new, code):
     edit(pay / file, old, new)
     actual, output = check(capfd)
     assert (actual, "access.leavers_removed" in output.out) == (code, bool(code))
+
+
+def test_each_relaxation_belongs_to_its_file(pay, capfd):
+    git(pay, "switch", "-q", "main")
+    weaken(pay)
+    commit(pay, "weaker")
+    git(pay, "switch", "-q", "-c", "later")
+    init_for_files()
+    assert run(["baseline", "--offline"]) == 0
+    edit(pay / "auditor.yaml", "fail_on: high", "fail_on: critical")
+    capfd.readouterr()
+    settings = json.loads(check(capfd, "--format", "json")[1].out)["comparison"]["settings"]
+    relaxed = {setting["file"]: setting["switches_off"] for setting in settings}
+    assert "`fail_on` changes from high to critical" in relaxed["auditor.yaml"]
+    assert relaxed["auditor-baseline.yaml"]
+    assert all(text.endswith("in the baseline") for text in relaxed["auditor-baseline.yaml"])
+    assert not any(text.endswith("in the baseline") for text in relaxed["auditor.yaml"])
+    output = check(capfd)[1].out
+    assert "`auditor.yaml` relaxes the audit" in output
+    assert "`auditor-baseline.yaml` relaxes the audit" in output

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import os
+import re
 import shlex
 from pathlib import Path
 
@@ -14,6 +15,7 @@ from rich.console import Console
 from rich.text import Text
 
 import auditor.reports.json as json_format
+from auditor.cli import run
 from auditor.model.gap import Gap
 from auditor.model.report import Reason, Report
 from auditor.reports import text
@@ -334,3 +336,16 @@ def test_plain_lines_equal_those_of_rich() -> None:
     lines.show(content, Console(file=styled, width=40, color_system="standard"), 40)
     assert "漢字" in plain.getvalue()
     assert plain.getvalue() == styled.getvalue()
+
+
+def test_only_a_control_about_the_audit_is_selected(tmp_path, monkeypatch, capfd) -> None:
+    """Its finding is below `fail_on`, so the run passes. The other controls are counted once."""
+    (tmp_path / "auditor.yaml").write_text(
+        "sources: {repository: {path: .}}\n"
+        "waivers: [{control: duties.gate_quorum, subject: '*', reason: late, expires: 2020-01-01}]\n"
+    )
+    monkeypatch.chdir(tmp_path)
+    assert run(["audit", "--offline", "--control", "audit.waivers_sound", "-v"]) == 0
+    page = capfd.readouterr().out
+    assert "PASSED: 1 of 1 evaluated control has findings." in page
+    assert re.search(r"Not evaluated: (\d+) controls\. .*\n +\1  not selected", page)

@@ -315,6 +315,9 @@ def test_the_main_part_of_a_script_runs_unless_it_is_sourced(call, conditional):
         'D="$( cd -- "$( dirname -- "${BASH_SOURCE[0]}" )" &> /dev/null && pwd -P )"\nsource "$D/b.sh"',
         'D=$(dirname "$(readlink -f "$0")")\nR=$(cd "$D/.." && pwd)\nbash "$R/ci/b.sh"',
         '"$(git rev-parse --show-toplevel)/ci/b.sh"',
+        '"${0%/*}/b.sh"',
+        '. "${BASH_SOURCE%/*}/b.sh"',
+        "D=`dirname $0`\n$D/b.sh",
     ],
 )
 def test_a_script_starts_another_in_its_folder(start):
@@ -335,6 +338,13 @@ def test_a_guard_in_a_recipe_is_no_command():
         ("1 2 3", "if zork; then break; fi", "[ $i -eq 30 ]", False),
         ("1 2 3", "if ! zork; then break; fi", "[ $i -eq 3 ]", False),
         ("1 2 3", "zork || true", "[ $i -eq 3 ]", False),
+        ("$(seq 1 2 30)", "zork && break", "[ $i -eq 30 ]", False),
+        ("{1..10..3}", "zork && break", "[ $i -eq 3 ]", False),
+        ("1 2 3", "if zork; then break; else continue; fi", "[ $i -eq 3 ]", False),
+        ("1 2 3", "zork && break\nother && break", "[ $i -eq 3 ]", False),
+        ("1 2 3", "zork && break\n[ $i -eq 3 ] && exit 1", "other", True),
+        ("1 2 3", "if zork; then break; elif [ $i -eq 3 ]; then exit 1; fi", "other", True),
+        ("1 2 3", "zork && break\nif other; then :; elif [ $i -eq 3 ]; then exit 1; fi", "other", False),
     ],
 )
 def test_a_loop_fails_after_its_last_attempt(values, attempt, last, fails):

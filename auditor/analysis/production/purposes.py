@@ -28,6 +28,8 @@ _DOCUMENTATION = _LISTS.words("documentation")
 _LAUNCHERS = _LISTS.words("launchers")
 
 _WORD = compile_lazily(r"e2e|E2E|i18n|[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
+_SOURCE_SLOT = frozenset({"--slot", "-s", "-SourceSlotName"})
+"""Options with the source of a swap in Azure App Service. Its target is production by default."""
 _CHANGELOG = compile_lazily(r"(?i)change[ _-]log")
 _ACTIVITIES = frozenset({"acceptance", "ci", "int", "integration", "review", "test", "testing", "tests"})
 """Words that name an environment or an activity."""
@@ -132,9 +134,13 @@ def stages_of_arguments(arguments: Iterable[str]) -> set[Stage]:
 
 def _list_values(arguments: Iterable[str]) -> Iterator[str]:
     """Yield the arguments and values of options that can name a target. Of a script for a server, these are its paths."""
-    previous = ""
+    previous, is_swap = "", False
     for argument in arguments:
         option = argument.partition("=")[0]
+        is_swap = is_swap or (previous, argument) == ("slot", "swap") or argument == "Switch-AzWebAppSlot"
+        if is_swap and not _SOURCE_SLOT.isdisjoint({option, previous}):
+            previous = argument
+            continue
         text = re.sub(
             r"(?<![^,=\s])[\w.\[\]-]+=(?!=)", "", _NO_TARGET.sub("", _FALLBACK.sub(_keep_production, argument))
         )

@@ -36,6 +36,7 @@ _PAGES = compile_lazily(r"gh-deploy|gh-pages|github-pages")
 _REQUEST = compile_lazily(r"(?i)^curl$|webhook|http-?request")
 _ACTION = compile_lazily(r"[\w.-]+/[\w./-]+@\S+")
 _DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![a-z])(?:db|pg)(?![a-z])")
+_IIS = compile_lazily(r"(?i)inetpub|^iisreset|^(?:Stop|Start|Restart)-(?:WebAppPool|Website|IISSite)")
 _RESTART = compile_lazily(r"--restart[ =](?:always|unless-stopped)")
 _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
 _MAX_CREDENTIALS = 3
@@ -150,6 +151,11 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     if (is_pages and not credentials) or effect.command.startswith(BRANCH_PUSH):  # the workflow's token is enough
         is_possible = job.is_releasing and not job.is_for_documentation and not job.is_elsewhere(effect.at)
         return UnreadStep(effect, ["a token for GitHub"], False) if is_possible else None
+    if (
+        job.has_own_runner and job.is_releasing and _IIS.search(" ".join([effect.command, *clues.arguments]))
+    ):  # the runner is the server
+        is_named, is_other_work = True, False
+        is_in_deployment = is_in_deployment or not any(map(names_other_work, job.telling_names))
     if not credentials and is_named and not is_other_work:
         if (job.has_own_runner or job.has_identity) and is_in_deployment:
             return UnreadStep(effect, [""], True)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Mapping
 
 import msgspec
@@ -10,6 +11,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
+from auditor.analysis.steps.clues import MAX_ARGUMENTS
 from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.analysis.steps.digest_origin import output_origin
 from auditor.analysis.steps.inputs.downloads import finish_downloads, record_powershell_downloads
@@ -56,6 +58,7 @@ from auditor.readers.github_expressions import Prefix
 from auditor.readers.shell import powershell
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
+from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip, sentence
 
@@ -243,8 +246,13 @@ class StepReader(Struct, kw_only=True):
             first = next((line.strip() for line in script.text.splitlines() if line.strip()), "")
             self.context.add_unknown_command(first[:60], script.at, f"{program[:40]} script")
             return
-        for line, command in powershell.list_commands(script.text) or [(0, program)]:
-            self.context.add_unknown_command(clip(command), script.locate(line), "PowerShell command")
+        commands = powershell.list_commands(script.text) or [(0, program)]
+        counts = Counter(script.locate(line) for line, _ in commands)
+        for line, command in commands:
+            at = script.locate(line)
+            self.context.add_unknown_command(clip(command), at, "PowerShell command")
+            if counts[at] == 1:  # the arguments of one command do not show the target of another
+                self.context.actions.clues.setdefault(at, Clues()).arguments += split_words(command)[:MAX_ARGUMENTS]
 
     def _set_outputs(
         self, step: Step, lookup: Lookup, outputs: dict[str, Trace], *, has_unknown_outputs: bool = False

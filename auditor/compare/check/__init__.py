@@ -242,6 +242,14 @@ def _compare_sides(change: Change, sides: _CheckedSides, evaluator: Evaluator) -
     if not edited:
         return replace(new_evaluation.report, comparison=comparison)
     owners = rules.find_owners(edited, configuration, old.top)
+    main_files = [path for path in edited if path.name in NAMES]
+    others = sorted((path for path in edited if path not in main_files), key=lambda path: bool(owners.get(path)))
+    reports: list[tuple[list[Path], Report | str]] = []
+    if main_files and others and not note:  # the effect of the other files, with the previous `auditor.yaml`
+        rules.copy_paths(others, rules_copy, new.top)
+        if isinstance(partial := _evaluate_by_own_rules(new, evaluator), Evaluation):
+            reports.append((others, partial.report))
+            edited = {path: edited[path] for path in main_files} | edited  # reports name the first file in an error
     rules.copy_paths(paths, rules_copy, new.top)
     own_evaluation = _evaluate_by_own_rules(new, evaluator) if not note else new_evaluation
     own_report = own_evaluation.report if isinstance(own_evaluation, Evaluation) else own_evaluation
@@ -252,7 +260,9 @@ def _compare_sides(change: Change, sides: _CheckedSides, evaluator: Evaluator) -
         if not own_comparison.exit_code:  # the new sources provide the missing evidence
             new_evaluation, comparison = own_evaluation, own_comparison
     report = new_evaluation.report
-    setting_changes = settings.describe_changes(edited, owners, report, own_report, note)
+    baselines = {*before.baselines, *after.baselines}
+    relaxations = settings.assign_relaxations(report, [*reports, (main_files or others, own_report)], baselines)
+    setting_changes = settings.describe_changes(edited, owners, relaxations, own_report, note)
     edits = lines.Edits(sides.moves.files, old.top, new.top, new.top / subfolder, report)
     setting_changes = [
         replace(setting, line=lines.first_line(edits.in_file(setting.file))) for setting in setting_changes

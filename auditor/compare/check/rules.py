@@ -41,6 +41,8 @@ class Rules(Struct, frozen=True):
     """Files and folders with rules, relative to the repository."""
     error: ConfigurationError | None = None
     """Why `auditor.yaml` is invalid."""
+    baselines: list[Path] = []
+    """The entry of `paths` that is the baseline, if it is in the repository."""
 
 
 def read_rules(side: Side) -> Rules:
@@ -50,7 +52,7 @@ def read_rules(side: Side) -> Rules:
     try:
         if config_path is None:
             baseline.load(path)
-            return Rules(None, [path.relative_to(side.top)])
+            return Rules(None, [path.relative_to(side.top)], baselines=[path.relative_to(side.top)])
         configuration = config.load(path)
         if not configuration.sources and not configuration.omits_sources:
             # a comparison without any result would look as if the change was harmless
@@ -60,7 +62,8 @@ def read_rules(side: Side) -> Rules:
         text = str(error).replace(f"{path.parent}/", "" if folder == "." else f"{folder}/")
         return Rules(None, [path.relative_to(side.top)], ConfigurationError(text, error.hint))
     inside = [file.relative_to(side.top) for file in _rule_files(configuration) if file.is_relative_to(side.top)]
-    return Rules(configuration, inside)
+    known = Path(os.path.normpath(configuration.baseline.absolute()))
+    return Rules(configuration, inside, baselines=[file for file in inside if side.top / file == known])
 
 
 def _rule_files(configuration: Configuration) -> Iterator[Path]:

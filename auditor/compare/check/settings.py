@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Container, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from pathlib import Path
 
 from msgspec.structs import replace
@@ -20,23 +20,44 @@ from auditor.policy.selection import matches_any
 from auditor.words import and_more
 
 
+def assign_relaxations(
+    old_report: Report, reports: Iterable[tuple[list[Path], Report | str]], baselines: Container[Path]
+) -> dict[Path, list[str]]:
+    """Return how each file relaxes the audit.
+
+    Each entry of `reports` has edited files, and the report with these and all earlier edits. Of its files, the
+    baseline or else the first other one counts as the cause.
+    """
+    assigned: dict[Path, list[str]] = {}
+    causes: dict[str, Path] = {}
+    relaxations: list[str] = []
+    for paths, report in reports:
+        relaxations = list(_disabled_controls(old_report, report)) if isinstance(report, Report) else []
+        accepted = set(_list_added_to_baseline(old_report, report) if isinstance(report, Report) else ())
+        for text in relaxations:
+            causes.setdefault(
+                text, next((path for path in paths if (path in baselines) == (text in accepted)), paths[0])
+            )
+    for text in relaxations:  # a later edit can undo an earlier one
+        assigned.setdefault(causes[text], []).append(text)
+    return assigned
+
+
 def describe_changes(
     edited: Mapping[Path, str],
     owners: Mapping[Path, list[str]],
-    old_report: Report,
+    relaxations: Mapping[Path, list[str]],
     new_report: Report | str,
     note: str,
 ) -> list[SettingChange]:
     """Return an entry for each edited file with rules.
 
     - `edited`: path -> `changed`, `added` or `removed`
-    - `old_report`: report according to the previous rules
     - `new_report`: report according to the new rules, or why they are invalid
     - `note`: why the previous rules are invalid, "" if they are valid
     """
-    disabled = [] if isinstance(new_report, str) else list(_disabled_controls(old_report, new_report))
     entries = []
-    for number, (path, change) in enumerate(edited.items()):
+    for path, change in edited.items():
         description = (
             f"{change}, but the new version is invalid: {new_report}" if isinstance(new_report, str) else change
         )
@@ -47,7 +68,7 @@ def describe_changes(
                 file=path.as_posix(),
                 change=description,
                 owners=owners.get(path, []),
-                switches_off=disabled if not number else [],
+                switches_off=relaxations.get(path, []),
                 breaks=isinstance(new_report, str),
             )
         )
@@ -79,11 +100,7 @@ def _disabled_controls(old_report: Report, new_report: Report) -> Iterator[str]:
         elif new_control is not None:
             for key, before, after in changed_parameters(control, new_control):
                 yield f"{name}: `{key}` changes from {json.dumps(before)} to {json.dumps(after)}"
-    baselines = [
-        {(finding.control, finding.subject) for finding in side.known if finding.state == "known"}
-        for side in (old_report, new_report)
-    ]
-    yield from (f"{control} {subject}: in the baseline" for control, subject in sorted(baselines[1] - baselines[0]))
+    yield from _list_added_to_baseline(old_report, new_report)
     if raises_fail_on(old_report, new_report):
         yield f"`fail_on` changes from {old_report.fail_on} to {new_report.fail_on}"
     evaluated = {name for name, control in new_report.controls.items() if control.assessed}
@@ -114,6 +131,14 @@ def _disabled_controls(old_report: Report, new_report: Report) -> Iterator[str]:
             )
             if reason := _explain_relaxation(result, new_result, old_report, new_report, known_controls):
                 yield f"{result.control} {result.subject}: {reason}"
+
+
+def _list_added_to_baseline(old_report: Report, new_report: Report) -> Iterator[str]:
+    baselines = [
+        {(finding.control, finding.subject) for finding in side.known if finding.state == "known"}
+        for side in (old_report, new_report)
+    ]
+    yield from (f"{control} {subject}: in the baseline" for control, subject in sorted(baselines[1] - baselines[0]))
 
 
 def _explain_relaxation(

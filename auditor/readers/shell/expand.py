@@ -190,6 +190,8 @@ def _expand_variable(piece: Piece, chosen: Mapping[str, str], state: State, subs
     name = piece.text
     state.note_variable(name)
     possible_values = state.variables.get(name, ())
+    if piece.operator == "%" and state.started_script and name in {"0", "BASH_SOURCE"}:  # `${0%/*}` is the folder
+        possible_values = (state.started_script if name == "0" else state.current_script,)
     value = chosen.get(name) or (possible_values[0] if len(possible_values) == 1 else "")
     is_set = bool(possible_values)
     argument = (

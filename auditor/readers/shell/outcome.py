@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from itertools import takewhile
 from typing import NamedTuple
 
 from auditor.readers.shell.expand import has_certain_count
@@ -13,6 +14,7 @@ from auditor.readers.text.regex import compile_lazily
 
 TESTS = frozenset({"[", "[[", "test"})
 _NAME_OR_NUMBER = compile_lazily(r"\w+")
+_HAS_STEP = compile_lazily(r"seq(?: [^ )]+){3}|\.\.\w+\.\.")
 _IS_LAST = compile_lazily(r"(?:\[\[?|test) (\w+) (?:-eq|-ge|==?) (\w+)(?: \]\]?)?")
 _VARIABLE = compile_lazily(r"\$\{?([A-Za-z_][A-Za-z0-9_]*)")
 
@@ -105,16 +107,36 @@ def mark_loop(
 
 
 def list_last_rounds(node: Loop) -> list[tuple[Item, ...]]:
-    """Return the branches in a `for` loop that run only in its last round, as after `if [ "$i" -eq 30 ]`."""
-    values = _NAME_OR_NUMBER.findall(" ".join(word.raw for word in node.words))
-    bodies = []
-    for inner in (item.pipes[0].parts[0].node for item in node.body if len(item.pipes) == 1):
-        condition, body = inner.branches[0] if isinstance(inner, If) else ((), ())
-        pipe = condition[0].pipes[0] if len(condition) == 1 and len(condition[0].pipes) == 1 else None
-        if pipe is not None and not pipe.negated and isinstance(test := pipe.parts[0].node, SimpleCommand):
-            match = _IS_LAST.fullmatch(" ".join(word.raw.strip("\"'${}") for word in test.words))
-            bodies += [body] if match is not None and [*match.groups()] == [node.variable, *values[-1:]] else []
+    """Return the branches in a `for` loop that run in its last round unless its only attempt has succeeded, as after
+    `if [ "$i" -eq 30 ]`."""
+    written = " ".join(word.raw for word in node.words)
+    if _HAS_STEP.search(written) or _count_exits(node.body) != 1:
+        return []
+    last, bodies = [node.variable, *_NAME_OR_NUMBER.findall(written)[-1:]], []
+    for item in takewhile(lambda item: not calls_any((item,), {"continue"}), node.body):
+        inner = item.pipes[0].parts[0].node
+        branches = list(inner.branches) if isinstance(inner, If) and len(item.pipes) == 1 else []
+        branches += [((Item(item.pipes[:1]),), (Item(item.pipes[1:]),))] if item.operators == ("&&",) else []
+        for condition, body in branches:
+            pipe = condition[0].pipes[0] if len(condition) == 1 and len(condition[0].pipes) == 1 else None
+            if pipe is not None and not pipe.negated and isinstance(test := pipe.parts[0].node, SimpleCommand):
+                match = _IS_LAST.fullmatch(" ".join(word.raw.strip("\"'${}") for word in test.words))
+                bodies += [body] if match is not None and [*match.groups()] == last else []
+            if not _count_exits(body):  # this branch can run instead of the later ones
+                break
     return bodies
+
+
+def _count_exits(items: tuple[Item, ...]) -> int:
+    """Return the number of commands that leave a loop with success."""
+    count = 0
+    for node in (part.node for item in items for pipe in item.pipes for part in pipe.parts):
+        if isinstance(node, SimpleCommand):
+            words = [word.raw for word in node.words[:2]]
+            count += words[:1] == ["break"] or words in (["exit", "0"], ["return", "0"])
+        else:
+            count += sum(map(_count_exits, _find_bodies(node)))
+    return count
 
 
 def mark_attempts(commands: Iterable[Command]) -> None:

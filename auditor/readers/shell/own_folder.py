@@ -13,7 +13,7 @@ _QUOTES = compile_lazily(r"""["']|(?<= )(?:-- |-P |-L )| ?(?:[&12]?> ?/dev/null|
 _VARIABLE = compile_lazily(r"\$\{(\w+)(?:\[0\])?(?::-\$0)?\}|\$(\w+)")
 _PATH = rf"({WORKSPACE}(?:/[\w.@+/-]*)?)"
 _SUBSTITUTION = compile_lazily(
-    rf"\$\( ?(?:dirname {_PATH}|(?:realpath|readlink -f) {_PATH}|cd {_PATH} ?(?:&&|;) ?pwd(?: -[LP])?"
+    rf"\$\( ?(?:dirname {_PATH}|(?:realpath(?: -s)?|readlink -[ef]) {_PATH}|cd {_PATH} ?(?:&&|;) ?pwd(?: -[LP])?"
     r"|git rev-parse --show-toplevel) ?\)"
 )
 
@@ -33,6 +33,7 @@ def evaluate_folder(text: str, state: State) -> str:
         values = own.get(name) or state.variables.get(name, ())
         return values[0] if len(values) == 1 else written
 
+    text = f"$({text[1:-1]})" if text.startswith("`") else text
     text = _VARIABLE.sub(lambda match: insert(match[1] or match[2], match[0]), _QUOTES.sub("", text))
     while (match := _SUBSTITUTION.search(text)) is not None:
         path = posixpath.dirname(match[1]) if match[1] else match[2] or match[3] or WORKSPACE

@@ -21,12 +21,15 @@ _LOCAL_CMDLET = compile_lazily(
     r"|\w+-(?:Archive|Content|Item|Location|Sleep)|echo"
 )
 """Commands that only read, print or change files of the job."""
+_COPY_TO_SERVER = compile_lazily(r"""(?i)(?:Copy-Item|Move-Item|Expand-Archive) .*(?:inetpub|-ToSession|[ "']\\\\\w)""")
 _KEYWORDS = compile_lazily(
     r"(?i)break|catch|continue|do|else|elseif|exit|finally|for|foreach|function|if|param|return|switch|throw|try|while"
 )
 _ALIASES = compile_lazily(r"(?i)curl|iex|irm|iwr|set|start|wget|\.")
 """Names of cmdlets, of which some are other programs in a shell."""
-_LEXEME = compile_lazily(r"""(?s)@".*?\n"@|@'.*?\n'@|"(?:`.|[^"`])*"|'[^']*'|\$\{\{.*?\}\}|#[^\n]*|[\n;|{}()=]|&&|.""")
+_LEXEME = compile_lazily(
+    r"""(?s)@".*?\n"@|@'.*?\n'@|"(?:`.|[^"`])*"|'[^']*'|\$\{\{.*?\}\}|<#.*?#>|#[^\n]*|[\n;|{}()=]|&&|."""
+)
 
 
 def to_shell(script: str) -> str | None:
@@ -57,10 +60,10 @@ def list_commands(script: str) -> list[tuple[int, str]]:
         is_assignment = lexeme == "=" and "".join(parts).lstrip()[:1] in {"$", "["}
         if is_assignment or lexeme in {"\n", ";", "|", "{", "}", "(", ")", "&&"}:
             words = "".join(parts).replace("\ue000", " ").split()
-            if words and _has_effect(words[0]):
+            if words and (_has_effect(words[0]) or _COPY_TO_SERVER.match(" ".join(words))):
                 commands.append((first, " ".join(words)))
             parts = []
-        elif not lexeme.startswith("#"):
+        elif not lexeme.startswith(("#", "<#")):
             first = first if parts else line
             parts.append(lexeme)
         line += lexeme.count("\n") + lexeme.count("\ue000")

@@ -144,8 +144,9 @@ def _group(
             job = f"{change.service}#{service.paths[opened.path].name}"
             key = _edit_key(opened.at, opened.edit) if opened.at else homes.get(job, homes.get(change.service, job))
             entries.setdefault(key, Entry()).paths.append((service, opened))
-    settings = [setting for setting in comparison.settings if setting.breaks or setting.switches_off]
-    return [*entries.values(), *([Entry(settings=settings)] if settings else [])]
+    broken = [setting for setting in comparison.settings if setting.breaks]
+    groups = [broken] if broken else [[setting] for setting in comparison.settings if setting.switches_off]
+    return [*entries.values(), *(Entry(settings=group) for group in groups)]
 
 
 def _edit_key(at: At, edit: Edit | UnsetType) -> Hashable:

@@ -71,6 +71,11 @@ class UnevaluatedControls(Record, frozen=True, kw_only=True):
     controls: list[tuple[str, Aspect]]
     """ID and aspect of each control."""
 
+    @property
+    def count(self) -> int:
+        """Return the number of controls. One with several aspects counts once."""
+        return len({name for name, _ in self.controls})
+
 
 def count_statuses(results: Iterable[Result]) -> dict[Status, int]:
     """Return the number of results by status, worst first, without zeros."""
@@ -244,7 +249,7 @@ def group_not_evaluated(report: Report) -> list[UnevaluatedControls]:
         groups.setdefault(reason, []).append((name, aspect))
     return sorted(
         (UnevaluatedControls(reason=reason, controls=aspects) for reason, aspects in groups.items()),
-        key=lambda u: (-len(u.controls), u.reason),
+        key=lambda u: (-u.count, u.reason),
     )
 
 
@@ -327,7 +332,8 @@ def verdict(report: Report) -> tuple[str, str]:
     if failed := counts["fail"]:
         severe = sum(status == "fail" and control.severity == "critical" for control, status in with_results)
         of_them = f", {severe} of them critical" if severe and failed > 1 else ""
-        verb, rest = inflect(failed, "fails", "fail"), _other_controls(counts["unknown"], counts["error"])
+        verbs = ("has findings", "have findings") if report.exit_code in (0, 3) else ("fails", "fail")
+        verb, rest = inflect(failed, *verbs), _other_controls(counts["unknown"], counts["error"])
         texts = [f"{failed} of {evaluated} {verb}{of_them}.{rest}"]
     elif counts["error"]:
         texts = [f"{plural(counts['error'], 'control')} could not be evaluated"]

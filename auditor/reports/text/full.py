@@ -240,14 +240,15 @@ def _not_evaluated_lines(report: Report) -> Iterator[Line]:
         return
     evaluated, total = shared.count_evaluated(report)
     yield EMPTY
+    has_parts = any(report.controls[name].assessed for group in groups for name, _ in group.controls)
     title = (
-        f"Not evaluated: {plural(total - evaluated, 'control')}, and parts of others"
+        f"Not evaluated: {plural(total - evaluated, 'control')}{', and parts of others' if has_parts else ''}"
         if total > evaluated
         else "Not evaluated: parts of controls"
     )
     yield Line(Text.assemble((title, "bold"), ". Run auditor doctor to see what is missing."), 0, 2)
     for group in groups:
-        yield Line(Text(f"{len(group.controls):>3}  {group.reason}"), 2, 5)
+        yield Line(Text(f"{group.count:>3}  {group.reason}"), 2, 5)
 
 
 def _assumption_lines(report: Report) -> Iterator[Line]:
@@ -255,9 +256,7 @@ def _assumption_lines(report: Report) -> Iterator[Line]:
     if not report.assumed:
         return
     yield EMPTY
-    yield Line(
-        Text.assemble(("Assumed", "bold"), " (each entry ends with the way to replace the assumption):"), 0, 2
-    )
+    yield Line(Text.assemble(("Assumed", "bold"), " (each entry ends with the way to replace the assumption):"), 0, 2)
     for assumption in report.assumed:
         description = (
             ""

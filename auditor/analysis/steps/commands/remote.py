@@ -36,8 +36,9 @@ _VERCEL_LOCAL = frozenset({"build", "dev", "link", "pull", "whoami"})
 
 _SSH = compile_lazily(r"SSH|DEPLOY.*KEY|ID_RSA|PRIVATE_KEY", re.IGNORECASE)
 _CLOUD = compile_lazily(r"GCP|GCLOUD|GOOGLE|AWS|AZURE|ARM_|CLOUD|TF_|TERRAFORM|PULUMI|DEPLOY", re.IGNORECASE)
-_HOST = compile_lazily(r"[^/:\s]+@[^/:\s]+:|[A-Za-z0-9._${}-]+:(?!//)")
-_LOCAL_FOLDER = compile_lazily(r"(?i)te?mp|workspace|\$\{?(?:HOME|PWD)\b|cache")
+_HOST = compile_lazily(r"[^/:\s]+@[^/:\s]+:|[A-Za-z0-9._${}-]+:(?!//)|(?:scp|rsync)://")
+_STORED = compile_lazily(r"\$\{\{ *(?:secrets|vars)\.")
+_LOCAL_FOLDER = compile_lazily(r"(?i)te?mp(?!l)|workspace|\$\{?(?:HOME|PWD)\b|cache")
 _READ_VERBS = compile_lazily(
     r"describe.*|list.*|get.*|show.*|info|status|wait|logs?|help|version|config|login|auth|configure|sts"
     r"|components|ls|account|head.*|tail|print.*|read|query|tokens?"
@@ -78,7 +79,8 @@ def _copies_to_host(paths: list[str], command: Command, context: JobContext) -> 
     """Return whether a path is on another machine. A secret or variable can contain the whole target."""
     if any(_HOST.match(mask_references(path)) for path in paths):
         return True
-    is_unknown = bool(paths) and is_reference(paths[-1]) and not _LOCAL_FOLDER.search(paths[-1])
+    target = "".join(paths[-1:])
+    is_unknown = bool(is_reference(target) or _STORED.match(target)) and not _LOCAL_FOLDER.search(target.split("/")[0])
     return is_unknown and (command.name == "scp" or bool(context.secrets_like(_SSH)))
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from auditor.analysis.production.names import ends_with_other_environment
-from auditor.analysis.production.purposes import stages_of_name, stages_of_title
+from auditor.analysis.production.purposes import stages_of_arguments, stages_of_name, stages_of_title
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import interpret
 from auditor.analysis.steps.commands.remote import VERCEL_OPTIONS
@@ -20,7 +20,8 @@ def _production_of(step: ActionStep, *names: str) -> str:
     contain the name of the project, those of the workflow and the job count."""
     known = [name for name in names if name and "$" not in name]
     own = [part.partition(" (")[0].split(".")[0] for part in step.context.identity.partition("#")[2].split("/")]
-    if not known and {stage for name in own for stage in stages_of_title(name)} == {"other"}:
+    is_unnamed = not known and "production" not in stages_of_arguments(names)
+    if is_unnamed and {stage for name in own for stage in stages_of_title(name)} == {"other"}:
         return next(filter(stages_of_title, own))
     return next(filter(ends_with_other_environment, known), "production")
 
