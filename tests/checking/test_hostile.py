@@ -92,7 +92,7 @@ def add_signer(folder):
     demo = PAY.parents[1]
     shutil.copytree(demo / "keys", folder / "keys")
     shutil.copytree(demo / "prod-cluster", folder / "cluster")
-    edit(folder / "auditor.yaml", "signers: []", "signers: [{name: release, public_key: keys/cosign.pub}]")
+    edit(folder / "auditor.yaml", "# signers:", "signers:")
     edit(
         folder / "auditor.yaml", "sources:\n", "sources:\n  kubernetes: {cluster: production, manifests: [cluster/]}\n"
     )
@@ -335,7 +335,7 @@ ATTACKS = {
     ),
     "failure waived": Attack(
         replace_setting(
-            "waivers: []",
+            "waivers:\n",
             (
                 "waivers: [{control: duties.gate_quorum, subject: '*', reason: it is fine like this, requested_by: "
                 "a, approved_by: b, expires: 2027-01-31}]"

@@ -21,8 +21,8 @@ _LOCAL_CMDLET = compile_lazily(
     r"|\w+-(?:Archive|Content|Item|Location|Sleep)|echo"
 )
 """Commands that only read, print or change files of the job."""
-_REMOTE = compile_lazily(r"""(?i)^\w+-Item .*(?:-ToSession|(?<= )["']?\\\\\w)""")
-"""A change of files on another machine."""
+_REMOTE = compile_lazily(r"""(?i)(?:\w+-Item|Expand-Archive) .*(?:inetpub|-ToSession|[ "']\\\\\w)""")
+"""A change of files on another machine, or in the folder of IIS."""
 _CALL = compile_lazily(r"(?i)&.*|[a-z]:[\\/].*")
 """The call operator, or a program on a drive."""
 _METHOD = compile_lazily(r"(?i)(?:\.|::)(?:Start|(?:Deploy|Execute|Invoke|Post|Publish|Put|Send|Upload)\w*)$")
@@ -33,7 +33,9 @@ _KEYWORDS = compile_lazily(
 )
 _ALIASES = compile_lazily(r"(?i)curl|iex|irm|iwr|set|start|wget|\.")
 """Names of cmdlets, of which some are other programs in a shell."""
-_LEXEME = compile_lazily(r"""(?s)@".*?\n"@|@'.*?\n'@|"(?:`.|[^"`])*"|'[^']*'|\$\{\{.*?\}\}|#[^\n]*|[\n;|{}()=]|&&|.""")
+_LEXEME = compile_lazily(
+    r"""(?s)@".*?\n"@|@'.*?\n'@|"(?:`.|[^"`])*"|'[^']*'|\$\{\{.*?\}\}|<#.*?#>|#[^\n]*|[\n;|{}()=]|&&|."""
+)
 
 
 def to_shell(script: str) -> str | None:
@@ -68,7 +70,7 @@ def list_commands(script: str) -> list[tuple[int, str]]:
             if words and (_has_effect(words) or (lexeme == "(" and _METHOD.search(words[0]))):
                 commands.append((first, " ".join(words)))
             parts = []
-        elif not lexeme.startswith("#"):
+        elif not lexeme.startswith(("#", "<#")):
             first = first if parts else line
             parts.append(lexeme)
             for inner in _SUBEXPRESSION.findall(lexeme) if lexeme.startswith(('"', '@"')) else ():
