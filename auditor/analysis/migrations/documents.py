@@ -14,7 +14,8 @@ _OPEN = compile_lazily(
     r"\b(?:TODO|TBD|FIXME|tbc)\b|\bto be (?:written|done|decided|defined)\b|\bcoming soon\b|\blorem ipsum\b|\bplaceholder\b",
     re.IGNORECASE,
 )
-_ABOUT = compile_lazily(r"\bmigrations?\b|\bschemas?\b|\bdatabases?\b|\bcolumns?\b|\btables?\b|\bDDL\b", re.IGNORECASE)
+_TOPICS = ("migration", "schema", "database", "column", "table", "ddl")
+_ABOUT = compile_lazily(r"\b(?:(?:migration|schema|database|column|table)s?|DDL)\b", re.IGNORECASE)
 _NO = compile_lazily(
     r"\b(?:not|never|don['’]t|doesn['’]t|isn['’]t|aren['’]t|without|no longer|instead of|skip|ignore|unlike|optional)\b[^,;:.!?]{0,40}\Z",
     re.IGNORECASE,
@@ -38,6 +39,13 @@ _SAYS = {
     ),
     "destructive gate": compile_lazily(r"\bdestructive\b", re.IGNORECASE),
 }
+_KEYWORDS = {
+    "forward-only": ("forward", "down", "undo", "back", "correct"),
+    "expand/contract": ("expand", "parallel change"),
+    "compatible": ("compatib", "code", "deploy", "release", "version"),
+    "destructive gate": ("destructive",),
+}
+"""Each match of a pattern in `_SAYS` contains one of these texts. Searching for them first is much faster."""
 _PATH = compile_lazily(
     r"(?:docs?|documentation)/.+\.(?:md|markdown|rst|adoc|txt)|(?:[^/]+/)?(?:README|CONTRIBUTING)[^/]*"
     r"|[^/]*migration[^/]*\.(?:md|markdown|rst|adoc|txt)"
@@ -54,20 +62,28 @@ def may_be(path: str) -> bool:
 def documented_policies(text: str) -> tuple[list[str], int]:
     """Return the policies in a document about migrations, and the line of the first, from 1 (0 without policies).
     Headings, code blocks, comments and placeholders such as TODO are ignored."""
-    if not _ABOUT.search(text) and "<!--" not in text:
+    if not _is_about_migrations(text) and "<!--" not in text:
         return [], 0
     lines: dict[str, int] = {}
     about = False
     for number, line, title in _sentences(_ASIDE.sub(lambda comment: "\n" * comment[0].count("\n"), text).split("\n")):
-        about = about or _ABOUT.search(line) is not None
-        if title or _OPEN.search(line):
-            continue
+        about = about or _is_about_migrations(line)
+        lower = "" if title else line.casefold()
         for word, pattern in _SAYS.items():
-            if word not in lines and any(_is_requirement(line, match) for match in pattern.finditer(line)):
+            if (
+                word not in lines
+                and any(map(lower.__contains__, _KEYWORDS[word]))
+                and any(_is_requirement(line, match) for match in pattern.finditer(line))
+                and not _OPEN.search(line)
+            ):
                 lines[word] = number
     if not about:
         return [], 0
     return [word for word in _SAYS if word in lines], min(lines.values(), default=0)
+
+
+def _is_about_migrations(text: str) -> bool:
+    return any(map(text.casefold().__contains__, _TOPICS)) and _ABOUT.search(text) is not None
 
 
 def _sentences(lines: list[str]) -> Iterator[tuple[int, str, bool]]:
