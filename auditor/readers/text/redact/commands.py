@@ -27,11 +27,14 @@ _LETTERS = "".join(
     sorted({word[1] for words in (_PASSWORDS | _LOGINS).values() for word in words.split() if word[0] == "-"})
 )
 _ANY_OPTION = compile_lazily(rf"-(?<=[\s\"']-)[fsSLkvi]{{0,6}}[{re.escape(_LETTERS)}]")
-"""Most texts have no such option, and searching for it is much faster than searching for the programs."""
+"""Most lines have no such option, and searching for it is much faster than searching for the programs."""
 _ARGUMENTS = compile_lazily(
     r"(?:\$\{\{.{0,500}?\}\}|'[^'\n]{0,500}'|\\\r?\n|\r?\n(?=[ \t]+(?:-[\w-]|- +[\"']?-|- [^:\n]{1,200}(?:\n|$)))|[^\n;|&]|&(?=\w)){0,1000}"
 )
 """The rest of a command. It continues on the next line after a backslash, with an option, or with an item of a list."""
+_CONTINUED_LINES = compile_lazily(r".*+(?:(?:(?<=\\)\n|(?<=\\\r)\n|\n(?=[ \t]+-)).*+)*+")
+"""The rest of a line, and all lines on which `_ARGUMENTS` can continue."""
+_ITEM = compile_lazily(r"[ \t]+-")
 _OPTION = compile_lazily(
     r"(?<=[\s\"'])(?P<option>--[a-z-]+|-[fsSLkvi]{0,6}?[A-Za-z](?<![fsSLvi]))"
     r"(?P<separator>[\"']?(?:,\s*|\r?\n +- +)|=|[ \t]+(?:\\\r?\n[ \t]*)?|)"
@@ -44,7 +47,7 @@ _HERE_STRING = compile_lazily(r"[^\n|;]{0,500}?<<<[ \t]*")
 def find(text: str) -> Iterator[Span]:
     """Yield the passwords in the commands of a text."""
     ends: dict[str, int] = {}
-    for program in _PROGRAM.finditer(text) if _ANY_OPTION.search(text) else ():
+    for program in _find_programs(text):
         start = program.start()
         is_new = start >= ends.get(program[0], 0) and not text[start - 1 : start].isalnum()
         if is_new and (arguments := _ARGUMENTS.match(text, program.end())):
@@ -59,6 +62,16 @@ def find(text: str) -> Iterator[Span]:
         for match in pattern.finditer(text) if part in text else ():
             value = match.span("value") if match.lastgroup else read_word(text, match.end())
             yield from literal_parts(text, *value, is_certain=True)
+
+
+def _find_programs(text: str) -> Iterator[re.Match[str]]:
+    """Yield the names of programs that an option can follow."""
+    end = 0
+    while (option := _ANY_OPTION.search(text, end)) and (rest := _CONTINUED_LINES.match(text, option.end())):
+        start, end = text.rfind("\n", 0, option.start()) + 1, rest.end()
+        while start and (_ITEM.match(text, start) or text.endswith(("\\\n", "\\\r\n"), 0, start)):
+            start = text.rfind("\n", 0, start - 1) + 1
+        yield from _PROGRAM.finditer(text, start, end)
 
 
 def _find_in_command(text: str, program: str, arguments: re.Match[str]) -> Iterator[Span]:
