@@ -10,6 +10,7 @@ import msgspec
 from msgspec import Struct
 
 from auditor.collect.runner import EvidenceBuilder, Task
+from auditor.discovery.base import WORKFLOW_MARKS
 from auditor.evidence.context import CollectContext
 from auditor.evidence.ledger import SourceLedger
 from auditor.model.place import SourceLine
@@ -31,6 +32,8 @@ _INPUT = (
     "deployed_merges",
 )
 """Fields of the context that change what the collectors of files yield."""
+_SEARCH = b"search"
+"""The key of the sources that were found without auditor.yaml."""
 
 
 class _Entry(Struct, frozen=True):
@@ -52,6 +55,19 @@ class CollectorCache:
         """Clear the cache before another first folder is read."""
         self.touched = None
         self._entries.clear()
+
+    def search(self, search: Callable[[], T]) -> T:
+        """Return what `search` finds in the folder, or found in the first folder if the change cannot affect it. The
+        result must not contain absolute paths."""
+        entry = self._entries.get(_SEARCH)
+        if entry is None or self.touched is None or self.touched(entry.opened, ()):
+            with files.track_opened_files() as opened:
+                entry = _Entry(search(), SourceLedger(), opened)
+            opened.add(WORKFLOW_MARKS)
+            if self.touched is None:
+                self._entries[_SEARCH] = entry
+        found: T = entry.output
+        return found
 
     def read(self, tasks: list[Task], context: CollectContext) -> tuple[EvidenceBuilder, list[Task]]:
         """Run the collectors of files separately. Return the evidence and the remaining tasks."""

@@ -6,15 +6,15 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Mapping, Sequence
+from copy import deepcopy
 from pathlib import Path
-from types import MappingProxyType
 from typing import Any
 
-from msgspec import UNSET
+from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor import collectors, config
-from auditor.analysis.production.mentions import UNDECLARED
+from auditor.analysis.production.mentions import UNDECLARED, Mentions
 from auditor.collect.cache import CollectorCache
 from auditor.collect.discover import DiscoveryResult, notes, sources
 from auditor.collect.repositories import find_repositories, repository_at
@@ -31,6 +31,14 @@ from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.flow_style import flow_style
 
 
+class _Found(Struct, frozen=True):
+    """What the search of a folder adds to its configuration. All paths are relative."""
+
+    sources: dict[str, object]
+    mentions: Mentions
+    incomplete: bool
+
+
 def assume(
     root: Path, answers: ResponseStore | None = None, cache: CollectorCache | None = None
 ) -> tuple[Configuration, list[Assumed]]:
@@ -39,19 +47,22 @@ def assume(
     `answers`: also read the settings of a repository with workflows from its server, if this is possible with the
     credentials in the environment or with these recorded responses. `cache`: what was read in a similar folder.
     """
-    discovered = DiscoveryResult(root)
+
+    def search() -> tuple[_Found, list[Assumed]]:
+        discovered = DiscoveryResult(root)
+        servers = _server_sources(discovered, answers) if answers is not None else {}
+        return _summarize(discovered, servers), [*_server_assumptions(servers), *notes(discovered)]
+
+    found, assumed = search() if cache is None else deepcopy(cache.search(search))
     known = Path(os.path.relpath(root / baseline.NAME))
-    servers = _server_sources(discovered, answers) if answers is not None else {}
-    configuration = replace(
-        _configuration(discovered, servers, answers, cache), baseline=known, known=baseline.load(known)
-    )
-    return configuration, [*_scope_assumptions(configuration.scope), *_server_assumptions(servers), *notes(discovered)]
+    configuration = replace(_configuration(root, found, answers, cache), baseline=known, known=baseline.load(known))
+    return configuration, [*_scope_assumptions(configuration.scope), *assumed]
 
 
 def assume_hosted(root: Path, answers: ResponseStore) -> Configuration:
     """Return a configuration that also reads the repositories in `root` from their server if they have no workflows."""
     discovered = DiscoveryResult(root)
-    return _configuration(discovered, _hosting_sources(discovered, answers), answers)
+    return _configuration(root, _summarize(discovered, _hosting_sources(discovered, answers)), answers)
 
 
 def with_detected_sources(configuration: Configuration) -> tuple[Configuration, list[Assumed]]:
@@ -105,29 +116,30 @@ def without_servers(
     ]
 
 
+def _summarize(discovered: DiscoveryResult, servers: Mapping[str, object]) -> _Found:
+    return _Found({**sources(discovered), **servers}, discovered.tree.mentions, discovered.incomplete)
+
+
 def _configuration(
-    discovered: DiscoveryResult,
-    servers: Mapping[str, object] = MappingProxyType({}),
-    answers: ResponseStore | None = None,
-    cache: CollectorCache | None = None,
+    root: Path, found: _Found, answers: ResponseStore | None = None, cache: CollectorCache | None = None
 ) -> Configuration:
-    configuration = config.from_sources(discovered.tree.root, {**sources(discovered), **servers}, UNDECLARED)
+    configuration = config.from_sources(root, found.sources, UNDECLARED)
     read = _pipeline_facts(configuration, answers, cache)
     jobs = [item[1] for item in read if isinstance(item, tuple) and isinstance(item[1], Job)]
-    discovered.tree.mentions.add_jobs(jobs)
+    found.mentions.add_jobs(jobs)
     images = {
         publish.image
         for job in jobs
         for publish in job.publishes or ()
         if publish.tag_kind == "release" and publish.image and "$" not in publish.image
     }
-    whole = not discovered.incomplete and not any(isinstance(item, Gap) and item.kind == "job" for item in read)
+    whole = not found.incomplete and not any(isinstance(item, Gap) and item.kind == "job" for item in read)
     return replace(
         configuration,
         scope=Scope(
-            production=discovered.tree.mentions.assume_production(sorted(images), whole=whole),
-            stage=discovered.tree.mentions.assume_staging(),
-            built_images=sorted(discovered.tree.mentions.built_images) or UNSET,
+            production=found.mentions.assume_production(sorted(images), whole=whole),
+            stage=found.mentions.assume_staging(),
+            built_images=sorted(found.mentions.built_images) or UNSET,
         ),
     )
 
@@ -183,7 +195,7 @@ def initial_text(root: Path, store: str = "") -> str:
     if not place.remote and len(owners) == 1:
         organization = owners.pop()
     lines = format_sources(discovered, remotes)
-    return format_configuration(organization, _configuration(discovered).scope, lines, store)
+    return format_configuration(organization, _configuration(root, _summarize(discovered, {})).scope, lines, store)
 
 
 def detect_source_lines(root: Path) -> dict[str, list[str]]:

@@ -6,15 +6,18 @@ names, `owns` and `options` are sufficient.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterable, Mapping
+from contextlib import suppress
 from fnmatch import fnmatch
-from functools import cached_property
+from functools import cache, cached_property
 from os.path import lexists, normpath
 from pathlib import Path
 
 from auditor.analysis.production.mentions import Mentions
 from auditor.analysis.production.names import names_production
 from auditor.model.evidence import Assumed
+from auditor.readers.folders import is_below, parents_of
 from auditor.readers.git.missing import submodule_names
 from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily
@@ -33,6 +36,8 @@ ARCHIVES = frozenset(
     )
 )
 """Folders with outdated files, also with a leading dot or `_`. They are omitted in the same way."""
+WORKFLOW_MARKS = re.compile(rb"helm|apiVersion:|\0")
+"""Matches workflows that may deploy a chart or contain a manifest, and files in UTF-16."""
 _DEPLOYMENTS = compile_lazily(
     r"(?i)k8s|kube|manifest|deploy|gitops|flux|argo|cluster|infra|helm|chart|kustom|polic|environ|platform|kyverno"
     r"|admission|cosign|sigstore|connaisseur|(?<![a-z])(?:envs?|ops|live|prod|production|stag(?:e|ing)|apps)(?![a-z])"
@@ -60,6 +65,7 @@ class Tree:
         self.rendered: dict[Path, list[bytes]] = {}
         """Template of a chart -> the objects of Argo CD and Flux that it renders, unless for another environment."""
         self._submodules: dict[Path, str] | None = None
+        self._has_git = cache(lambda folder: lexists(folder / ".git"))
         self._tests: set[Path] = set()
         self._environments: dict[Path, bool] = {}
         self._test_data: dict[Path, set[str]] = {}
@@ -76,10 +82,10 @@ class Tree:
     def repository_of(self, path: Path) -> Path:
         """Return the checkout that contains a path if the searched folder only contains checkouts, otherwise this
         folder. Paths in files are relative to it."""
-        inside = (
-            [] if self._is_in_checkout else [folder for folder in (path, *path.parents) if self.root in folder.parents]
-        )
-        return next((folder for folder in reversed(inside) if lexists(folder / ".git")), self.root)
+        if self._is_in_checkout:
+            return self.root
+        inside = [folder for folder in (path, *parents_of(path)) if is_below(folder, self.root)]
+        return next(filter(self._has_git, reversed(inside)), self.root)
 
     @cached_property
     def _is_in_checkout(self) -> bool:
@@ -96,11 +102,11 @@ class Tree:
     def in_use(self, path: Path) -> bool:
         """Return whether a file is outside examples, tests and archives, or a file in use refers to it. The name of a
         folder that is itself a source does not matter (`charts/archive`)."""
-        parts = path.relative_to(self.root).parts
+        parts = self.relative_path(path).split("/")
         return path in self.used or not (
             any(part in NOT_LIVE and not self._is_environment(path, depth) for depth, part in enumerate(parts))
             or any(part.lstrip("._").lower() in ARCHIVES for part in parts[:-1])
-            or (self._tests and not self._tests.isdisjoint(path.parents))
+            or (self._tests and not self._tests.isdisjoint(parents_of(path)))
             or (self._test_data and any(fnmatch(path.name, name) for name in self._test_data.get(path.parent, ())))
         )
 
@@ -155,6 +161,16 @@ class File:
             return decode(data).encode()
         except (TextError, UnicodeEncodeError):
             return data if _SETTING.search(data) else None
+
+    @cached_property
+    def data_unless_plain_workflow(self) -> bytes:
+        """`data`, but empty for a workflow of the searched folder without WORKFLOW_MARKS. Such a file does not count as
+        opened, so that `auditor check` need not search the folder again if it changes."""
+        if self.owners and parents_of(self.path)[0] == self._root / ".github/workflows":
+            with suppress(files.Unreadable):
+                if not WORKFLOW_MARKS.search(files.read(self.path, root=self._root, limit=MAX_FILE, is_tracked=False)):
+                    return b""
+        return self.data or b""
 
     @cached_property
     def passed_over(self) -> bool:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from auditor.analysis.production.names import names_production
 from auditor.discovery.base import ARCHIVES, NOT_LIVE
-from auditor.readers.folders import walk
+from auditor.readers.folders import ListedFile, walk_names
 from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily
 
@@ -104,7 +104,8 @@ _TEXTS = (
 )
 """Product, suffixes, a text that each of its files contains, and the expression that identifies them."""
 _PATTERNS = tuple((product, suffixes, text, compile_lazily(pattern)) for product, suffixes, text, pattern in _TEXTS)
-_SUFFIXES = _YAML | _HCL
+_SUFFIXES = tuple(_YAML | _HCL)
+_UNUSED_FOLDERS = NOT_LIVE | ARCHIVES
 _OPENSHIFT = compile_lazily(rb"""apiVersion["']?\s*:\s*["']?(?:template\.openshift\.io/)?v1["']?\s*(?:[,}#\n]|$)""")
 """The API version of OpenShift templates. Other products have objects of the same kind."""
 _KNOWN_PATH = compile_lazily(
@@ -123,19 +124,18 @@ def find(root: Path, prefix: str = "") -> dict[str, list[str]]:
     Examples, tests and archives are left out, and so are Docker Compose files whose path does not name production.
     """
     files_by_product: dict[str, list[str]] = {}
-    for path in walk(root):
-        if isinstance(path, Path):
-            name = path.relative_to(root).as_posix()
-            for product in products_of(name, path):
-                files_by_product.setdefault(product, []).append(f"{prefix}{name}")
+    for file in walk_names(root):
+        if isinstance(file, ListedFile):
+            for product in _products_of(file):
+                files_by_product.setdefault(product, []).append(f"{prefix}{file.name}")
     return files_by_product
 
 
-def products_of(name: str, path: Path) -> Iterator[str]:
-    """Yield the products that use a file. `name`: its path from the root of the repository."""
+def _products_of(file: ListedFile) -> Iterator[str]:
+    """Yield the products that use a file."""
+    name = file.name
     parts = tuple(name.split("/"))
-    folders = {part.lstrip("._").lower() for part in parts[:-1]}
-    if not folders.isdisjoint(NOT_LIVE | ARCHIVES):
+    if any(part.lstrip("._").lower() in _UNUSED_FOLDERS for part in parts[:-1]):
         return
     known = set()
     for product, patterns in _NAMES.items() if _KNOWN_PATH.fullmatch(name) else ():
@@ -144,8 +144,8 @@ def products_of(name: str, path: Path) -> Iterator[str]:
         ):
             known.add(product)
             yield product
-    if path.suffix in _SUFFIXES and not path.is_symlink():
-        yield from _products_in(path, known)
+    if name.endswith(_SUFFIXES) and not file.entry.is_symlink():
+        yield from _products_in(file.folder / file.entry.name, known)
 
 
 def _products_in(path: Path, known: set[str]) -> Iterator[str]:
@@ -154,8 +154,9 @@ def _products_in(path: Path, known: set[str]) -> Iterator[str]:
         data = files.read(path)
     except files.Unreadable:
         return
+    suffix = path.suffix
     for product, suffixes, text, pattern in _PATTERNS:
-        if product in known or path.suffix not in suffixes or text not in data or not pattern.search(data):
+        if product in known or suffix not in suffixes or text not in data or not pattern.search(data):
             continue
         if product != "OpenShift templates" or _OPENSHIFT.search(data):
             known.add(product)

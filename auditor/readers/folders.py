@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
+from functools import lru_cache
 from pathlib import Path
 from typing import NamedTuple
+
+from msgspec import Struct
 
 from auditor.readers.git.missing import missing_parts
 from auditor.readers.text import excluded_store
@@ -19,6 +22,15 @@ class BeyondLimit(NamedTuple):
     reason: str
 
 
+class ListedFile(Struct, frozen=True):
+    """A file, or a link to a file or folder."""
+
+    name: str
+    """Its path from the root of the walk, with `/`."""
+    folder: Path
+    entry: os.DirEntry[str]
+
+
 def walk(root: Path) -> Iterator[Path | tuple[Path, str]]:
     """Yield every file below `root`, in the order of the folders.
 
@@ -26,11 +38,17 @@ def walk(root: Path) -> Iterator[Path | tuple[Path, str]]:
     yielded for a folder that cannot be listed, where MAX_ENTRIES or MAX_LEVELS stops the walk, and for submodules and
     other parts of the repository that are not checked out.
     """
+    for item in walk_names(root):
+        yield item.folder / item.entry.name if isinstance(item, ListedFile) else item
+
+
+def walk_names(root: Path) -> Iterator[ListedFile | tuple[Path, str]]:
+    """Like `walk`, but without a `Path` for each file, which takes most of the time."""
     yield from missing_parts(root)
     budget = MAX_ENTRIES
-    pending: list[tuple[Path, int, tuple[Path, ...]]] = [(root, 0, ())]
+    pending: list[tuple[Path, str, int, tuple[Path, ...]]] = [(root, "", 0, ())]
     while pending:
-        folder, level, stores = pending.pop()
+        folder, prefix, level, stores = pending.pop()
         try:
             with os.scandir(folder) as entries:
                 children = sorted(entries, key=lambda entry: entry.name)
@@ -57,7 +75,28 @@ def walk(root: Path) -> Iterator[Path | tuple[Path, str]]:
                 if level >= MAX_LEVELS:
                     yield BeyondLimit(Path(entry.path), f"more than {MAX_LEVELS} levels of folders")
                 else:
-                    subfolders.append((folder / entry.name, level + 1, stores))
+                    subfolders.append((folder / entry.name, f"{prefix}{entry.name}/", level + 1, stores))
             else:
-                yield folder / entry.name
+                yield ListedFile(prefix + entry.name, folder, entry)
         pending.extend(reversed(subfolders))
+
+
+def parents_of(path: Path) -> tuple[Path, ...]:
+    """Return `path.parents`. The paths in a folder share the result, which is much faster to hash and compare."""
+    name = str(path)
+    folder = os.path.dirname(name) or "."  # noqa: PTH120 - faster
+    return () if folder == name else _with_parents(folder)
+
+
+@lru_cache(maxsize=4096)
+def _with_parents(folder: str) -> tuple[Path, ...]:
+    path = Path(folder)
+    return path, *path.parents
+
+
+def is_below(path: Path, folder: Path) -> bool:
+    """Return `folder in path.parents`, without creating the parents."""
+    start = folder.parts
+    if not start:
+        return bool(path.parts) and not path.anchor
+    return len(path.parts) > len(start) and path.parts[: len(start)] == start

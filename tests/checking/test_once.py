@@ -8,6 +8,8 @@ import pytest
 
 from auditor import collect as pipeline
 from auditor.cli import run
+from auditor.collect import defaults
+from auditor.collect.discover import DiscoveryResult
 from auditor.compare.check import Evaluator
 from auditor.compare.check.renames import Moves
 from auditor.readers.text import files, memo
@@ -103,3 +105,27 @@ def test_opened_files_are_identified_by_inode(tmp_path):
         files.read(tmp_path / "other")
     assert inner == opened
     assert len(outer) == 2
+
+
+@pytest.mark.parametrize(
+    ("file", "old", "new", "searches"),
+    [
+        (".github/workflows/ci.yml", "make test", "make lint", 1),
+        (".github/workflows/ci.yml", "make test", "helm upgrade pay charts/pay -n prod --set replicas=7", 2),
+        ("charts/pay/values.yaml", "\n", "\n\n", 2),
+    ],
+)
+def test_sources_are_searched_again_if_necessary(pay, monkeypatch, file, old, new, searches):
+    (pay / "auditor.yaml").unlink(missing_ok=True)
+    (pay / ".github/workflows").mkdir(parents=True, exist_ok=True)
+    workflow = "on: push\njobs:\n  test:\n    runs-on: ubuntu-24.04\n    steps:\n      - run: make test\n"
+    (pay / ".github/workflows/ci.yml").write_text(workflow)
+    commit(pay, "add a workflow")
+    git(pay, "branch", "-f", "main")
+    edit(pay / file, old, new)
+    searched = []
+    monkeypatch.setattr(defaults, "DiscoveryResult", lambda root: searched.append(root) or DiscoveryResult(root))
+    quick = report(pay, "quick")
+    assert len(searched) == searches
+    disable_reuse(monkeypatch)
+    assert quick == report(pay, "whole")

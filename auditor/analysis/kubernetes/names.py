@@ -88,7 +88,8 @@ def listed_files(kustomizations: Mapping[Path, bytes], roots: Iterable[Path]) ->
             target = Path(normpath(path.parent / entry.text))
             if target not in files:
                 files.add(target)
-                pending += [inner for name in KUSTOMIZATIONS if (inner := target / name) in kustomizations]
+                if len(kustomizations) > 1:  # otherwise, there is only the root
+                    pending += [inner for name in KUSTOMIZATIONS if (inner := target / name) in kustomizations]
     return files
 
 

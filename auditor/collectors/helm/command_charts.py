@@ -75,9 +75,8 @@ class ChartCommand(Struct, frozen=True):
     production."""
 
 
-def is_script(path: Path, root: Path) -> bool:
-    """Return whether a file contains commands."""
-    relative = path.relative_to(root).as_posix()
+def is_script(path: Path, relative: str) -> bool:
+    """Return whether a file contains commands. `relative`: its path from the searched folder."""
     return path.suffix in _SCRIPTS or bool(_SCRIPT_NAMES.fullmatch(path.name) or _PIPELINE.search(relative))
 
 

@@ -22,6 +22,7 @@ from auditor.collectors.helm.unused_charts import find_unused_charts
 from auditor.collectors.helm.value_entries import ONE_OF, UNREAD_VALUES
 from auditor.discovery.base import Discovery, File, Tree
 from auditor.model.evidence import Assumed
+from auditor.readers.folders import is_below
 from auditor.readers.text.hcl.files import TERRAFORM
 from auditor.readers.text.yaml import TextError
 
@@ -46,7 +47,6 @@ class Charts(Discovery):
         self._unread: dict[Path, bytes] = {}
         self._helmfiles: dict[Path, HelmfileListing] = {}
         self._unused: set[Path] = set()
-        self._roots: dict[Path, Path] = {}
 
     def owns(self, path: Path) -> bool:
         return path.name == CHART_FILE
@@ -55,8 +55,8 @@ class Charts(Discovery):
         if self in file.owners:
             if not any(file.path.parent.is_relative_to(chart) for chart in self.found):
                 self.found.append(file.path.parent)
-        elif is_script(file.path, self.tree.root):
-            self._commands += find_commands(file.data or b"", file.path)
+        elif is_script(file.path, self.tree.relative_path(file.path)):
+            self._commands += find_commands(file.data_unless_plain_workflow, file.path)
         elif file.name.endswith(TERRAFORM):
             self._add_terraform(file)
         elif (not file.owners and (file.suffix in _SUFFIXES or file.name in KUSTOMIZATIONS)) or _is_helmfile(file):
@@ -76,9 +76,7 @@ class Charts(Discovery):
 
     def _root(self, path: Path) -> Path:
         """Return the repository of a path. Its files deploy only its own charts."""
-        if path.parent not in self._roots:
-            self._roots[path.parent] = self.tree.repository_of(path.parent)
-        return self.tree.repository_of(path) if path in self.found else self._roots[path.parent]
+        return self.tree.repository_of(path)
 
     def _commands_for(self, chart: Path) -> list[ChartCommand]:
         root = self._root(chart)
@@ -109,7 +107,7 @@ class Charts(Discovery):
     def _render_app_of_apps(self) -> None:
         """Add the deployments that charts render."""
         for chart in sorted(self.found):
-            templates = {path for path in self._templates if path.is_relative_to(chart)}
+            templates = {path for path in self._templates if is_below(path, chart)}
             if templates and self.tree.in_use(chart):
                 self._templates -= templates
                 self._deliveries = [item for item in self._deliveries if item.declared_in not in templates]

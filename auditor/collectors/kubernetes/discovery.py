@@ -46,6 +46,7 @@ from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.collectors.kubernetes.used_namespaces import ARGO_CD, namespaces_in_file, runs_in_own_namespace
 from auditor.discovery.base import MAX_FILE, Discovery, File, Tree
 from auditor.model.evidence import Assumed
+from auditor.readers.folders import is_below, parents_of
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.hcl.files import TERRAFORM
@@ -137,9 +138,9 @@ class Manifests(Discovery):
             file.suffix in _SUFFIXES
             and file.path not in self._kustomizations
             and file.path.parent not in self._others
-            and not _has_other_objects(file.data or b"")
+            and not _has_other_objects(file.data_unless_plain_workflow)
         ):
-            self._others.update(file.path.parents)
+            self._others.update(parents_of(file.path))
 
     def _add_helmfile(self, file: File) -> None:
         """Add a file with releases of helmfile."""
@@ -231,7 +232,7 @@ class Manifests(Discovery):
             if not self.found:
                 self.found = [path for path in others if self.tree.in_use(path) and not self._in_chart(path)]
                 self._plain.update(self.found)
-        self._others.update(parent for path in self.left_out for parent in path.parents)
+        self._others.update(parent for path in self.left_out for parent in parents_of(path))
         self._lost &= set(self.found)
         self._installing += sorted({chart / CHART for chart in self._charts if self._configures_cluster(chart)})
         roles = [path for path in self._roles if self.tree.in_use(path) and not self._in_chart(path)]
@@ -303,7 +304,9 @@ class Manifests(Discovery):
         return {kind for folder in folders for kind in self._templates[folder]}
 
     def _in_chart(self, path: Path) -> bool:
-        return bool(self._charts) and path not in self._values and not self._charts.isdisjoint((path, *path.parents))
+        return (
+            bool(self._charts) and path not in self._values and not self._charts.isdisjoint((path, *parents_of(path)))
+        )
 
     def _add_kustomizations(self) -> None:
         """Add the kustomizations that can move, change or omit the manifests."""
@@ -319,7 +322,7 @@ class Manifests(Discovery):
             parent
             for path in self._kustomizations
             if path not in kustomizations or path.suffix not in _SUFFIXES
-            for parent in path.parents
+            for parent in parents_of(path)
         )
 
     def options(self, paths: list[str]) -> object:
@@ -353,9 +356,7 @@ class Manifests(Discovery):
 
     def _widest_path(self, manifest: Path) -> str:
         """Return the highest folder that contains only manifests, otherwise the file."""
-        inside = [
-            folder for folder in manifest.parents if folder != self.tree.root and folder.is_relative_to(self.tree.root)
-        ]
+        inside = [folder for folder in parents_of(manifest) if is_below(folder, self.tree.root)]
         folder = next((folder for folder in reversed(inside) if folder not in self._others), None)
         return self.tree.relative(manifest) if folder is None else self.tree.relative(folder) + "/"
 

@@ -24,6 +24,7 @@ from auditor.analysis.production.names import (
 )
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.discovery.base import MAX_FILE, Tree
+from auditor.readers.folders import is_below, parents_of
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import Node, TextError
@@ -65,7 +66,7 @@ def _flux_folder(obj: Object, path: Path, repository: Path) -> Path:
     folder = _folder(repository, written)
     if folder.is_dir() or obj.node.text_at("spec", "sourceRef", "kind") in {"", "GitRepository"}:
         return folder
-    candidates = (_folder(parent, written) for parent in reversed(path.parents) if repository in parent.parents)
+    candidates = (_folder(parent, written) for parent in reversed(parents_of(path)) if repository in parent.parents)
     return next(filter(Path.is_dir, candidates), folder)
 
 
@@ -199,12 +200,12 @@ class ProductionFolders:
 
     def _applies_production(self, names: list[str], path: Path, folder: Path) -> bool:
         """Return whether the object in a file applies a folder such as `shop/prod` to production."""
-        is_named = self._root in folder.parents and ends_with_production(folder.name)
+        is_named = is_below(folder, self._root) and ends_with_production(folder.name)
         return is_named and not self._is_other(names, path.parent)
 
     def _is_other(self, names: list[str], *folders: Path) -> bool:
         """Return whether names and folders indicate another environment, and none of them indicates production."""
-        parts = [part for folder in folders for part in (folder, *folder.parents) if self._root in part.parents]
+        parts = [part for folder in folders for part in (folder, *parents_of(folder)) if is_below(part, self._root)]
         environments = [part for part in parts if part.parent.name in ENVIRONMENT_PARENTS]
         names = [*names, *(part.name for part in parts)]
         return not any(map(names_production, names)) and (
@@ -221,13 +222,13 @@ class ProductionFolders:
         return any(
             names_production(folder.name)
             and (folder.parent.name in ENVIRONMENT_PARENTS or (folder.parent / "base").is_dir())
-            for folder in path.parents
-            if self._root in folder.parents
+            for folder in parents_of(path)
+            if is_below(folder, self._root)
         )
 
     def _is_part_of_kustomization(self, path: Path) -> bool:
         """Return whether a kustomization in a folder around a file decides whether and where the file is applied."""
-        folders = path.parents[1:] if path in self._kustomizations else path.parents
+        folders = parents_of(path)[1:] if path in self._kustomizations else parents_of(path)
         return any(
             (other := folder / name) in self._kustomizations and self._is_production(other)
             for folder in folders
@@ -247,7 +248,7 @@ class ProductionFolders:
         return [
             path
             for path in inside
-            if built.isdisjoint(path.parent.parents if path in self._kustomizations else path.parents)
+            if built.isdisjoint(parents_of(path)[1:] if path in self._kustomizations else parents_of(path))
         ]
 
     @cached_property
@@ -255,7 +256,7 @@ class ProductionFolders:
         """Return folder -> the manifests and kustomizations in it, at any depth."""
         by_folder: dict[Path, list[Path]] = {}
         for path in (*self._manifests, *self._kustomizations):
-            for folder in path.parents:
+            for folder in parents_of(path):
                 by_folder.setdefault(folder, []).append(path)
         return by_folder
 

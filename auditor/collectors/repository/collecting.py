@@ -32,7 +32,7 @@ from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model import At, Fact, Gap
 from auditor.model.evidence import Assumed
 from auditor.model.facts.repository import Ownership, Repository, RiskPath, RuleFile
-from auditor.readers.folders import walk
+from auditor.readers.folders import walk_names
 from auditor.readers.git.missing import EMPTY_SUBMODULE, submodules
 from auditor.readers.text import memo
 from auditor.readers.text.files import Unreadable
@@ -148,22 +148,17 @@ def _missing_migration_gaps(declaration: Declaration, repository: RepositoryRoot
 def _list_files(repository: RepositoryRoot, nested_roots: Collection[Path]) -> _RepositoryFiles:
     tree = _RepositoryFiles(repository)
     skipped = {Path(os.path.relpath(root, repository.root)).as_posix() for root in nested_roots}
-    start = f"{repository.root}/"
-    for entry in walk(repository.root):
+    for entry in walk_names(repository.root):
         if isinstance(entry, tuple):
             folder = _decode_name(Path(os.path.relpath(entry[0], repository.root)).as_posix())
             errors = tree.empty_submodules if entry[1] == EMPTY_SUBMODULE else tree.unreadable
             errors["" if folder == "." else folder] = entry[1]
             continue
-        path = _decode_name(
-            str(entry).removeprefix(start)
-            if str(entry).startswith(start)
-            else entry.relative_to(repository.root).as_posix()
-        )
+        path = _decode_name(entry.name)
         if path.endswith("/.git"):
             skipped.add(path.removesuffix("/.git"))
         tree.files.append(path)
-        if entry.is_symlink() and entry.is_dir():
+        if entry.entry.is_symlink() and (entry.folder / entry.entry.name).is_dir():
             tree.folder_links.append(path)
     if skipped:  # other repositories and submodules: not this repository's files
         inside = _files_in(tree.files, skipped)

@@ -3,6 +3,7 @@ the user."""
 
 from __future__ import annotations
 
+import io
 import itertools
 import os
 import re
@@ -99,8 +100,8 @@ def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES, is_tra
     except (OSError, RuntimeError, ValueError) as error:
         raise Unreadable(describe_error(error)) from None
     try:
-        with os.fdopen(descriptor, "rb", buffering=0) as file:
-            state = os.fstat(file.fileno())
+        with io.FileIO(descriptor):
+            state = os.fstat(descriptor)
             for opened in _open_trackers if is_tracked else ():
                 opened.add(state.st_ino)
             if not stat.S_ISREG(state.st_mode):

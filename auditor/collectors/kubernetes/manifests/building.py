@@ -29,6 +29,7 @@ from auditor.collectors.kubernetes.manifests.unread_file import (
     facts_hidden_by_text,
 )
 from auditor.evidence.context import CollectContext
+from auditor.readers.folders import parents_of
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import Node, TextError, decode, is_template
@@ -178,7 +179,7 @@ class Build(Struct, dict=True):
                 self.subfolders |= {
                     file.parent: path
                     for file in kustomization.listed
-                    if path.parent in file.parent.parents and file.is_file()
+                    if path.parent in parents_of(file)[1:] and file.is_file()
                 }
                 self.inputs |= kustomization.inputs
                 self.components |= {path.parent} if kustomization.component else set()
@@ -220,7 +221,7 @@ class Build(Struct, dict=True):
     def unknown_changes(self, path: Path) -> Trouble | None:
         """Return the problem that makes the changes to a file unknown, None if they are known."""
         return (
-            next((self.lost[folder] for folder in (path, *path.parents) if folder in self.lost), None)
+            next((self.lost[folder] for folder in (path, *parents_of(path)) if folder in self.lost), None)
             if self.lost
             else None
         )

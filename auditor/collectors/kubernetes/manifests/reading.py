@@ -50,7 +50,7 @@ from auditor.collectors.kubernetes.manifests.substitution import is_scaler, unde
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
-from auditor.readers.folders import walk
+from auditor.readers.folders import parents_of, walk
 from auditor.readers.git.missing import missing_parts
 from auditor.readers.text import files
 from auditor.readers.text.hcl.files import TERRAFORM
@@ -190,7 +190,7 @@ def _add_chart(path: Path, context: CollectContext, manifests: Manifests) -> Non
 
 
 def _is_below(path: Path, folders: set[Path]) -> bool:
-    return any(parent in folders for parent in path.parents)
+    return not folders.isdisjoint(parents_of(path))
 
 
 def _add_declared_charts(path: Path, context: CollectContext, manifests: Manifests) -> None:

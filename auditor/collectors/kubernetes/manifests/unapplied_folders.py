@@ -20,6 +20,7 @@ from auditor.collectors.kubernetes.manifests.delivered_folders import FLUX, Deli
 from auditor.collectors.kubernetes.manifests.named_paths import NamedPaths
 from auditor.discovery.references import find_unreferenced
 from auditor.evidence.context import CollectContext
+from auditor.readers.folders import is_below, parents_of
 
 _COMMENTED_PATH = re.compile(rb"""^[ \t]*#[ \t#-]*path:[ \t]*["']?([\w./-]+)""", re.MULTILINE)
 
@@ -48,7 +49,9 @@ class UnappliedFolders:
         self, applied: Mapping[Path, Sequence[Delivery]], commented: Collection[Path], context: CollectContext
     ) -> None:
         self._applied, self._context = applied, context
-        self._commented = {folder for folder in commented if not any(other.is_relative_to(folder) for other in applied)}
+        self._commented = {
+            folder for folder in commented if not any(other == folder or is_below(other, folder) for other in applied)
+        }
         self._named: dict[Path, NamedPaths] = {}
         self._unnamed: dict[Path, bool] = {}
         self._unused: dict[Path, bool] = {}
@@ -74,7 +77,7 @@ class UnappliedFolders:
     def _paths_around(self, folder: Path) -> NamedPaths | None:
         """Return the paths in the repository that contains a folder, None for the repository itself."""
         repository = self._context.place_of(folder).root.absolute()
-        if repository not in folder.parents:
+        if repository not in parents_of(folder):
             return None
         if repository not in self._named:
             self._named[repository] = NamedPaths(repository)
@@ -84,7 +87,7 @@ class UnappliedFolders:
         """Return whether only an object that is commented out applies a folder."""
         return (
             bool(self._applied)
-            and not self._commented.isdisjoint((folder, *folder.parents))
+            and not self._commented.isdisjoint((folder, *parents_of(folder)))
             and not self._is_reached(folder)
         )
 
@@ -94,16 +97,16 @@ class UnappliedFolders:
         if self.is_commented_out(folder):
             return True
         repository = self._context.place_of(folder).root.absolute()
-        marked = (other for other in (folder, *folder.parents) if other.name.startswith("_"))
+        marked = (other for other in (folder, *parents_of(folder)) if other.name.startswith("_"))
         return any(self._is_unused(other, repository) for other in marked if repository in other.parents)
 
     def _is_unused(self, folder: Path, repository: Path) -> bool:
         if folder not in self._unused:
             self._unused[folder] = (
-                any(folder.parent in other.parents for other in self._applied)
+                any(is_below(other, folder.parent) for other in self._applied)
                 and folder.parent != repository
                 and not self._is_reached(folder)
-                and not any(other.is_relative_to(folder) for other in (*self._applied, *self._listed))
+                and not any(other == folder or is_below(other, folder) for other in (*self._applied, *self._listed))
                 and bool(find_unreferenced([folder], repository))
             )
         return self._unused[folder]
@@ -120,7 +123,7 @@ class UnappliedFolders:
         return (
             folder in self._applied
             or folder in self._listed
-            or any(parent in self._applied and kustomization_of(parent) is None for parent in folder.parents)
+            or any(parent in self._applied and kustomization_of(parent) is None for parent in parents_of(folder))
         )
 
     @cached_property
