@@ -348,7 +348,7 @@ def test_policy_new_says_how_to_enable_the_control(auditor, tmp_path):
     [
         ("is_array(job.images)", "is_array(job.stagee)"),
         ("reads: [job.name,", "reads: [job.stagee,"),
-        ("job := input.job[id]\n\tis_array(job.images)", "some id, job in input.job\n\tis_array(job.stagee)"),
+        ("job := input.job[id]\n\tis_array(job.images)", "job := input.job[id]\n\tjob.stagee != 1"),
     ],
 )
 def test_unknown_fact_field_is_refused(auditor, tmp_path, old, new):
