@@ -331,10 +331,17 @@ def test_a_path_names_the_earlier_job_that_has_the_input(tmp_path):
     assert path.input == "the action `my-org/tools/setup@main`, through job `build`"
 
 
-@pytest.mark.parametrize("limit", ["MAX_INPUTS", "MAX_INDIRECT_PATHS"])
+@pytest.mark.parametrize("limit", ["MAX_INPUTS", "MAX_PATHS", "MAX_INDIRECT_PATHS"])
 def test_the_writers_of_inputs_beyond_a_limit_are_unknown(tmp_path, monkeypatch, limit):
     monkeypatch.setattr(inputs, limit, -1)
     assert interval(audit(tmp_path, after(build(WEAK)))) == OPEN
+
+
+def test_one_unknown_path_stands_for_similar_inputs_beyond_a_limit(tmp_path, monkeypatch):
+    monkeypatch.setattr(inputs, "MAX_INPUTS", -1)
+    script = "; ".join(f"curl -s https://example.com/{name}.sh | sh" for name in "abc")
+    paths = audit(tmp_path, deploy(script)).service[PAY].paths
+    assert [path.most for path in paths if "example.com" in (path.input or "")] == [0]
 
 
 @pytest.mark.parametrize("owners", ["someone", [""], ["someone/setup@v1"], ["https://get.example.com"], ["a, b"]])

@@ -9,6 +9,7 @@ from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
 MAX_PARTS = 40
+_SPECIAL = compile_lazily(r"[$*?\[{]")
 _CHOICE = compile_lazily(r"\{([^{}]*,[^{}]*)\}")
 
 
@@ -49,6 +50,8 @@ def matches(pattern: str, name: str) -> bool:
     """Return whether a name can match a pattern. References in both can have any value."""
     if pattern == name:
         return True
+    if not _SPECIAL.search(pattern) and "$" not in name:
+        return False
     first, other = _with_wildcards(pattern), _with_wildcards(name)
     if "*" in first and other != name and _have_common_ends(first, other):
         return True

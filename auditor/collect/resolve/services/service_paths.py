@@ -28,6 +28,7 @@ class Effort(Struct):
     """The work for the inputs of a service. It grows with the square of the jobs if these share caches or outputs."""
 
     inputs: int = 0
+    paths: int = 0
     indirect_paths: int = 0
     """Paths through the inputs of other jobs."""
 

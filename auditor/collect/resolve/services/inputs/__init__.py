@@ -20,9 +20,12 @@ from auditor.model.facts.inputs import InputOrigin
 
 MAX_JOBS = 200
 """Jobs that are followed from one production job."""
-MAX_INPUTS, MAX_INDIRECT_PATHS = 200_000, 5000
+MAX_INPUTS, MAX_PATHS, MAX_INDIRECT_PATHS = 200_000, 20_000, 5000
 """For one service. The writers of further inputs are unknown."""
-_TOO_MANY = f"The service has more than {MAX_INPUTS:,} inputs, or {MAX_INDIRECT_PATHS:,} paths through other jobs."
+_TOO_MANY = (
+    f"The service has more than {MAX_INPUTS:,} inputs, {MAX_PATHS:,} paths, or {MAX_INDIRECT_PATHS:,} paths through "
+    "other jobs."
+)
 _HIDDEN = frozenset({"cache", "runner", "unknown"})
 """Origins whose content no reviewer of a later job sees."""
 _OF_VALUES = frozenset({"event", "starter", "variable"})
@@ -108,12 +111,27 @@ def list_writes(uses: Iterable[Use]) -> Iterator[Write]:
     for use in uses:
         if use.input.outsiders and use.input.origin == "run" and use.input.fixed:
             continue  # an artifact of this run: the job that uploads it is another input
-        use.effort.inputs += 1
-        is_over = use.effort.inputs > MAX_INPUTS or use.effort.indirect_paths > MAX_INDIRECT_PATHS
-        is_unknown = is_over and use.input.origin != "pinned"
-        writes = list(members.list_unknown(use, _TOO_MANY) if is_unknown else WRITERS[use.input.origin](use))
+        effort = use.effort
+        effort.inputs += 1
+        is_over = effort.inputs > MAX_INPUTS or effort.paths > MAX_PATHS or effort.indirect_paths > MAX_INDIRECT_PATHS
+        if is_over and use.input.origin != "pinned":
+            yield from _list_beyond_limit(use)
+            continue
+        writes = list(WRITERS[use.input.origin](use))
         yield from outsiders.list_writers(use, writes)
         yield from writes
+
+
+def _list_beyond_limit(use: Use) -> Iterator[Write]:
+    """Yield the outsiders who can choose an input. One unknown path stands for the similar inputs of a job."""
+    each = use.input
+    key = f"unknown {use.job and (use.job.pipeline, use.job.name)} {each.type} {each.origin} {each.fixed}"
+    is_first = key not in use.followed
+    use.followed.add(key)
+    if is_first or each.outsiders or use.repository.audit.all_gaps("job.inputs.outsiders"):
+        writes = list(members.list_unknown(use, _TOO_MANY))
+        yield from outsiders.list_writers(use, writes)
+        yield from writes if is_first else ()
 
 
 def add_input_paths(
@@ -155,6 +173,7 @@ def add_input_paths(
             )
             for owned in write.owner.with_owners(path) if write.owner is not None else [path]:
                 paths.add(owned)
+        paths.effort.paths = len(paths.jobs)
         paths.effort.indirect_paths += 0 if write.use.job is own.job else len(paths.jobs) - count
 
 
