@@ -20,6 +20,7 @@ from auditor.readers.shell.state import Arm, Choice, Command
 LISTS = ("touches", "publishes", "uploads", "tag_creations")
 Added = Mapping[Command, Mapping[str, Sequence[int]]]
 """Command -> list of actions -> the indexes of the items that the command added."""
+NO_EFFECTS: Mapping[str, Sequence[int]] = dict.fromkeys(LISTS, ())
 _REASON = "a value that the files do not contain selects the branch of the script that runs"
 _HINT = "Select the branch by the event or by a value in the pipeline file."
 

@@ -61,6 +61,7 @@ _OUTPUTS = frozenset({"--output", "--output-document", "-O", "-o"})
 _INSTALLED = "/installed"
 """Stands for the folder in which a program builds what it fetches itself."""
 _NAME = compile_lazily(r"[A-Za-z_]\w*")
+_LITERAL = compile_lazily(r"[\w./=:\[\]-]+")
 Output = list[Traced]
 """What commands print, in order."""
 Checked = dict[str, Traced]
@@ -82,6 +83,8 @@ class ScriptInputs(Struct, kw_only=True):
     """Path -> what the job has written to the file."""
     is_certain: bool = True
     """Whether the current command always runs."""
+    steps: int = 0
+    """The number of evaluated commands."""
     _variables: dict[str, Traced] = {}
     _tested: set[str] = set()
     _assigned: set[str] = set()
@@ -92,7 +95,6 @@ class ScriptInputs(Struct, kw_only=True):
     _returns: int = 0
     _arguments: Sequence[Traced] = ()
     _level: int = 0
-    _steps: int = 0
     _templates: list[str] = []
     """The files that the current pipe reads."""
 
@@ -191,8 +193,8 @@ class ScriptInputs(Struct, kw_only=True):
     def _run_pipe(self, pipe: tree.Pipe, stdin: Traced) -> Output:
         output, self._templates = Output(), []
         for index, part in enumerate(pipe.parts):
-            self._steps += 1
-            if self._steps > MAX_COMMANDS:
+            self.steps += 1
+            if self.steps > MAX_COMMANDS:
                 raise tree.ShellError("too many commands", 0)
             stdin = join(output, "\n") if index else stdin
             targets = [(redirect.operator, self._expand(redirect.target)) for redirect in part.redirects]
@@ -344,6 +346,9 @@ class ScriptInputs(Struct, kw_only=True):
             if word.raw in {'"$@"', '"${@}"'}:
                 words += self._arguments
                 continue
+            if _LITERAL.fullmatch(word.raw):
+                words.append(plain(word.raw))
+                continue
             pieces = [self._expand_piece(piece) for piece in word.pieces]
             unquoted += [value for piece, value in zip(word.pieces, pieces, strict=True) if not piece.quoted]
             value = join(pieces)
@@ -372,6 +377,8 @@ class ScriptInputs(Struct, kw_only=True):
 
     def _run_command(self, words: Sequence[Traced], stdin: Traced, at: At) -> Output:
         program, arguments = words[0], words[1:]
+        if program.texts in {("echo",), ("printf",)} and program.text not in self._functions:
+            return [self._trace_output(program.text, arguments, stdin, at)]
         name, texts = program.text.rpartition("/")[2], [word.text for word in arguments]
         if program.free_texts:  # a list such as "$@" starts with its program
             self.record([program.part(*(_FIRST_WORD.findall(text)[0] for text in program.texts))], at)

@@ -38,14 +38,15 @@ def run_script(
     errexit: bool = True,
     pipefail: bool = False,
     constants: Constants | None = None,
+    note_work: Callable[[int], None] = lambda _: None,
 ) -> State:
     """Evaluate a script and add its effects to `context.actions`. If the script cannot be parsed, all actions become
     unknown.
 
     `locate` returns the location of a line, counted from 0. `find_script` returns a script of the repository that this
     script calls. `errexit`, `pipefail`: the shell is started with these options. Files that earlier scripts of the job
-    wrote still exist. `constants`: the values that select the branches of `if` and `case`. Returns the state at the end
-    of the script.
+    wrote still exist. `constants`: the values that select the branches of `if` and `case`. `note_work`: as in
+    `run_once`. Returns the state at the end of the script.
     """
     known_variables = {
         name: values for name, values in context.variables.items() if any(values) and name not in context.secrets
@@ -69,7 +70,7 @@ def run_script(
         repository=describe_repository(context.workspace, context.find_own_path),
         constants=constants or Constants(),
     )
-    state, error = run_once(text, state, needs_all_variables=True)
+    state, error = run_once(text, state, needs_all_variables=True, note_work=note_work)
     if isinstance(error, ShellError):
         _mark_unreadable(context, f"the script cannot be parsed: {error.reason}", locate(error.line))
     elif error is not None:
@@ -94,9 +95,12 @@ def describe_repository(workspace: Workspace, find_own_path: Callable[[str], str
 
 def _interpret_commands(state: State, context: JobContext) -> None:
     """Record the effects of all commands."""
-    actions, added = context.actions, dict[Command, dict[str, Sequence[int]]]()
+    actions, added = context.actions, dict[Command, Mapping[str, Sequence[int]]]()
 
     def interpret(command: Command) -> None:
+        if not command.writes and command.name in {"echo", "printf"}:  # most commands of long scripts
+            added[command] = possible_effects.NO_EFFECTS
+            return
         counts = possible_effects.count_effects(actions)
         written_files.interpret_with_files(command, context)
         added[command] = possible_effects.list_added(command, counts, actions)

@@ -5,11 +5,16 @@ The work is counted and not timed, so that every machine gives the same report.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from msgspec import Struct
 
+from auditor.collectors.github_actions.workflow import Step
+
 MAX_OPERATIONS = 500_000
-STEP, COMMAND = 50, 2
-"""The operations for a step and for a command. Reading a value in an expression is one operation."""
+STEP, COMMAND = 50, 4
+"""The operations for a step, and for the first evaluation of a command. Reading a value in an expression, or tracing the
+values of a command, is one operation."""
 MAX_RUN_JOBS = 1200
 """Jobs of one workflow, with those of the workflows that it calls."""
 MAX_PAIRS = 125_000
@@ -27,12 +32,52 @@ class Budget(Struct, eq=False):
 
     operations: int = 0
     is_limited: bool = False
+    _remaining: dict[str, int] = {}
+    """Name of similar steps -> how often they are still to be evaluated."""
+    _lowest: dict[str, int] = {}
+    """Name of similar steps -> the fewest operations that one of them has needed."""
+    _expected: dict[str, int] = {}
+    """Name of similar steps -> the operations for the remaining ones, as soon as two are evaluated."""
+    _expected_sum: int = 0
+
+    def plan(self, steps: Iterable[Step], count: int) -> None:
+        """Record how often the steps of a job are to be evaluated."""
+        for name in map(_name_step, steps):
+            self._remaining[name] = self._remaining.get(name, 0) + count
+
+    def finish_step(self, step: Step, operations: int) -> None:
+        """Estimate the remaining work from that for a step. Raises TooLargeError if it is far beyond the limit: the
+        estimate is too high if results can be reused."""
+        name = _name_step(step)
+        is_repeated, lowest = name in self._lowest, min(operations, self._lowest.get(name, operations))
+        self._lowest[name], self._remaining[name] = lowest, max(self._remaining.get(name, 0) - 1, 0)
+        expected = lowest * self._remaining[name] if is_repeated else 0
+        self._expected_sum += expected - self._expected.get(name, 0)
+        self._expected[name] = expected
+        if self.operations > MAX_OPERATIONS // 10 and self.operations + self._expected_sum > 2 * MAX_OPERATIONS:
+            self._refuse()
+
+    def evaluate(self, commands: int) -> None:
+        """Count the first evaluation of commands. Raises TooLargeError."""
+        self.spend(COMMAND * commands)
 
     def spend(self, operations: int) -> None:
         """Count work. Raises TooLargeError."""
         self.operations += operations
-        if self.operations > MAX_OPERATIONS and self.is_limited:
+        if self.operations > MAX_OPERATIONS:
+            self._refuse()
+
+    def _refuse(self) -> None:
+        if self.is_limited:
             raise TooLargeError(
                 f"its steps, commands and expressions need more than {MAX_OPERATIONS:,} operations "
                 "for all events and matrix values"
             )
+
+
+def _name_step(step: Step) -> str:
+    """Return a name that is equal for steps with the same action or script, regardless of the arguments of a command."""
+    if step.run is None:
+        return step.uses.text if step.uses is not None else ""
+    text = step.run.text.strip()
+    return text if "\n" in text else " ".join(text.split()[:2])

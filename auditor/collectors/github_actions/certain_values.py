@@ -25,6 +25,8 @@ _RUN_VALUES = ("event_name", "ref", "ref_name", "ref_type", "head_ref", "base_re
 # Contexts whose values the files do not show. Those of other contexts differ between runs.
 _HIDDEN = compile_lazily(r"(?i)\b(?:vars|secrets|steps|needs|jobs|env|matrix)\b")
 
+_RUN_VARIABLES = {f"GITHUB_{key.upper()}": f"${{{{ github.{key} }}}}" for key in _RUN_VALUES}
+
 
 class CertainValues(Struct):
     """The variables that the steps of a job have written to GITHUB_ENV so far."""
@@ -78,16 +80,16 @@ class _RunVariables(Mapping[str, Options]):
         self._lookup = lookup
 
     def __getitem__(self, name: str) -> Options:
-        key = name.removeprefix("GITHUB_").lower()
-        if name != f"GITHUB_{key.upper()}" or key not in _RUN_VALUES:
-            raise KeyError(name)
-        return _list_options(Text(f"${{{{ github.{key} }}}}", self._lookup.node.job.at), self._lookup)
+        return _list_options(Text(_RUN_VARIABLES[name], self._lookup.node.job.at), self._lookup)
+
+    def __contains__(self, name: object) -> bool:
+        return name in _RUN_VARIABLES
 
     def __iter__(self) -> Iterator[str]:
-        return (f"GITHUB_{key.upper()}" for key in _RUN_VALUES)
+        return iter(_RUN_VARIABLES)
 
     def __len__(self) -> int:
-        return len(_RUN_VALUES)
+        return len(_RUN_VARIABLES)
 
 
 def list_written(state: State, path: str) -> dict[str, Options]:

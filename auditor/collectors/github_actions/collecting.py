@@ -71,6 +71,7 @@ def _analyze_folder(path: Path, config: Config, others: OtherRepositories, conte
     files = read_workflows(path, context)
     analysis = Analysis(_repository(files, config, others, context))
     analysis.items += _analyze_files(files, analysis, context)
+    analysis.repository.workspace.memo.clear()
     return analysis
 
 

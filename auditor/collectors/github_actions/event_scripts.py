@@ -73,8 +73,9 @@ class EventScripts(Struct):
             folder="" if folder == "." else folder,
             variables={name: options for name, options in given.environment.items() if _is_text(options)},
         )
-        state, error = run_once(lookup.fill(script.text), state, needs_all_variables=False)
-        lookup.run.budget.spend(STEP // 5 + len(given.environment) + state.steps // 2)
+        budget = lookup.run.budget
+        state, error = run_once(lookup.fill(script.text), state, needs_all_variables=False, note_work=budget.evaluate)
+        budget.spend(STEP // 5 + len(given.environment) + len(state.commands) // 2)
         return state if error is None else None
 
 

@@ -95,9 +95,11 @@ def divide(
             summaries = scripts.evaluate(nodes, replace(context, events=(event,)), run.jobs)[1]
         commands = tuple(map(summaries.get, run.jobs))
         groups.setdefault((run.signature, commands, is_target, has_own_tags and event.cause), []).append(run)
-    counts = (len(steps) * count_legs(nodes[job]) for first, *_ in groups.values() for job, steps, _ in first.signature)
-    if sum(counts) > MAX_RUN_STEPS:
+    jobs = [(nodes[job], steps) for first, *_ in groups.values() for job, steps, _ in first.signature]
+    if sum(len(steps) * count_legs(node) for node, steps in jobs) > MAX_RUN_STEPS:
         raise TooLargeError(f"it has more than {MAX_RUN_STEPS:,} steps for all events and matrix values")
+    for node, steps in jobs:
+        context.budget.plan((node.job.steps[number] for number, _ in steps), count_legs(node))
     pipelines = []
     for members in groups.values():
         events = tuple(run.event for run in members)

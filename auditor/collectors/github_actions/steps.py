@@ -18,7 +18,7 @@ from auditor.analysis.steps.scripts import read_outputs, run_script
 from auditor.analysis.steps.uploading import record_powershell_uploads
 from auditor.collectors.github_actions import DeclaredAction, known_actions, other_actions, request_code
 from auditor.collectors.github_actions.account_uses import AccountUses
-from auditor.collectors.github_actions.budget import COMMAND, STEP
+from auditor.collectors.github_actions.budget import STEP
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS
 from auditor.collectors.github_actions.conditions import (
     FAILED,
@@ -128,19 +128,22 @@ class StepReader(Struct, kw_only=True):
 
     def _run_steps(self, steps: Iterable[Step], lookup: Lookup, level: int) -> None:
         """Evaluate steps. `level`: the number of composite actions that contain them."""
-        written = self.values.written
+        written, budget = self.values.written, lookup.run.budget
         ordered = _order(tuple(steps))
         for position, step in enumerate(ordered):
             outer = [{name: text for name, text in layer.items() if name not in written} for layer in lookup.env]
             inner = replace(lookup, env=(step.env, *outer))
+            spent = budget.operations
             if may_run(step, inner):
-                lookup.run.budget.spend(STEP + len(self.context.variables))
+                budget.spend(STEP + len(self.context.variables))
                 before = count_effects(self.context.actions)
                 audience = self.outsiders.enter_step(step, inner, self.value_inputs.code)
                 self._run_step(step, inner, level, ordered[position + 1 :])
                 self.outsiders.leave_step(step, inner, self.value_inputs.code, audience)
                 self.credentials.add(step, inner, self.context.actions, before)
                 self.accounts.add(step, inner, self.context)
+            if not level:
+                budget.finish_step(step, budget.operations - spent)
 
     def _run_step(self, step: Step, lookup: Lookup, level: int, later_steps: list[Step]) -> None:
         actions = self.context.actions
@@ -222,8 +225,9 @@ class StepReader(Struct, kw_only=True):
             constants=self.values.certain.list_constants(
                 Text(script.text, script.at), lookup, may_be_replaced=may_be_replaced
             ),
+            note_work=lookup.run.budget.evaluate,
         )
-        lookup.run.budget.spend(COMMAND * state.steps)
+        lookup.run.budget.spend(len(state.commands) // 2)
         if actions.unreadable_reason:  # the effects of other steps are still known
             at, command = actions.unreadable_at or script.at, actions.unreadable_script or "run"
             self.context.add_unknown_effect(actions.unreadable_reason, at, command)

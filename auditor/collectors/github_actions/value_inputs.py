@@ -146,6 +146,7 @@ class ValueInputs(Struct):
             return
         reader.expressions = values
         checked = reader.run("".join([*parts, script.text[position:]]))
+        lookup.run.budget.spend(reader.steps)
         if not is_optional:
             lookup.traced[f"{lookup.node.id}#checked"] |= {origin.name: EMPTY for origin in checked}
         variables = lookup.traced.setdefault(f"{lookup.node.id}#env", {})

@@ -11,30 +11,38 @@ from typing import Any, TypeVar, cast
 
 from msgspec import Struct
 
-MAX_SIZE = 30_000
-"""Size of all results that are kept, in recorded commands. One needs about 3 KB."""
+MAX_BYTES = 64 * 1024 * 1024
+"""Approximate memory for the results. They are not in the cache of `text/memo.py`, from which they would displace files."""
 MAX_RESULTS = 64
 """Results for one key."""
+_ENTRY_BYTES, _READ_BYTES = 1000, 300
 T = TypeVar("T")
 Readers = Mapping[str, Callable[[str], Any]]
 """Functions that return a file, a variable or another value by its name."""
 _Reads = dict[tuple[str, str], object]
 
 
-class Memo(Struct):
-    """The results for one repository."""
+class _Entry(Struct, frozen=True):
+    reads: _Reads
+    result: object
+    size: int
 
-    _results: dict[Hashable, list[tuple[_Reads, object]]] = {}
+
+class Memo(Struct):
+    """The results for one repository. If it is full, those that were not used for the longest time are removed."""
+
+    _entries: dict[Hashable, list[_Entry]] = {}
     _size: int = 0
 
     def evaluate(self, key: Hashable, readers: Readers, compute: Callable[[Readers], tuple[T, int]]) -> T:
-        """Return the result of `compute`, which also returns its size. Do not modify the result.
+        """Return the result of `compute`, which also returns its size in bytes. Do not modify the result.
 
         It may depend only on `key`, and on the values that `compute` gets from the readers that it receives.
         """
-        for earlier, kept in self._results.get(key, ()):
-            if all(readers[reader](name) == value for (reader, name), value in earlier.items()):
-                return cast("T", kept)
+        for entry in self._entries.get(key, ()):
+            if all(readers[reader](name) == value for (reader, name), value in entry.reads.items()):
+                self._entries[key] = self._entries.pop(key)
+                return cast("T", entry.result)
         reads = _Reads()
 
         def read(reader: str, name: str) -> object:
@@ -43,8 +51,15 @@ class Memo(Struct):
             return reads[reader, name]
 
         result, size = compute({reader: partial(read, reader) for reader in readers})
-        if self._size + size > MAX_SIZE:
-            self._results, self._size = {}, 0
-        self._results[key] = [(reads, result), *self._results.get(key, ())][:MAX_RESULTS]
-        self._size += size + 1
+        self._add(key, _Entry(reads, result, size + _ENTRY_BYTES + _READ_BYTES * len(reads)))
         return result
+
+    def clear(self) -> None:
+        """Remove all results."""
+        self._entries, self._size = {}, 0
+
+    def _add(self, key: Hashable, entry: _Entry) -> None:
+        entries = self._entries[key] = [entry, *self._entries.pop(key, ())]
+        self._size += entry.size - (entries.pop().size if len(entries) > MAX_RESULTS else 0)
+        while self._size > MAX_BYTES:
+            self._size -= sum(each.size for each in self._entries.pop(next(iter(self._entries))))

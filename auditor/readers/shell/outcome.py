@@ -29,12 +29,11 @@ def find_tested_commands(words: list[str], state: State) -> list[Command]:
         name = word.strip("${}")
         tested += state.saved_statuses.get(name, []) if name != "?" else state.last_commands
     text, variables = "\0".join(words), find_variables(word.raw for word in state.written_words)
-    return tested + [
-        command
-        for command in state.commands
-        if (command.nested and len(command.output) > 3 and command.output in text)
-        or (command.flags and not command.flags.isdisjoint(variables))
-    ]
+    for output in filter(text.__contains__, state.captured):
+        tested += state.captured[output]
+    for name in variables:
+        tested += state.flags.get(name, ())
+    return tested
 
 
 def add_failure_handlers(failing: Iterable[Command], handlers: Sequence[Command]) -> None:
@@ -80,11 +79,11 @@ class Branch(NamedTuple):
     ends_loop: bool
 
 
-def mark_branch(branch: Branch, other_commands: Sequence[Command], other_flags: set[str]) -> None:
+def mark_branch(branch: Branch, other_commands: Sequence[Command], other_flags: set[str], state: State) -> None:
     """Mark the commands of an `if` that run only for one result of the condition. `other_commands` and `other_flags`:
     the commands of later branches, and the variables that `else` sets."""
+    state.add_flags(branch.flags | other_flags, branch.conditions)
     for condition in branch.conditions:
-        condition.flags |= branch.flags | other_flags
         condition.ends_script = condition.ends_script or (branch.ends_script and not branch.negated)
         condition.ends_loop = condition.ends_loop or (branch.ends_loop and not branch.negated)
         add_failure_handlers([condition], branch.body if branch.negated else other_commands)

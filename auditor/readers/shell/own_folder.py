@@ -11,6 +11,7 @@ WORKSPACE = "/workspace"
 _MAX_LENGTH = 200
 _QUOTES = compile_lazily(r"""["']|(?<= )(?:-- |-P |-L )| ?(?:[&12]?> ?/dev/null|2>&1)|CDPATH=\S* """)
 _VARIABLE = compile_lazily(r"\$\{(\w+)(?:\[0\])?(?::-\$0)?\}|\$(\w+)")
+_PROGRAM = compile_lazily(r"dirname|realpath|readlink|pwd|--show-toplevel")
 _PATH = rf"({WORKSPACE}(?:/[\w.@+/-]*)?)"
 _SUBSTITUTION = compile_lazily(
     rf"\$\( ?(?:dirname {_PATH}|(?:realpath|readlink -f) {_PATH}|cd {_PATH} ?(?:&&|;) ?pwd(?: -[LP])?"
@@ -25,11 +26,12 @@ def locate_script(path: str, folder: str) -> str:
 
 def evaluate_folder(text: str, state: State) -> str:
     """Return the path that a substitution such as `$(cd "$(dirname "$0")" && pwd)` prints, "" for other commands."""
-    if not state.started_script or len(text) > _MAX_LENGTH:
+    if not state.started_script or len(text) > _MAX_LENGTH or not _PROGRAM.search(text):
         return ""
     own = {"0": (state.started_script,), "BASH_SOURCE": (state.current_script,)}
 
     def insert(name: str, written: str) -> str:
+        state.note_variable(name)
         values = own.get(name) or state.variables.get(name, ())
         return values[0] if len(values) == 1 else written
 

@@ -41,14 +41,15 @@ def _parse(text: str) -> tuple[Item, ...]:
         raise ShellError("the script is nested too deeply", cursor.line()) from None
 
 
-_SHORT = 2048
+_SHORT, _LONG = 2048, 32 * 1024
 _parse_short = cache_short_texts(_parse, entries=256, length=_SHORT)
-_parse_long = cache_short_texts(_parse, entries=16, length=32 * 1024)  # files that several jobs run or source
+_parse_long = cache_short_texts(_parse, entries=16, length=_LONG)  # files that several jobs run or source
+_parse_longest = cache_short_texts(_parse, entries=2, length=256 * 1024)
 
 
 def parse(text: str) -> tuple[Item, ...]:
     """Return the syntax tree of a script. Do not modify it. Raises ShellError."""
-    return _parse_short(text) if len(text) <= _SHORT else _parse_long(text)
+    return (_parse_short if len(text) <= _SHORT else _parse_long if len(text) <= _LONG else _parse_longest)(text)
 
 
 def parse_items(cursor: Cursor, until: frozenset[str]) -> list[Item]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import nullcontext
 from functools import partial
 
@@ -54,9 +54,12 @@ def run(text: str, state: State) -> None:
         command.why = command.why or "a trap always ends the script successfully"
 
 
-def run_once(text: str, start: State, *, needs_all_variables: bool) -> tuple[State, ShellError | Unreadable | None]:
+def run_once(
+    text: str, start: State, *, needs_all_variables: bool, note_work: Callable[[int], None]
+) -> tuple[State, ShellError | Unreadable | None]:
     """Return the state after a script, and the error that ended it. Do not modify the state, because later calls share
-    it. `needs_all_variables`: whether `Command.variables` must also be correct for those that the script does not read."""
+    it. `needs_all_variables`: whether `Command.variables` must also be correct for those that the script does not read.
+    `note_work` receives the number of evaluated commands, which is 0 for an earlier result."""
     given, variables, repository = start.constants, dict(start.variables), start.repository
 
     def evaluate(readers: Readers) -> tuple[tuple[State, ShellError | None], int]:
@@ -66,8 +69,8 @@ def run_once(text: str, start: State, *, needs_all_variables: bool) -> tuple[Sta
         try:
             run(text, start)
         except ShellError as error:
-            return (start, error.with_traceback(None)), len(start.commands)
-        return (start, None), len(start.commands)
+            return (start, error.with_traceback(None)), len(text) + start.estimate_bytes()
+        return (start, None), len(text) + start.estimate_bytes()
 
     sources: Readers = {
         "script": start.find_script,
@@ -83,6 +86,8 @@ def run_once(text: str, start: State, *, needs_all_variables: bool) -> tuple[Sta
         return repository.memo.evaluate(key, sources, evaluate)
     except Unreadable as error:
         return start, error
+    finally:
+        note_work(start.steps)
 
 
 def run_nested(tree: tuple[Item, ...], state: State, context: Context) -> str:
@@ -133,8 +138,8 @@ def _run_item(item: Item, context: Context, state: State) -> str:
             printed = fork.run(run_pipe, occurs=runs in truth.occurring) if runs in truth.possible else printed
             fork.run(str, occurs=(not runs) in truth.occurring)
             fork.finish()
-        for command in ranges[-1] if ranges else []:
-            command.flags |= set(state.assigned_variables[assigned:])
+        if ranges:
+            state.add_flags(state.assigned_variables[assigned:], ranges[-1])
         ranges.append(state.commands[first:])
     if len(ranges) > 1:
         outcome.mark_chain(item, ranges)
@@ -424,7 +429,7 @@ def _run_if(node: If, context: Context, state: State) -> str:
     fork.finish()
     other_commands, other_flags = state.commands[start:], set(state.assigned_variables[assigned:])
     for branch in reversed(evaluated):
-        outcome.mark_branch(branch, other_commands, other_flags)
+        outcome.mark_branch(branch, other_commands, other_flags, state)
         other_commands = [*branch.conditions, *branch.body, *other_commands]
     return "\n".join(text for text in printed if text)
 

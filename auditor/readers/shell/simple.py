@@ -513,6 +513,8 @@ def _record_command(words: list[str], call: Invocation, at: At, context: Context
             tested.fails, tested.why = True, ""
     _write_files(recorded, state)
     state.commands.append(recorded)
+    if recorded.nested and len(printed) > 3:
+        state.captured.setdefault(printed, []).append(recorded)
     state.last_commands = [recorded]
     return printed
 

@@ -7,6 +7,7 @@ if a branch may have set it.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from functools import cached_property
 
 from msgspec import Struct, field
 from msgspec.structs import replace
@@ -33,7 +34,7 @@ class TaskShell(Struct, eq=False):
     folder: str
 
 
-class Command(Struct, eq=False):
+class Command(Struct, eq=False, dict=True):
     """A command with its arguments after expansion."""
 
     words: list[str]
@@ -72,8 +73,6 @@ class Command(Struct, eq=False):
     """The commands that run if this command fails."""
     tested_commands: list[Command] = []
     """The commands whose result this command tests."""
-    flags: set[str] = set()
-    """Variables that are set depending on the result."""
     ends_loop: bool = False
     """Whether `break` runs if the command succeeds."""
     ends_script: bool = False
@@ -84,8 +83,9 @@ class Command(Struct, eq=False):
         line = getattr(word, "line", None)
         return self.at if line is None or self.locate is None else self.locate(line)
 
-    @property
+    @cached_property
     def name(self) -> str:
+        """The program without its folder. To change it, create a new command with `replace`."""
         return str(self.words[0].rpartition("/")[2]) if self.words else ""
 
     @property
@@ -232,6 +232,10 @@ class State(Struct):
     aliases: dict[str, str] = {}
     saved_statuses: dict[str, list[Command]] = {}
     """Variable that contains an exit code -> the commands that it is from."""
+    captured: dict[str, list[Command]] = {}
+    """The output of commands in substitutions -> these commands."""
+    flags: dict[str, set[Command]] = {}
+    """Variable -> the commands on whose result it depends whether the variable is set."""
     trap_commands: list[Command] = []
     """Commands of a trap for failures."""
     assigned_variables: list[str] = []
@@ -322,6 +326,25 @@ class State(Struct):
     def share(self) -> None:
         """Mark variables and files as used by a command, so that the next change copies them."""
         self._shared = True
+
+    def estimate_bytes(self) -> int:
+        """Return the approximate memory of the results. Commands share their variables and files until these change."""
+        owners: list[Command | State] = [*self.commands, self]
+        variables = {id(each.variables): each.variables for each in owners}.values()
+        files = {id(each.files): each.files for each in owners}.values()
+        texts = {id(text): text for each in files for text in each.values()}.values()
+        size = 4000 + sum(200 + 30 * len(each) for each in (*variables, *files)) + sum(map(len, texts))
+        size += sum(60 + len(value) for value in self.assigned_values)
+        size += sum(300 + 8 * (len(arm.commands) + len(arm.values)) for each in self.choices for arm in each.arms)
+        for command in self.commands:
+            size += 1000 + 170 * len(command.words) + 2 * sum(map(len, command.words)) + len(command.output)
+            size += len(command.stdin) + 50 * len(command.on_failure) + 8 * len(command.tested_commands)
+        return size
+
+    def add_flags(self, names: Iterable[str], commands: list[Command]) -> None:
+        """Record variables that are set depending on the result of commands."""
+        for name in names:
+            self.flags.setdefault(name, set()).update(commands)
 
     def add_unread(self, message: str, at: At, command: str, *, is_hidden: bool = True) -> None:
         """Record a command that is not evaluated. `is_hidden`: the text of the commands that it runs is unknown."""

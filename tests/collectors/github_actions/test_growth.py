@@ -6,8 +6,10 @@ import sys
 import pytest
 
 from auditor.collectors.github_actions import budget, pipelines
-from auditor.readers.shell import run
+from auditor.model.place import At
+from auditor.readers.shell import memo, run
 from auditor.readers.shell.runners import makefile
+from auditor.readers.shell.state import Repository, Script, State
 
 PUSH = "on: {push: {branches: [main]}}\njobs:\n"
 DEPLOY = "helm upgrade app ./chart -n production"
@@ -107,3 +109,47 @@ def test_a_workflow_beyond_a_limit_is_a_gap(collect_jobs, monkeypatch, module, l
     monkeypatch.setattr(module, limit, 4)
     assert collect_jobs(chain(5)) == []
     assert {gap.kind for gap in collect_jobs.gaps if reason in gap.reason} >= {"pipeline", "job", "gate", "deployment"}
+
+
+def test_a_script_is_evaluated_again_if_the_variable_with_its_folder_differs():
+    def find_script(path):
+        return Script('cd "$(dirname "$TOOL")"', locate) if path == "run.sh" else None
+
+    def locate(line):
+        return At(source="workflow", line=line + 1)
+
+    def list_words(tool):
+        start = State(locate, find_script, str, repository, variables={"TOOL": (tool,)})
+        state, _ = run.run_once("bash run.sh", start, needs_all_variables=False, note_work=lambda _: None)
+        return state.commands[-1].words
+
+    repository = Repository()
+    assert list_words("/workspace/a/tool") == ["cd", "/workspace/a"]
+    assert list_words("/workspace/b/tool") == ["cd", "/workspace/b"]
+
+
+def test_the_results_that_were_not_used_for_the_longest_time_are_removed_at_the_limit():
+    results, computed = memo.Memo(), []
+    for key in "abacab":
+        results.evaluate(key, {}, lambda _, key=key: (computed.append(key), memo.MAX_BYTES * 2 // 5))
+    assert computed == ["a", "b", "c", "b"]
+
+
+def test_the_size_of_a_result_includes_its_texts():
+    def estimate(text):
+        state = State(lambda _: At(source="workflow"), lambda _: None, str)
+        run.run(f"echo {text} >> file\n" * 10, state)
+        return state.estimate_bytes()
+
+    assert estimate("a" * 1000) > estimate("a") + 50_000
+
+
+@pytest.mark.parametrize(("count", "evaluated"), [(8, 8), (60, 2)])
+def test_repeated_scripts_are_refused_from_an_estimate(collect_jobs, tmp_path, monkeypatch, count, evaluated):
+    (tmp_path / "test.sh").write_text("pytest $1\n" * 100)
+    monkeypatch.setattr(budget, "MAX_OPERATIONS", 6000)
+    texts, run_script = [], run.run
+    monkeypatch.setattr(run, "run", lambda text, state: (texts.append(text), run_script(text, state)))
+    jobs = collect_jobs(PUSH + "".join(job(f"j{index}", script=f"bash test.sh {index}") for index in range(count)))
+    assert len(texts) == evaluated
+    assert bool(jobs) == (count == evaluated) != any("6,000 operations" in gap.reason for gap in collect_jobs.gaps)

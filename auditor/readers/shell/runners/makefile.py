@@ -78,7 +78,7 @@ def _read_makefile(file: Script, call: Call, folder: str, given: dict[str, str])
         own = replace(call, read_file=readers["file"], find_variable=readers["variable"])
         makefile = _Makefile(own, folder, given, {"MAKE": "make"} | given)
         _parse_makefile(file, makefile)
-        return makefile, makefile.line_count // 4  # a line needs less memory than a command
+        return makefile, len(file.text) + 400 * makefile.line_count
 
     sources: Readers = {"file": call.read_file, "variable": call.find_variable}
     parsed = call.repository.memo.evaluate((file, folder, *given.items()), sources, parse)

@@ -62,7 +62,7 @@ def find_workspace(call: Call, folder: str) -> tuple[Package, list[Package]] | N
     def find(readers: Readers) -> tuple[tuple[Package, list[Package]] | None, int]:
         repository = replace(call.repository, list_folders=readers["folders"])
         found = _read_workspace(replace(call, read_file=readers["file"], repository=repository), folder)
-        return found, 10 * len(found[1]) if found is not None else 0
+        return found, 10 * sum(len(each.file.text) for each in (found[0], *found[1])) if found is not None else 0
 
     sources: Readers = {"file": call.read_file, "folders": call.repository.list_folders}
     return call.repository.memo.evaluate(("workspace", folder), sources, find)
