@@ -181,3 +181,10 @@ def test_a_template_does_not_change_the_shared_nodes():
         rendered = partial_templates.render("a: 1\n{{- if .Values.x }}\nb: 2\n{{- end }}\n", {})
     assert rendered.documents[0].text_at("b") != "2"
     assert [document.text_at("b") for document in parsed] == ["2", "2"]
+
+
+def test_only_the_last_result_above_the_limit_is_kept():
+    with memo.share_caches(1000):
+        for name, size in (("first", 2000), ("small", 10), ("last", 2000)):
+            memo.keep((name,), name, size)
+        assert [memo.take((name,)) for name in ("first", "small", "last", "last")] == [None, "small", "last", None]

@@ -25,10 +25,15 @@ class _Cache:
 
     def __init__(self, limit: int) -> None:
         self.entries: dict[Hashable, tuple[Any, int]] = {}
+        self.oversized: dict[Hashable, Any] = {}
+        """The last result of `keep` that had no room."""
         self._limit, self._size = limit, 0
 
+    def has_room(self, size: int) -> bool:
+        return size <= self._limit // 2
+
     def add(self, key: Hashable, result: object, size: int) -> None:
-        if size > self._limit // 2:
+        if not self.has_room(size):
             return
         if self._size + size > self._limit:
             while self._size + size > self._limit * 3 // 4:
@@ -37,7 +42,7 @@ class _Cache:
         self._size += size
 
     def remove(self, key: Hashable) -> Any:
-        result, size = self.entries.pop(key, (None, 0))
+        result, size = self.entries.pop(key, (self.oversized.pop(key, None), 0))
         self._size -= size
         return result
 
@@ -56,9 +61,14 @@ def share_caches(limit: int = MAX_BYTES) -> Iterator[None]:
 
 
 def keep(key: tuple[Hashable, ...], result: object, size: int) -> None:
-    """Keep a result of `size` bytes for `take`, if there is room."""
-    if (cache := _active.get()) is not None:
+    """Keep a result of `size` bytes for `take`. One result can exceed the limit, because computing it again would need
+    the same memory."""
+    if (cache := _active.get()) is None:
+        return
+    if cache.has_room(size):
         cache.add(key, result, size)
+    else:
+        cache.oversized = {key: result}
 
 
 def take(key: tuple[Hashable, ...]) -> Any:
