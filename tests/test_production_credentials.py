@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 import yaml
 
-from tests import auditing
+from tests import auditing, test_production_jobs
 
 PUSH = {"push": {"branches": ["main"]}}
 HELM = "helm upgrade --install shop ./chart --namespace prod"
@@ -289,3 +289,12 @@ def test_the_name_of_a_resource_may_be_an_argument(tmp_path):
 
     [finding] = results(report, "credentials.not_on_argv")["cd.yml/deploy"].findings
     assert "`DB_PASSWORD`" in finding.message
+
+
+@pytest.mark.parametrize(
+    ("secret", "is_reported"), [("SITE_URL", False), ("LOG_DATASET", False), ("DATABASE_URL", True)]
+)
+def test_an_address_in_an_argument_is_no_leak(tmp_path, secret, is_reported):
+    test_production_jobs.write(tmp_path, {"go": test_production_jobs.job({"run": f"zork ${{{{ secrets.{secret} }}}}"})})
+    (fact,) = auditing.collect(tmp_path).job.values()
+    assert bool(fact.disclosures) == is_reported

@@ -68,6 +68,8 @@ SINGLE_JOBS = [
     ("go", job(step('rsync -a dist/ "$TEMPLATE_TARGET"', "SSH_KEY")), "assumed"),
     ("from-staging", job(step("azure/webapps-deploy@v3", **{"with": {"app-name": "${{ vars.PROD_APP }}"}})), "scope"),
     ("go", job(step("flyctl deploy")), "assumed"),
+    ("readme", job(step("zork sync --stage production", name="Publish the README")), "no"),
+    ("ship", job(step("zork up", "AXIOM_TOKEN")), "no"),
     ("go", job(step("npx zork deploy")), "assumed"),
     ("ship", job(step("zork up")), "assumed"),
     ("go", job(step("zork up", name="Deploy")), "assumed"),

@@ -42,7 +42,7 @@ from auditor.reports.text import lines
     envvar="AUDITOR_ACCESS_FORMAT",
     help=f"Format, with an optional file; can be repeated. Formats: {', '.join(FORMATS)}.",
 )
-@common.option("--start-review", is_flag=True, help="Write the file in which a reviewer decides about a stored run.")
+@common.option("--start-review", is_flag=True, help="Write the file for an access review of a stored run.")
 @common.option("--pseudonyms", is_flag=True, help="Replace the names of people.")
 def command(
     name: str,

@@ -53,7 +53,7 @@ def command(
     """Evaluate a folder and report the findings.
 
     PATH is the folder to evaluate (default: the current folder). Its configuration is the auditor.yaml in this folder
-    or in the next parent folder of the same Git repository. You do not need a configuration to start.
+    or in the closest parent folder of the same Git repository. You do not need a configuration to start.
     """
     runtime = common.open_runtime(demo=demo, **selection)
     with Alerts(path, runtime, store=store, save=not no_store):  # a scheduled job also reports a wrong option

@@ -54,7 +54,7 @@ def command(
     """Write the register of changes to production.
 
     The register has one row for each change: who wrote, approved and merged it, and whether it was tested and deployed
-    with approval. What is read stays in the run store, because GitHub deletes much of it. A period that is already
+    with approval. The data is saved in the run store, because GitHub deletes much of it. A period that is already
     stored needs no network.
 
     \b
@@ -62,7 +62,7 @@ def command(
       0  No deviation and no unknown result
       1  A deviation, a contradiction, or sources that do not match
       2  The command could not run
-      3  No deviation, but an unknown result or a time that is not read yet
+      3  No deviation, but an unknown result or days that were not read
       4  There are no changes in the period
     """  # noqa: D301 - click reads the backspace
     targets = output.parse_targets(formats, FORMATS)

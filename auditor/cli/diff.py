@@ -23,8 +23,9 @@ def command(old: Path, new: Path, store: str | None, formats: tuple[str, ...], e
     OLD and NEW are two JSON reports, two evidence files, or two runs in the run store: a number, `latest`, `previous`
     or a date. The output names the cause of each difference, and all changes of the rules.
 
-    A commit is named only if it made the whole change, so a shallow clone names fewer. Git does not verify its author.
-    Two JSON reports give more unknown causes than two runs or evidence files.
+    A commit is named as the cause only if it made the whole change. In a shallow clone, fewer commits can be named. Git
+    does not verify a commit's author. More causes are unknown if you compare JSON reports instead of runs or evidence
+    files.
 
     The exit code is 1 if NEW has a new or worse finding.
     """

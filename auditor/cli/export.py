@@ -24,7 +24,7 @@ FILE = click.Path(path_type=Path, dir_okay=False, exists=True)
     "--sample",
     type=common.WholeNumber(1),
     metavar="N",
-    help="Number of changes, and of other events of each control, to sample (default: no sample).",
+    help="Sample size for changes, and for each control's other events (default: no sample).",
 )
 @common.option("--seed", type=int, default=1, metavar="N", help="Seed of the sample (default: 1).")
 @common.option("--pseudonyms", is_flag=True, help="Replace names of people, and omit texts that could contain them.")

@@ -186,8 +186,8 @@ def _affected(noun: str, numbers: list[int]) -> str:
 def secrets(store: str | None, has_value: bool, form: str) -> int:
     """Find the runs that contain a secret.
 
-    The command lists the secrets that this version would have redacted, without their values. For any other secret, use
-    `--value`. The exit code is 1 if a run contains one.
+    The command lists the secrets that this version of `auditor` recognizes, without their values. To search for any
+    other secret, use `--value`. The exit code is 1 if a run contains a secret.
     """
     runtime = common.open_runtime()
     opened = lookup.open_store(store, runtime)

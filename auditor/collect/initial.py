@@ -21,8 +21,8 @@ _BUILDERS = {
 """Examples of `builder.id` by source."""
 _PEOPLE = "  # people: {dana: [dana@example.com, dana-gh]}  # all accounts of a person in Git, gocdnext and GitHub"
 _CHOICE = """\
-# Every finding with severity high or critical fails the audit. To start with access (people, branches, credentials),
-# and only report the five prerequisites until your team is ready, remove the `#` in the next two lines.
+# Every finding with severity high or critical fails the audit. To report signatures, digests, migrations, rollouts
+# and attestations without failing until your team is ready, remove the `#` in the next two lines.
 # controls:
 #   advise: ["signatures.*", "digests.*", "migrations.*", "rollouts.*", "attestations.*"]"""
 _WAIVERS = """\

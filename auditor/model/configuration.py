@@ -38,8 +38,8 @@ class Production(Record, frozen=True, kw_only=True):
     clusters: list[str] = []
     """Kubernetes clusters. Empty for all."""
     repositories: list[str] = []
-    """Repositories to evaluate. Empty for all repositories that are listed by name in `sources`, and those that a glob
-    matches and that contain pipelines."""
+    """Repositories to evaluate. If empty, every repository that `sources` lists by name is evaluated. A repository that
+    only a glob matches is evaluated if it contains pipelines."""
     branches: list[str] = []
     """Production branches in addition to the default branch."""
     secrets: list[str] = msgspec.field(default_factory=lambda: ["PROD_*", "COSIGN_*"])
@@ -47,9 +47,10 @@ class Production(Record, frozen=True, kw_only=True):
     count without being listed."""
     jobs: list[str] | msgspec.UnsetType = msgspec.UNSET
     """Jobs that change production, whatever their target is named: `PIPELINE/JOB` or `REPOSITORY#PIPELINE/JOB`.
-    The events and the environment in parentheses are optional."""
+    You can omit the events and the environment that a job's ID has in parentheses."""
     excluded_jobs: list[str] | msgspec.UnsetType = msgspec.UNSET
-    """Jobs that do not change production, unless the other settings list their target or credential."""
+    """Jobs that do not change production. You cannot exclude a job whose target or credential is listed under
+    `scope.production`."""
 
 
 class Stage(Record, frozen=True, kw_only=True):
@@ -97,8 +98,8 @@ class LeaversFile(Record, frozen=True, kw_only=True):
     name_column: str = ""
     """Header of the column with the login, e-mail address or name. Empty for the usual headers."""
     date_column: str = ""
-    """Header of the column with the last day. Empty for the usual headers. Of these, the first filled one counts:
-    `Last day`, `Termination date`, `Contract end date`."""
+    """Header of the column with the last day. Empty for the usual headers. If a row has several dates, the first in
+    this order counts: `Last day`, `Termination date`, `Contract end date`."""
 
 
 class CommonScope(Record, frozen=True, kw_only=True):
@@ -119,20 +120,22 @@ class CommonScope(Record, frozen=True, kw_only=True):
     gocdnext. Their approvals do not count. GitHub Apps and service accounts of gocdnext are recognized without this
     setting."""
     people: dict[str, list[str]] = {}
-    """Name of a person -> all their accounts: logins on GitHub, e-mail addresses in Git and gocdnext, user names in
-    clusters, and the machine accounts, Apps (`NAME[bot]`) and deploy keys (`deploy-key:TITLE`) whose key they hold.
-    A service account of gocdnext is `NAME@service-account`. Several people can list the same machine account: each of
-    them has its permissions, and its activity is attributed to none of them. A deploy key that is not listed belongs to
-    the person who added it. Other machine accounts and Apps that are not listed give no person a permission."""
+    """Name of a person -> all their accounts. List logins on GitHub, e-mail addresses in Git and gocdnext, and user
+    names in clusters. Also list the machine accounts, Apps (`NAME[bot]`) and deploy keys (`deploy-key:TITLE`) whose key
+    they hold. A service account of gocdnext is `NAME@service-account`. You can list the same machine account for
+    several people: each of them has its permissions, and its activity is attributed to none of them. A deploy key that
+    is not listed belongs to the person who added it. The permissions of other unlisted machine accounts and Apps are
+    not attributed to any person."""
     credentials: dict[str, str] | msgspec.UnsetType = msgspec.UNSET
     """Name of a secret -> the account on GitHub that it acts as: a login, `NAME[bot]` for an App, or
     `deploy-key:TITLE`. Everyone who can read the secret has the permissions of this account. An entry applies to the
     secrets with this name in all repositories. Without an entry, the number of people is unknown if a step approves,
     merges or pushes with the secret."""
     trusted_owners: list[str] | msgspec.UnsetType = msgspec.UNSET
-    """Owners on GitHub and in registries, and hosts of downloads, whose mutable code production jobs may run. Names or
-    globs. The list replaces the default: the makers of the clouds, Docker, Helm and Sigstore. The makers of GitHub
-    Actions and gocdnext are always trusted. Unpinned code of other owners makes the number of people unknown."""
+    """Third parties whose unpinned code may run in production jobs. List owners on GitHub or in registries, and
+    download hosts, as names or globs. The list replaces the default: the makers of the clouds, Docker, Helm and
+    Sigstore. The makers of GitHub Actions and gocdnext are always trusted. Unpinned code of other owners makes the
+    number of people unknown."""
     deployers: list[str] = []
     """Accounts that deploy to production clusters: `NAMESPACE/NAME` for a ServiceAccount, the name of a user, or
     `group:NAME`. Empty for the ServiceAccounts that pipelines appear to use."""
@@ -169,8 +172,8 @@ class Selection(Record, frozen=True, kw_only=True):
     advise: list[str] = []
     """Controls that are reported, but do not affect the exit code."""
     require: list[str] = []
-    """Controls whose result is unknown, instead of not evaluated, if no source for them is configured. A glob does
-    not require controls that only lack `sources.gocdnext.url`: list their IDs."""
+    """Controls whose result is unknown, instead of not evaluated, if no source for them is configured. Globs skip
+    controls that lack only `sources.gocdnext.url`. To require such a control, list its ID."""
     parameters: dict[str, dict[str, Any]] = {}
     """Limits of controls: control ID -> parameter -> value."""
 
@@ -238,12 +241,12 @@ class StoreSettings(Record, frozen=True, kw_only=True):
     """Interval between scheduled runs, such as `24h`. Empty if the audit has no schedule. It can be 1, 2, 3, 4, 6,
     8, 12 or 24 hours, or `7d`. A run that you add afterward with `--as-of` does not replace a missing run."""
     keep: str = "400d"
-    """How long evidence and reports are kept, such as `400d`. Whole months are deleted. The month of the last run,
-    reviewed runs and all runs after them, and the register of changes are kept."""
+    """How long evidence and reports are kept, such as `400d`. Whole months are deleted. The month of the last run and
+    the register of changes are always kept. So are the runs that an access review refers to, and all later runs."""
     renamed: dict[str, str] = {}
-    """Former name -> current name of a repository, cluster or namespace. It keeps their history. Waivers and the
-    baseline follow only if the former name no longer exists. Waivers for the register of changes need the current
-    name."""
+    """Former name -> current name of a repository, cluster or namespace. A renamed resource then keeps its history.
+    Waivers and baseline entries apply to the current name only if the former name no longer exists. Waivers for the
+    register of changes need the current name."""
     timestamp_url: str = ""
     """URL of a timestamp authority (RFC 3161) that confirms when each run was stored. Empty for no timestamps. If a
     request fails, the run is kept, and the next timestamp covers it."""
@@ -258,8 +261,8 @@ class ChangeSettings(Record, frozen=True, kw_only=True):
     """Accounts or globs, such as `renovate[bot]`. A change needs no ticket if all its contributors are listed. These
     accounts also pass `duties.no_unattended_changes`."""
     emergency: str = ""
-    """Regular expression for the title or branch name of an emergency change, such as `INC-[0-9]+`. By default, they
-    begin with a prefix such as `hotfix/`, `[hotfix]` or `emergency:`. Labels are not read."""
+    """Regular expression for the title or branch name of an emergency change, such as `INC-[0-9]+`. By default, the
+    title or branch name must begin with a prefix such as `hotfix/`, `[hotfix]` or `emergency:`. Labels are not read."""
 
 
 class WaiverSpec(DeclaredWaiver, frozen=True, kw_only=True):

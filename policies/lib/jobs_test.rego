@@ -34,7 +34,8 @@ test_gates_of_a_job_with_an_unknown_target_are_resources if {
 
 _unread_effects(fields) := {effect | some effect, _ in found} if {
 	job := object.union({"gates": [], "touches": null, "builds": [], "publishes": []}, fields)
-	found := data.lib.jobs.undecided with input as {"scope": _scope, "job": {"o/r#p/j": job}}
+	doc := {"scope": _scope, "job": {"o/r#p/j": job}}
+	found := data.lib.jobs.undecided with input as doc
 }
 
 test_effects_of_an_unknown_command if {

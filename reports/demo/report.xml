@@ -4,7 +4,7 @@
     <testcase classname="signatures.admission_policy" name="production/prod|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
 kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod`.
 auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`.
-How to fix it: Apply prod-cluster/signatures.yaml again. ClusterPolicy require-cosign-signature in the cluster differs from it.</failure></testcase>
+How to fix it: Apply prod-cluster/signatures.yaml again. ClusterPolicy require-cosign-signature in the cluster differs from this file.</failure></testcase>
     <testcase classname="signatures.admission_policy" name="production/prod-shop|ghcr.io/my-org/* (design)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod-shop`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
 prod-cluster/signatures.yaml:9: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod-shop`.
 auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`.
@@ -358,7 +358,7 @@ How to fix it: Run only new migrations in the job. Correct a mistake with a new 
     <testcase classname="migrations.destructive_gate" name="my-org/shop#prod (design)"><failure message="Destructive migrations can run with too few approvals. Approval gate `approve-release-manager` requires 1 approval for destructive migrations, not 3. Approval gate `approve-sre` requires 1 approval for destructive migrations, not 3." type="medium">Destructive migrations can run with too few approvals
 my-org/shop/.gocdnext/prod.yaml:14: Approval gate `approve-release-manager` requires 1 approval for destructive migrations, not 3.
 my-org/shop/.gocdnext/prod.yaml:22: Approval gate `approve-sre` requires 1 approval for destructive migrations, not 3.
-How to fix it: Let more people, or the owners of the database, approve destructive migrations.
+How to fix it: For destructive migrations, require more approvals, or an approval from the database's owners.
 
     # version 0.93 needs as many approvers and groups as approvals
     approval:
@@ -509,12 +509,12 @@ How to fix it: Start with a small share of the traffic, and add a pause and an a
           - analysis: {templates: [{templateName: error-rate}]}</failure></testcase>
     <testcase classname="rollouts.deploy_uses_rollout" name="my-org/shop#main/deploy-preview (design)"><failure message="A production deployment bypasses progressive delivery. Job `deploy-preview` does not pass `rollout.enabled=true`, so the chart renders no Rollout." type="high">A production deployment bypasses progressive delivery
 my-org/shop/.gocdnext/main.yaml:40: Job `deploy-preview` does not pass `rollout.enabled=true`, so the chart renders no Rollout.
-How to fix it: Add the following option to the command that deploys the chart. Remove options that set another value.
+How to fix it: Add the following option to the command that deploys the chart. Remove any other value for it.
 
     --set rollout.enabled=true</failure></testcase>
     <testcase classname="rollouts.deploy_uses_rollout" name="my-org/shop#prod/deploy-prod (design)"><failure message="A production deployment bypasses progressive delivery. Job `deploy-prod` does not pass `rollout.enabled=true`, so the chart renders no Rollout." type="high">A production deployment bypasses progressive delivery
 my-org/shop/.gocdnext/prod.yaml:53: Job `deploy-prod` does not pass `rollout.enabled=true`, so the chart renders no Rollout.
-How to fix it: Add the following option to the command that deploys the chart. Remove options that set another value.
+How to fix it: Add the following option to the command that deploys the chart. Remove any other value for it.
 
     --set rollout.enabled=true</failure></testcase>
     <testcase classname="rollouts.deployments_forbidden" name="production/prod#Deployment (implementation)"><failure message="Plain Deployments can bypass progressive delivery. ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod`. No admission policy rejects every Deployment in namespace `prod` on CREATE and UPDATE." type="high">Plain Deployments can bypass progressive delivery
@@ -973,7 +973,7 @@ my-org/shop/.gocdnext/main.yaml:33: The main branch pipeline runs production job
 How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job changes only `shop-preview`. It counts as a production job because of these credentials.</failure></testcase>
     <testcase classname="duties.production_gated" name="my-org/mail#deploy.yml/deploy (design)"><failure message="Production can be changed without an approval. Job `deploy` can start without job `approve`." type="critical">Production can be changed without an approval
 my-org/mail/.github/workflows/deploy.yml:27: Job `deploy` can start without job `approve`.
-How to fix it: Add environment `production` to job `deploy`, so that it requires the approval itself.
+How to fix it: Add environment `production` to job `deploy`, so that this job waits for the approval.
 
     jobs:
       deploy:
@@ -1058,8 +1058,8 @@ How to fix it: Have commit 60908a6 reviewed now, and record the result as a waiv
         requested_by: REQUESTER
         approved_by: APPROVER
         expires: 2027-06-30</failure></testcase>
-    <testcase classname="duties.two_people_at_least" name="my-org/mail (design)"><failure message="Anyone on GitHub can change production. Anyone on GitHub can change production. Anyone on GitHub writes the text of `github.event.comment.body`, and `preview.yml/preview`, which has the role `prod-deployer@my-prod.iam.gserviceaccount.com`, uses `github.event.comment.body` as a command." type="high">Anyone on GitHub can change production
-my-org/mail/.github/workflows/preview.yml:17: Anyone on GitHub can change production. Anyone on GitHub writes the text of `github.event.comment.body`, and `preview.yml/preview`, which has the role `prod-deployer@my-prod.iam.gserviceaccount.com`, uses `github.event.comment.body` as a command.
+    <testcase classname="duties.two_people_at_least" name="my-org/mail (design)"><failure message="Anyone on GitHub can change production. Anyone on GitHub can change production. Anyone on GitHub writes the text of `github.event.comment.body`. Job `preview.yml/preview` uses `github.event.comment.body` as a command, and has the role `prod-deployer@my-prod.iam.gserviceaccount.com`." type="high">Anyone on GitHub can change production
+my-org/mail/.github/workflows/preview.yml:17: Anyone on GitHub can change production. Anyone on GitHub writes the text of `github.event.comment.body`. Job `preview.yml/preview` uses `github.event.comment.body` as a command, and has the role `prod-deployer@my-prod.iam.gserviceaccount.com`.
 How to fix it: Pass `github.event.comment.body` in `env`, and use it only as a quoted argument, such as "$VALUE", never as a command. After this fix, a change needs 2 people.</failure></testcase>
     <testcase classname="duties.two_people_at_least" name="my-org/shop (design)"><failure message="One person can bring unreviewed code to production. 1 person is enough to change production, but 2 are required. An administrator bypasses the rules of `main` to add a change without a review, and `main/deploy-preview` runs without an approval gate." type="high">One person can bring unreviewed code to production
 my-org/shop/.gocdnext/main.yaml:33: 1 person is enough to change production, but 2 are required. An administrator bypasses the rules of `main` to add a change without a review, and `main/deploy-preview` runs without an approval gate.
@@ -1255,9 +1255,9 @@ example with `git push origin --delete BRANCH`. To delete branches automatically
     <testcase classname="branches.small_changes" name="my-org/shop@main/09c1b67427ec (operation)"/>
   </testsuite>
   <testsuite name="Pipelines" tests="64" failures="9" errors="2" skipped="3" timestamp="2026-11-24T14:30:00">
-    <testcase classname="pipelines.pr_never_publishes" name="my-org/mail#preview.yml/preview (design)"><failure message="People without write access can use the secrets or token of a workflow. Job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. The production job `deploy.yml/deploy` uses it too. Job `preview` runs `github.event.comment.body`, which people without write access choose, as code, with the role `prod-deployer@my-prod.iam.gserviceaccount.com`." type="critical">People without write access can use the secrets or token of a workflow
+    <testcase classname="pipelines.pr_never_publishes" name="my-org/mail#preview.yml/preview (design)"><failure message="People without write access can use the secrets or token of a workflow. Job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. The production job `deploy.yml/deploy` uses it too. Job `preview` runs text from people without write access (`github.event.comment.body`) as code, with the role `prod-deployer@my-prod.iam.gserviceaccount.com`." type="critical">People without write access can use the secrets or token of a workflow
 my-org/mail/.github/workflows/preview.yml:17: Job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. The production job `deploy.yml/deploy` uses it too.
-my-org/mail/.github/workflows/preview.yml:18: Job `preview` runs `github.event.comment.body`, which people without write access choose, as code, with the role `prod-deployer@my-prod.iam.gserviceaccount.com`.
+my-org/mail/.github/workflows/preview.yml:18: Job `preview` runs text from people without write access (`github.event.comment.body`) as code, with the role `prod-deployer@my-prod.iam.gserviceaccount.com`.
 How to fix it: Give job `preview.yml/preview` a role of its own that cannot change production. In the trust policy of `prod-deployer@my-prod.iam.gserviceaccount.com`, accept only production jobs.
 How to fix it: Pass the text in `env`, and use it only as a quoted argument, such as `"$TEXT"`, or as `process.env.TEXT`. Do not pass it to `eval` or write it to `GITHUB_ENV`.</failure></testcase>
     <testcase classname="pipelines.pr_never_publishes" name="my-org/shop#pr (design)"><failure message="Unreviewed code can publish, deploy or use production secrets. Pipeline `pr` publishes `ghcr.io/my-org/shop:pr-${CI_PULL_REQUEST_KEY}`." type="critical">Unreviewed code can publish, deploy or use production secrets
@@ -1272,8 +1272,8 @@ How to fix it: Set `push` of job `build` to `false`.
 my-org/shop/.gocdnext/prod.yaml:18: The file is rejected by gocdnext. Job "approve-release-manager": unknown key `exclude_pr_author` in `approval`.
 my-org/shop/.gocdnext/prod.yaml:38: The setting does not work as written. Job "preflight": `tag` never finds a run of "release", because no pushed tag starts that pipeline.
 my-org/shop/.gocdnext/prod.yaml:40: The setting does not work as written. Plugin check-pipeline-run has no input `require-digest-match`, so this key is ignored.
-How to fix it: Declare what the setting refers to, such as a job in `needs`, or replace it with a supported setting.
-If the file cannot be parsed, correct it at the location of the finding.
+How to fix it: If the setting refers to something that is missing, such as a job in `needs`, declare it. Otherwise, use
+a supported setting. If the file cannot be parsed, correct it at the location of the finding.
 
     sources:
       gocdnext: {path: .gocdnext, version: "0.93"}</failure></testcase>

@@ -1,6 +1,7 @@
 """The progress on stderr, with a clock that advances whenever it is read."""
 
 import itertools
+import shutil
 import sys
 
 import pytest
@@ -14,6 +15,7 @@ def audit(tmp_path, monkeypatch, capsys):
     """Return a function that audits a folder without auditor.yaml, and returns stderr."""
     folder = auditing.lay(auditing.FIXTURES / "base/flow", None, tmp_path / "tree")
     (folder / "auditor.yaml").unlink()
+    shutil.rmtree(folder / "charts")  # without Helm, a hint would follow the progress
     monkeypatch.chdir(folder)
     monkeypatch.setenv("TERM", "xterm")
 

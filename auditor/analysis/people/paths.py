@@ -125,8 +125,10 @@ def _summarize(path: Path, plan: Plan, other_jobs: int) -> str:
     if used := target.input:
         who = "" if used.actor == "third_party" else f"{change.branch.writers.name} "
         edit = who + conjugate(used.action) if used.action else _summarize_change(change, plan, "a change")
-        name += f", which has {target.credential}," if target.credential and used.actor == "outsider" else ""
-        return f"{edit}, and {name} uses {used.name}{f' {gates}' if path.route.gates else ''}."
+        use = f"{name} uses {used.name}{f' {gates}' if path.route.gates else ''}"
+        if target.credential and used.actor == "outsider":
+            return f"{edit}. Job {use}, and has {target.credential}."
+        return f"{edit}, and {use}."
     if target.credential:
         gates = f"with {target.credential}, {gates}"
     if path.type == "job file":

@@ -74,7 +74,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     by_pipeline: dict[str, dict[_Status, set[str]]] = {}
     for change in changes:
         tools = by_pipeline.setdefault(change.job.pipeline, {})
-        if _deploys(change.touch, change.job):
+        if _deploys(change.touch, change.job) and not change.touch.commits:
             tools.setdefault(change.status, set()).add(change.touch.tool)
     assumptions: dict[str, Assumed] = {}
     for change in changes:

@@ -9,13 +9,16 @@ other_work: [
   codegen, codeql, comment, compile, configure, coverage, cypress, decrypt, dependabot, dependencies, deps, describe,
   diff, doctor, download, dry, e2e, eslint, fetch, fmt, format, generate, get, health, healthcheck, i18n, init, install,
   issue, issues, jest, label, labeler, lighthouse, lint, list, login, logout, logs, metadata, notification, notify,
-  plan, playwright, pytest, read, renovate, report, rspec, scan, sentry, setup, slack, smoke, sourcemaps, stale, status,
+  plan, playwright, pytest, read, readme, renovate, report, rspec, scan, sentry, setup, slack, smoke, sourcemaps, stale, status,
   summary, synth, test, tests, translate, translations, triage, typecheck, validate, verify, version, vitest, wait,
   welcome, whoami,
 ]
 
 # Words that name a change without a new version. Controls about deployments do not apply to it.
-maintenance: [backup, cleanup, destroy, invalidate, migrate, migration, migrations, prune, purge, reindex, restart, restore, rotate, seed]
+maintenance: [
+  backup, bootstrap, cleanup, destroy, invalidate, migrate, migration, migrations, prune, purge, reindex, restart, restore, rotate,
+  seed,
+]
 
 # Words that name the publication of packages, which is not a deployment.
 publication: [crates, maven, npm, nuget, publish, pypi, release, releases, rubygems, testpypi]

@@ -61,8 +61,8 @@ class DeclaredAction(Record, frozen=True, kw_only=True):
     """The effect of an action or called workflow that `auditor` cannot determine from its files."""
 
     deploys: bool | str
-    """Where it deploys: `env.NAME` or `with.NAME` for the variable or input that contains the environment or cluster, or
-    the name itself. `true`: to the environment of the job; `false`: it deploys nothing."""
+    """The environment or cluster that the action deploys to. If a variable or input contains this name, write
+    `env.NAME` or `with.NAME`. Write `true` for the environment of the job, or `false` if the action deploys nothing."""
     image: str = ""
     """`env.NAME` or `with.NAME` for the variable or input that contains the deployed image. Without it, the origin
     of the image is unknown."""

@@ -66,8 +66,8 @@ class Config(Record, frozen=True, kw_only=True):
     """The slug of the project on the server. By default, the project that is bound to the repository. Required if
     several projects read the same files."""
     since: str = "30d"
-    """How many days of runs and deployments are read. The audit log is read from 30 days earlier; older approvals
-    are unknown."""
+    """How many days of runs and deployments are read. The audit log is read 30 days further back. Older approvals are
+    unknown."""
     admin_file: str = ""
     """The file with the users, the groups and the audit log, from `auditor collect --source gocdnext --admin-only`.
     Create it with the same `url` and `since` as the audit. `--replay` needs this file and the clone."""

@@ -40,16 +40,16 @@ class ChartSpec(Record, frozen=True, kw_only=True):
     values: list[str] = []
     """Values files, relative to the folder of the configuration or of the chart."""
     values_assumed: bool = False
-    """Whether the values files were selected by their names alone. The values files that a pipeline passes in a
-    production deployment replace them."""
+    """Whether `values` is only a guess from file names. If so, and a pipeline passes values files in a production
+    deployment, those files are used instead."""
     set: dict[str, str] = {}
     """Values as with `--set`. `${TAG}` and `${DIGEST}` stand for a tag and a digest that the pipeline sets."""
     digest_value: str | None = None
-    """The value that contains the digest of the image; "" if there is none. Null: `image.digest` if the chart has it,
-    otherwise all values such as `web.image.digest`."""
+    """The value that contains the digest of the image; "" if there is none. By default, `image.digest` is used. If the
+    chart lacks it, all values such as `web.image.digest` are used."""
     production: bool | Literal["if_deployed", "unknown"] = True
-    """Whether the chart is deployed to production. `if_deployed`: only if a pipeline does so. `unknown`: unknown unless
-    a pipeline does so."""
+    """Whether the chart is deployed to production. With `if_deployed`, it counts as deployed only if a pipeline deploys
+    it there. With `unknown`, this is unknown unless a pipeline deploys it there."""
     release: str = "release-name"
     """Name of the release that the chart is rendered for."""
     namespace: str = DEFAULT_NAMESPACE
@@ -57,7 +57,7 @@ class ChartSpec(Record, frozen=True, kw_only=True):
     api_versions: list[str] = []
     """API versions of the cluster that are not part of Kubernetes, such as `argoproj.io/v1alpha1`."""
     rendered: str = ""
-    """A recorded rendering for machines without Helm, relative like `values`."""
+    """Saved output of Helm, for machines without Helm. The path is resolved like those in `values`."""
 
 
 class Config(Record, frozen=True, kw_only=True):

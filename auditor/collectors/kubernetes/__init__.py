@@ -89,7 +89,7 @@ class Config(Record, frozen=True, kw_only=True):
     """Paths and globs below the folder of auditor.yaml."""
     admission: bool | Literal["if_whole"] = True
     """Whether the manifests contain the policies of the cluster. If not, only workloads and rollouts are evaluated.
-    `if_whole`: they contain none, which counts only if the manifests configure the whole cluster."""
+    With `if_whole`, missing policies are reported only if the manifests configure the whole cluster."""
     context: str = ""
     """Context of the kubeconfig for the running cluster."""
     in_cluster: bool = False

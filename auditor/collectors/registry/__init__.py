@@ -28,7 +28,7 @@ class Host(Record, frozen=True, kw_only=True):
     url: str = ""
     """The URL, if it is not https://NAME."""
     tokens: str = ""
-    """The host of the token server, if it is another one. Credentials are sent to it."""
+    """The host of the token server, if it differs from the registry's host. Credentials are sent to it."""
     insecure: bool = False
     """Allows HTTP to other machines."""
 

@@ -29,8 +29,8 @@ class Config(Record, frozen=True, kw_only=True):
     paths: list[str] = msgspec.field(default_factory=lambda: ["."])
     """Folders (with their subfolders), files or glob patterns."""
     issuers: list[str] = []
-    """URLs of gocdnext servers. Without any, every issuer that is not known as another product is treated as
-    gocdnext."""
+    """URLs of gocdnext servers. If the list is empty, every unrecognized token issuer is treated as a gocdnext
+    server."""
 
 
 def paths(config: Config) -> list[str]:

@@ -13,8 +13,8 @@
 # custom:
 #   risk: The audit rules can be changed without an independent review
 #   summary: >-
-#     The audit configuration, policies, waivers and workflow, and CODEOWNERS itself, need a code owner who
-#     does not also own the pipelines.
+#     CODEOWNERS and the audit's configuration, policies, waivers and workflow need a code owner. This owner
+#     must not also own the pipelines.
 #   severity: medium
 #   step: 3
 #   aspects: [design]

@@ -11,8 +11,8 @@
 # custom:
 #   risk: A reviewer can add commits to a pull request and approve them
 #   summary: >-
-#     A branch rule must require that someone other than the person who pushed it approves the most recent
-#     push to a pull request.
+#     A branch rule must require an approval of the most recent push to a pull request. The approver must not
+#     be the person who pushed.
 #   severity: high
 #   aspects: [implementation]
 #   subjects: [branch.production, hosted_repository.named]

@@ -4,14 +4,15 @@
 #   - Everything that runs in a job can read all secrets that the job declares, including those of its
 #     template. In GitHub Actions, the secrets in `env` of the workflow belong to every job.
 #   - Secrets of an environment are available only to jobs that use this environment, after its approval.
-#   - Other jobs in a production pipeline may receive a production secret if they use it.
-#   - A job passes if it is unknown what it does.
+#   - In a production pipeline, a job that neither changes production nor signs may also receive a production
+#     secret, but only if it uses the secret.
+#   - A job passes if `auditor` cannot determine what the job does.
 #   - A secret or cloud role is a production credential if it reaches a step that changes production. Hosts,
 #     user names and secrets for coverage, scanners, chat and error tracking do not count.
 #   - A job fails if it receives such a credential and runs for pull requests, only runs tests, or logs in to
 #     another environment with it. A secret with the same name in another environment of GitHub passes.
-#   - A plan of Terraform or Pulumi, or a change outside of production, fails with such a credential, except in
-#     the pipeline or environment of production.
+#   - A plan of Terraform or Pulumi, or a change outside of production, fails with such a credential, except
+#     in the pipeline or environment of production.
 #   - A job for pull requests fails if it receives all secrets with `toJSON(secrets)`.
 #   - Secrets that match `scope.production.secrets` are production secrets too. Names that contain `PUBLIC`
 #     are ignored.

@@ -5,8 +5,8 @@
 #     with the whole subject (`sub`).
 #   - For GitHub Actions, it must check the repository, and the branch or environment. Any claim that
 #     contains them counts, such as `repository_id`, or a subject with a custom template.
-#   - Each value must be compared by equality, or with a list of exact values. Prefixes, wildcards, patterns,
-#     negations and comparisons that ignore case fail.
+#   - The trust policy must require an exact value for each of these claims, or one of a list of exact values.
+#     Prefixes, wildcards, patterns, negations and comparisons that ignore case fail.
 #   - If alternatives are combined with `||`, the one that matches most tokens counts.
 #   - In gocdnext runs for pull requests, `ref` contains the branch of the pull request. If a pipeline has
 #     such runs, the trust policy must check `sub`.

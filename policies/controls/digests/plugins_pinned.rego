@@ -19,8 +19,8 @@
 # custom:
 #   risk: A compromised tool can run in a pipeline
 #   summary: >-
-#     Plugins and images in release and production pipelines must be referenced by digest, and actions of
-#     GitHub by commit. Version tags such as `v1` can be moved to another version.
+#     Release and production pipelines must pin plugins and images to a digest, and GitHub actions to a
+#     commit. Version tags such as `v1` can be moved to another version.
 #   severity: low
 #   prerequisite: 2
 #   aspects: [design]

@@ -13,8 +13,8 @@
 # custom:
 #   risk: Fewer people can approve than an approval gate requires
 #   summary: >-
-#     The approver groups of each gate before a production job must contain as many different people as the
-#     gate requires approvals. Requires `url` in the gocdnext source.
+#     Each approval gate before a production job needs enough people in its approver groups: one for each
+#     required approval. Requires `url` in the gocdnext source.
 #   severity: medium
 #   aspects: [implementation]
 #   apart: true

@@ -26,7 +26,7 @@
 #   risk: Production was changed without enough independent approvals
 #   summary: >-
 #     Each deployment to production in the audit period needs the required approvals from different
-#     people, not from bots. In GitHub Actions, they must neither have started the run nor have written a
+#     people, not from bots. In GitHub Actions, an approver must not have started the run or written a
 #     deployed commit.
 #   severity: high
 #   aspects: [operation]

@@ -17,7 +17,7 @@
 #   risk: Production approvals are not assigned to valid, managed groups
 #   summary: >-
 #     The approval gate before a production job must name groups with centrally managed members, not only
-#     individual people. In gocdnext, anyone who can start pipelines can approve a gate without approvers.
+#     individual people. If a gocdnext gate lists no approvers, anyone who can start pipelines can approve it.
 #   severity: high
 #   step: 3
 #   aspects: [design]

@@ -14,8 +14,8 @@
 # custom:
 #   risk: A dependency update can reach production without any person
 #   summary: >-
-#     A person must approve or deploy updates of Dependabot and Renovate, unless they are standard changes.
-#     Otherwise, the publisher of a dependency can change production.
+#     A person must approve or deploy updates from Dependabot and Renovate, unless `changes.standard` lists
+#     the bot. Otherwise, the publisher of a dependency can change production.
 #   severity: medium
 #   step: 2
 #   aspects: [design]

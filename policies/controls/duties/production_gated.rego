@@ -97,7 +97,7 @@ _ineffective(job) := [{"job": data.lib.fixes.name(id), "environment": split(gate
 _advice(id, job) := {"fix": _elsewhere(id, job), "example": ""} if {
 	_elsewhere(id, job) != ""
 } else := {
-	"fix": sprintf("Add environment `%v` to job `%v`, so that it requires the approval itself.", [
+	"fix": sprintf("Add environment `%v` to job `%v`, so that this job waits for the approval.", [
 		_ineffective(job)[0].environment, data.lib.fixes.name(id),
 	]),
 	"example": data.lib.ci.environment(job, _ineffective(job)[0].environment),

@@ -45,7 +45,7 @@
 #     iso27001-2022: [A.8.32]
 #     nis2-2024-2690: [6.4.1]
 #   remediation: |
-#     Let more people, or the owners of the database, approve destructive migrations.
+#     For destructive migrations, require more approvals, or an approval from the database's owners.
 #   remediation_examples:
 #     gocdnext: |
 #       # version 0.93 needs as many approvers and groups as approvals

@@ -22,7 +22,8 @@
 #   risk: A pipeline file is rejected, or some of its settings are ignored
 #   summary: >-
 #     Pipeline files may contain only settings that the product supports. GitHub does not run a workflow
-#     that it rejects. gocdnext then loads no file of the folder, and keeps running earlier versions.
+#     that it rejects. If gocdnext rejects one file, it loads no file of the folder and keeps running earlier
+#     versions.
 #   severity: high
 #   step: 1
 #   aspects: [design]
@@ -38,8 +39,8 @@
 #     iso27001-2022: [A.8.9]
 #     nis2-2024-2690: [6.3.1]
 #   remediation: |
-#     Declare what the setting refers to, such as a job in `needs`, or replace it with a supported setting.
-#     If the file cannot be parsed, correct it at the location of the finding.
+#     If the setting refers to something that is missing, such as a job in `needs`, declare it. Otherwise, use
+#     a supported setting. If the file cannot be parsed, correct it at the location of the finding.
 #   remediation_examples:
 #     gocdnext server with another version, in auditor.yaml: |
 #       sources:

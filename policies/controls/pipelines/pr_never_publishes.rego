@@ -315,7 +315,7 @@ _advice := {
 		"example": "",
 	},
 	"text": {
-		"text": "runs `%v`, which people without write access choose, as code", "prefix": "",
+		"text": "runs text from people without write access (`%v`) as code", "prefix": "",
 		"fix": concat(" ", [
 			"Pass the text in `env`, and use it only as a quoted argument, such as `\"$TEXT\"`, or as",
 			"`process.env.TEXT`. Do not pass it to `eval` or write it to `GITHUB_ENV`.",

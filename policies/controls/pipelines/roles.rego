@@ -18,8 +18,8 @@
 # custom:
 #   risk: Part of the delivery process is not covered by a pipeline
 #   summary: >-
-#     Pull requests, pushes to the main branch, releases and production need pipelines. For GitHub Actions, a
-#     workflow for pull requests is enough. What a pipeline does counts, not its name.
+#     Pull requests, pushes to the main branch, releases and production deployments each need a pipeline. For
+#     GitHub Actions, a workflow for pull requests is enough. What a pipeline does counts, not its name.
 #   severity: high
 #   aspects: [design]
 #   sources: [pipeline]

@@ -11,8 +11,8 @@
 # custom:
 #   risk: A release can reach production without an effective staging test
 #   summary: >-
-#     A pipeline that publishes a release must deploy it to staging and then run a smoke test that can fail. A
-#     pipeline that it triggers can do this instead.
+#     A pipeline that publishes a release must deploy it to staging and then run a smoke test that can fail.
+#     It can also trigger another pipeline that does both.
 #   severity: medium
 #   step: 3
 #   prerequisite: 4

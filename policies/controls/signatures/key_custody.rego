@@ -18,8 +18,8 @@
 #   risk: Malicious images can receive a valid signature
 #   summary: >-
 #     Signing jobs must use a secret, a key management service or keyless signing, and must not use the host's
-#     Docker socket. Other jobs must not receive the key. Push and pull request pipelines that release nothing
-#     must not use the release key.
+#     Docker socket. Other jobs must not receive the key. Pipelines for pushes or pull requests may use the
+#     release key only to release.
 #   severity: high
 #   step: 3
 #   prerequisite: 1

@@ -12,8 +12,8 @@
 # custom:
 #   risk: A production namespace admitted an unsigned image in a dry run
 #   summary: >-
-#     In each configured production namespace, the cluster must reject a Pod with an unsigned image. The reason
-#     must be the missing signature. Only `auditor audit --probe` tests this, with a dry-run request.
+#     In each configured production namespace, the cluster must reject a Pod with an unsigned image. The
+#     reason must be the missing signature. Only `auditor audit --probe` tests this, with a dry-run request.
 #   severity: critical
 #   aspects: [implementation]
 #   prerequisite: 1
