@@ -3,11 +3,11 @@
 # description: |
 #   - Leavers are the people in `scope.leavers` and in the CSV file `scope.leavers_file`, from the day after
 #     their last day. Without leavers, this control is not applicable. Remove people who have returned.
-#   - Their accounts, invitations and deploy keys count, and the machine accounts that they hold according to
-#     `scope.people`. A renamed login is recognized by its numeric ID.
+#   - The control evaluates the accounts, invitations and deploy keys of each leaver. It also evaluates the
+#     machine accounts that `scope.people` lists for them. A renamed login is recognized by its numeric ID.
 #   - A production secret counts if the person could read it in a stored run, and it was not changed since.
-#     Each writer can read the secrets of a repository. Those of an environment or of gocdnext need an
-#     administrator, or a person who can deploy alone.
+#     Each writer can read the secrets of a repository. Only administrators and people who can deploy alone
+#     can read the secrets of an environment or of gocdnext.
 #   - The result is unknown if the name matches no account in any stored run, if a list was not read,
 #     or if a last day is more than a year ahead.
 #   - Permissions in a cloud, and Secrets in clusters, are not evaluated.
@@ -28,8 +28,8 @@
 #     pci-4.0.1: [8.2.5]
 #     iso27001-2022: [A.5.18]
 #   remediation: |
-#     Remove the accounts, invitations and deploy keys of the person. Then give each production secret that
-#     they could read a new value, and revoke the old one. To see the setting behind each permission, run
+#     Remove the accounts, invitations and deploy keys of the person. Then rotate each production secret that
+#     the person could read, and revoke the old value. To see the setting behind each permission, run
 #     `auditor access NAME`.
 #   examples:
 #     passes: |

@@ -8,10 +8,10 @@
 #   - A machine, or a leaver whose last day is before `reviewed_on`, cannot be a reviewer. The result names
 #     reviewers who are neither in the reviewed list nor in `scope.people`.
 #   - A review is not accepted if its run is not stored, its hash differs, or its date is in the future.
-#   - A faulty review is a finding until a later one is complete. A draft, which lacks the date and
-#     decisions, is no finding while an earlier review is recent enough.
-#   - Each ordered removal has its own result as soon as it is proven or overdue. It is unknown if a list
-#     that can contain the account was not read.
+#   - A faulty review is a finding until a later review is complete. A draft has no date and no decisions. It
+#     is not a finding as long as an earlier review is recent enough.
+#   - Each decision to remove access gets its own result as soon as the removal is proven or overdue. The
+#     result is unknown if a list that could contain the account was not read.
 # custom:
 #   risk: People can keep access to production that they no longer need
 #   summary: >-

@@ -2,11 +2,11 @@
 # title: Accounts that can change production have a second factor
 # description: |
 #   - The control evaluates the people and machine users on GitHub that have a permission for a service.
-#   - An organization that requires two-factor authentication passes, unless an input has writers in another
-#     organization.
+#   - The control passes if the organization requires two-factor authentication, unless people in another
+#     organization can change an input of a production job.
 #   - The finding contains no names, because findings are published. `auditor access` lists the accounts.
 #   - The result is unknown for managed users, for personal accounts, and if the token cannot read which
-#     accounts have no second factor. This does not affect the exit code.
+#     accounts have no second factor. These unknown results do not affect the exit code.
 # related_resources:
 #   - ref: https://docs.github.com/organizations/keeping-your-organization-secure
 #     description: Keeping your organization secure

@@ -5,8 +5,8 @@
 #     covered by tag and by digest.
 #   - The predicate type must be exactly `https://cyclonedx.org/bom`, `https://slsa.dev/provenance/v1` or
 #     `https://slsa.dev/provenance/v0.2`. Other spellings match no attestation.
-#   - Each attestation needs its own attestors. It does not inherit those of the image signature, and without
-#     attestors, anyone can sign it.
+#   - Each attestation needs its own attestors. It does not inherit the attestors of the image signature.
+#     Without attestors, anyone can sign the attestation.
 #   - Policies that only report, attestations that no validation uses, and settings in the wrong place do not
 #     count.
 #   - `attestations.builder_pinned` evaluates the conditions for the builder.

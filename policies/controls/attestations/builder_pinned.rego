@@ -2,14 +2,14 @@
 # title: Admission policies accept provenance only from trusted builders
 # description: |
 #   - The builder ID is in `runDetails.builder.id` of a v1 predicate, and in `builder.id` of a v0.2 predicate.
-#   - In a ClusterPolicy, the path starts inside the predicate. With `predicate.` before it, the condition is
-#     never met, and every Pod is rejected.
+#   - In a ClusterPolicy, the path starts inside the predicate. If the path starts with `predicate.`, the
+#     condition is never met, and every Pod is rejected.
 #   - In an ImageValidatingPolicy, `extractPayload` returns the complete statement, so the path starts with
 #     `predicate.`.
-#   - For GitHub Actions, the builder is the workflow file with its branch or tag. Only this part may be a
-#     wildcard: `https://github.com/OWNER/REPO/.github/workflows/release.yml@*`.
-#   - Conditions fail if they accept other builders. Examples are an empty list, another condition in `any`
-#     that is always met, `NotEquals`, a wildcard and a default value (`|| 'id'`).
+#   - For GitHub Actions, the builder is the workflow file with its branch or tag. Only the branch or tag may
+#     be a wildcard: `https://github.com/OWNER/REPO/.github/workflows/release.yml@*`.
+#   - The control fails if a condition accepts other builders. Examples are an empty list, another condition
+#     in `any` that is always met, `NotEquals`, a wildcard and a default value (`|| 'id'`).
 # related_resources:
 #   - ref: https://slsa.dev/spec/v1.2/verifying-artifacts
 #     description: SLSA, verifying artifacts

@@ -2,10 +2,10 @@
 # title: Provenance is generated separately from the image build
 # description: |
 #   - In gocdnext, the job needs an agent profile that no job with an image build uses. Every command in the
-#     job must be visible in the pipeline file. Scripts from the repository, `make` and variables that
-#     contain commands fail, because people who change the code can change them too.
-#   - In GitHub Actions, the job must be in a called workflow of another repository, which people who change
-#     the code cannot change.
+#     job must be visible in the pipeline file. The control fails if the job uses `make`, a script from the
+#     repository or a command in a variable. People who change the code can change those commands too.
+#   - In GitHub Actions, the job must be in a called workflow of another repository. People who change the
+#     code then cannot change that workflow.
 #   - Without isolation, provenance meets only SLSA Build L1.
 #   - In gocdnext, the control is not sufficient for L3, because users can change the pipeline file, and its
 #     jobs have access to the signing key.
@@ -36,7 +36,8 @@
 #     slsa-1.2: [isolated, provenance-unforgeable]
 #     nis2-2024-2690: [6.2.2(c)]
 #   remediation: |
-#     Generate the provenance where the image build, and people who change the code, cannot influence it.
+#     Generate the provenance in an isolated job. Neither the image build nor the authors of the code may
+#     influence that job.
 #   remediation_examples:
 #     gocdnext: |
 #       slsa-provenance:

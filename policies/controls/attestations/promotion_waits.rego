@@ -1,9 +1,9 @@
 # METADATA
 # title: Images are scanned, signed and attested before they get a release tag
 # description: |
-#   - The order can be defined by stages or by `needs`. Jobs in the same stage run at the same time, and in
-#     GitHub Actions all jobs without `needs`.
-#   - If one of the four jobs does not exist, the control fails too.
+#   - The order can be defined by stages or by `needs`. Jobs in the same stage run at the same time. In GitHub
+#     Actions, so do all jobs without `needs`.
+#   - The control also fails if the scan, the signature, the SBOM or the provenance is missing.
 #   - If the build itself pushes the release tag, the control always fails.
 # related_resources:
 #   - ref: https://slsa.dev/spec/v1.2/distributing-provenance
@@ -32,7 +32,7 @@
 #     nis2-2024-2690: [6.2.2(d)]
 #     cra-2024-2847: [I(2)(a), II(7)]
 #   remediation: |
-#     Add the jobs that scan, sign and attest the image to `needs` of the promotion.
+#     Add the jobs that scan, sign and attest the image to `needs` of the job that publishes the release tag.
 #   remediation_examples:
 #     gocdnext: |
 #       promote:

@@ -4,14 +4,14 @@
 #   - The job must fail if the attestation fails.
 #   - The predicate file must match its type. In cosign, `slsaprovenance` is v0.2, and `slsaprovenance1` is
 #     v1.
-#   - The file must contain only the predicate, because cosign creates the statement around it. It must not be
-#     empty, must contain the builder ID, and must be created by the pipeline.
+#   - The file must contain only the predicate, because cosign creates the statement around it. The pipeline
+#     must create the file, and the file must contain the builder ID.
 #   - If an admission policy requires another version or another builder, it rejects every image of this
-#     pipeline. A policy for other namespaces than those that the repository deploys to does not count.
+#     pipeline. Only policies for the namespaces that the repository deploys to count.
 #   - Provenance from BuildKit (`--provenance=mode=max`) is not signed.
 #   - In GitHub Actions, `actions/attest` stores attestations in the registry only with `push-to-registry:
 #     true`. Otherwise, admission policies do not find them.
-#   - An image that is built for a deployment to production counts as released, also without a release tag.
+#   - An image that is built for a deployment to production counts as released, even without a release tag.
 # related_resources:
 #   - ref: https://slsa.dev/spec/v1.2/build-provenance
 #     description: SLSA, build provenance

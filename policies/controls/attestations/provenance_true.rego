@@ -5,9 +5,9 @@
 #     statement inside another statement.
 #   - The commit must be in the resolved dependencies or materials. A commit that appears only in a build
 #     parameter does not count.
-#   - If `scope.builders` lists signers or build types for a builder, no others count. If it lists no
-#     builders, the result is unknown.
-#   - With the parameter `sources`, provenance from other repositories fails.
+#   - If `scope.builders` lists signers or build types for a builder, no others count. If `scope.builders` is
+#     empty, the result is unknown.
+#   - If you set the parameter `sources`, the provenance must name one of the listed repositories.
 #   - If the source repository was read and contains the tag of the image, the commit must be that of the tag.
 #   - If an image has several attestations of provenance, one valid attestation is enough for the image or
 #     platform that it describes.
@@ -64,7 +64,7 @@
 #     `scope.builders` in auditor.yaml.
 #
 #     If the commit differs from that of the tag, find out whether the tag was moved. If your release job
-#     commits a new version number, it must tag that commit first and then build the tag.
+#     commits a new version number, make the job tag that commit and then build from the tag.
 #   examples:
 #     passes: |
 #       "buildDefinition": {"externalParameters": {"source": "https://github.com/my-org/my-app"},

@@ -4,9 +4,9 @@
 #   - The attestations must describe the image itself or each of its platforms.
 #   - The type of an attestation is read from its signed content. Annotations do not count, because everyone
 #     who can push to the registry can write them.
-#   - Attestations that are stored only at GitHub count if the source `github` is configured. Admission
-#     controllers cannot read them, so the result names them, and `attestations.provenance_attested` or
-#     `attestations.sbom_attested` fails for the workflow.
+#   - Attestations that are stored only at GitHub count if the source `github` is configured. The result names
+#     such attestations, because admission controllers cannot read them. In addition,
+#     `attestations.provenance_attested` or `attestations.sbom_attested` fails for the workflow.
 #   - If two jobs attest the same image with cosign at the same time, one attestation can be lost, although
 #     both jobs succeed.
 #   - If an attestation is not found and one of the possible locations could not be read, the result is
@@ -51,7 +51,8 @@
 #     In the release pipeline, attest the SBOM and the provenance one after the other
 #     (`attestations.sbom_attested`, `attestations.provenance_attested`), and deploy the new release. To add
 #     an SBOM to an image that is already running, use `cosign attest --key cosign.key --type cyclonedx
-#     --predicate sbom.cdx.json IMAGE@DIGEST`. Do not add provenance afterwards, because it proves nothing.
+#     --predicate sbom.cdx.json IMAGE@DIGEST`. Do not add provenance to such an image: provenance that is
+#     created after the build proves nothing.
 #   examples:
 #     passes: |
 #       sha256-4c9a75cc....att:

@@ -1,7 +1,7 @@
 # METADATA
 # title: SBOMs list components and describe the right image
 # description: |
-#   - A document of another format fails, even if it is attested as CycloneDX.
+#   - The control fails if the SBOM has another format, even if it is attested as CycloneDX.
 #   - If an image has several SBOMs, one valid SBOM is enough for the image or platform that it describes.
 #   - `attestations.running_images_attested` evaluates whether an image has an SBOM.
 # related_resources:

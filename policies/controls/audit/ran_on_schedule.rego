@@ -3,8 +3,8 @@
 # description: |
 #   - Each audit evaluates the run before it, because a missing run cannot report itself.
 #   - `store.every` in auditor.yaml is the interval between runs. Without it, this control is not evaluated.
-#   - A run may be late by one twelfth of the interval, but by at least 30 minutes.
-#   - If the previous run has a later date than this one, the number of missing runs is unknown.
+#   - A run may be late by one twelfth of the interval or by 30 minutes, whichever is longer.
+#   - If the previous run has a later date than the current run, the number of missing runs is unknown.
 # custom:
 #   risk: A scheduled audit did not run, failed or lost results
 #   summary: >-

@@ -1,11 +1,11 @@
 # METADATA
 # title: Titles of merged changes state the type of change
 # description: |
-#   - The first line of the commit message counts. GitHub copies it from the title of the pull request, but
-#     people can edit it when they merge.
+#   - The first line of the commit message counts. GitHub copies this line from the title of the pull request,
+#     but people can edit the line when they merge.
 #   - For a merge commit, the title of the pull request counts.
-#   - `TYPE: TEXT` and `TYPE(SCOPE): TEXT` pass, also with `!` before the colon, which marks a breaking
-#     change. Titles that GitHub writes for reverts pass too.
+#   - The control accepts `TYPE: TEXT` and `TYPE(SCOPE): TEXT`. A `!` before the colon may mark a breaking
+#     change. The titles that GitHub writes for reverts are also accepted.
 # related_resources:
 #   - ref: https://www.conventionalcommits.org/en/v1.0.0/
 #     description: Conventional Commits
@@ -25,9 +25,10 @@
 #   frameworks:
 #     nist-800-53-r5: [CM-3]
 #   remediation: |
-#     Check the titles in the pull request pipeline, and start them with a type such as `fix:`. To use them
-#     for squashed commits, select "Default to pull request title" below "Allow squash merging" under Settings
-#     > General. Merged changes keep their titles and are reported until they are older than the audit period.
+#     Start each pull request title with a type such as `fix:`, and check the title in the pipeline. To use
+#     this title for the squashed commit, select "Default to pull request title" below "Allow squash merging"
+#     under Settings > General. Merged changes keep their titles and are reported until they are older than
+#     the audit period.
 #   examples:
 #     passes: |
 #       feat(payments): reject expired cards (#123)

@@ -3,7 +3,7 @@
 # description: |
 #   - A merge commit adds commits that were made on another branch. It can also contain changes of its own.
 #   - Merge commits can be disabled in the repository settings, in a rule for pull requests, or by a merge
-#     queue with another merge method. This counts only if a rule requires pull requests.
+#     queue with another merge method. These settings count only if a rule requires pull requests.
 # related_resources:
 #   - ref: https://docs.github.com/repositories/configuring-branches-and-merges-in-your-repository/managing-rulesets/available-rules-for-rulesets
 #     description: Available rules for rulesets

@@ -1,8 +1,8 @@
 # METADATA
 # title: Only authorized people and apps can bypass branch protection
 # description: |
-#   - All active rules are evaluated together. A bypass of one rule does not count if another rule requires
-#     the same.
+#   - All active rules are evaluated together. A bypass of one rule does not count if another rule enforces
+#     the same requirement.
 #   - Classic branch protection does not apply to administrators unless "Do not allow bypassing the above
 #     settings" is on. It can also exempt specified people, teams and apps from pull requests.
 #   - Everyone on the bypass list of a ruleset counts. For actors with the mode `exempt`, GitHub does not

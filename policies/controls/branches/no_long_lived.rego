@@ -3,7 +3,8 @@
 # description: |
 #   - The age of a branch counts from its creation, even if it has recent commits. GitHub records the
 #     creation, so the people who push cannot change the date.
-#   - Merged branches that still exist also fail, because it is not visible that they are no longer needed.
+#   - The control also fails for merged branches that still exist, because others cannot tell that these
+#     branches are obsolete.
 #   - Branches that are kept on purpose need a waiver, which can name them by a pattern.
 # related_resources:
 #   - ref: https://trunkbaseddevelopment.com/short-lived-feature-branches/

@@ -2,11 +2,11 @@
 # title: Pull requests can be merged only after status checks pass
 # description: |
 #   - gocdnext reports the status check as `gocdnext / PIPELINE` or `ci/gocdnext/PROJECT/PIPELINE`.
-#   - In GitHub Actions, each job of a workflow for pull requests reports a status check with its name. One of
-#     them must be required. GitHub treats a skipped job as successful.
+#   - In GitHub Actions, each job of a workflow for pull requests reports a status check with its name. A
+#     branch rule must require at least one of these checks. GitHub treats a skipped job as successful.
 #   - A required job with `if: always()` must evaluate the results of the jobs in `needs`.
-#   - A required check that never reports also fails. It blocks every merge until an administrator bypasses
-#     the rules.
+#   - The control also fails if a required check never reports a result. Such a check blocks every merge until
+#     an administrator bypasses the rules.
 #   - A workflow that a ruleset requires counts as a status check.
 # related_resources:
 #   - ref: https://docs.github.com/repositories/configuring-branches-and-merges-in-your-repository/managing-rulesets/available-rules-for-rulesets

@@ -1,23 +1,24 @@
 # METADATA
 # title: Deployment accounts have no excessive permissions in the cluster
 # description: |
-#   - An account fails if it can do everything, change workloads in every namespace, run commands in every
-#     Pod, read every Secret, create PersistentVolumes or impersonate others.
-#   - It also fails if it can get such permissions, for example with a token, a RoleBinding or a client
-#     certificate.
-#   - An account fails if it can change admission control: policies and exceptions, webhooks, the admission
-#     controller, namespace labels or cluster roles.
-#   - Permissions in a single namespace pass, including Roles that a chart creates. They fail if they allow
-#     everything in production.
-#   - An account fails if a ServiceAccount of a production namespace can do everything in the cluster, because
-#     a Pod can use that ServiceAccount.
-#   - Permission to install CustomResourceDefinitions passes.
+#   - The control fails if an account can do everything, change workloads in every namespace, run commands in
+#     every Pod, read every Secret, create PersistentVolumes or impersonate others.
+#   - The control also fails if an account can get such permissions, for example with a token, a RoleBinding
+#     or a client certificate.
+#   - The control fails if an account can change admission control: policies and exceptions, webhooks, the
+#     admission controller, namespace labels or cluster roles.
+#   - The control accepts permissions in a single namespace, including Roles that a chart creates, unless they
+#     allow everything in production.
+#   - The control fails if a ServiceAccount of a production namespace can do everything in the cluster. The
+#     deployment account could start a Pod with that ServiceAccount.
+#   - An account may install CustomResourceDefinitions.
 #   - An account that can create namespaces may change workloads in every namespace, because it cannot be
 #     bound to a namespace in advance.
 #   - Such an account can still change the Deployment of the admission controller. Use another account to
 #     deploy to production.
-#   - The accounts in `scope.deployers` are evaluated. If there are none, ServiceAccounts of CI runners are
-#     evaluated, and those that no workload uses except manually created Pods.
+#   - The accounts in `scope.deployers` are evaluated. If that list is empty, the control evaluates the
+#     ServiceAccounts of CI runners. It also evaluates ServiceAccounts that are unused, or used only by
+#     manually created Pods.
 #   - People, accounts of Kubernetes and its provider, and controllers such as Argo CD are then not evaluated.
 # related_resources:
 #   - ref: https://kubernetes.io/docs/concepts/security/rbac-good-practices/
@@ -47,7 +48,7 @@
 #     deployer -n prod --clusterrole=edit --serviceaccount=ci:deployer`. Then delete the binding that the
 #     finding names. Use a separate account to install cluster-wide resources. If no one deploys with the
 #     account, delete it, or list the deployment accounts in `scope.deployers` in auditor.yaml. If the finding
-#     names another ServiceAccount, remove the excessive permissions of that one.
+#     names another ServiceAccount, remove the excessive permissions of that ServiceAccount.
 #   examples:
 #     passes: |
 #       kind: RoleBinding

@@ -1,14 +1,14 @@
 # METADATA
 # title: People cannot change production workloads directly
 # description: |
-#   - A user or group fails if it can create or change workloads in a production namespace, or run commands
-#     in their Pods.
-#   - It also fails if it can get such a permission: by impersonation, with `bind` or `escalate`, or with a
-#     token, a Secret or a Pod of a ServiceAccount that deploys.
+#   - The control fails if a user or group can create or change workloads in a production namespace, or run
+#     commands in their Pods.
+#   - The control also fails if a user or group can get such a permission: by impersonation, with `bind` or
+#     `escalate`, or with a token, a Secret or a Pod of a ServiceAccount that deploys.
 #   - ServiceAccounts, components of Kubernetes and its provider, and the accounts in `scope.deployers` and
 #     `scope.machine_accounts` are not evaluated, unless `scope.people` lists them.
 #   - The administrator groups that every cluster has, such as `system:masters`, are not evaluated.
-#   - The cluster passes if no user or group fails.
+#   - If no user or group has such access, the control passes for the cluster.
 #   - Manifests are evaluated only if one of their bindings names a user or group of people.
 # related_resources:
 #   - ref: https://kubernetes.io/docs/concepts/security/rbac-good-practices/

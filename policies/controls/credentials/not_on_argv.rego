@@ -4,13 +4,14 @@
 #   - Options such as `--set`, `-p`, `--password`, `curl -H` and `curl -u` are arguments. So are `env
 #     NAME=...`, `sh -c` and the `command` of a plugin.
 #   - A secret is also found if it is passed through a variable, an encoding or a file that is read back.
-#   - Build arguments fail even if only the name of the secret is passed. `--secret` passes.
-#   - Standard input, here-documents, files, environment variables, `env://` and shell built-ins such as
-#     `echo`, `printf` and `test` pass.
-#   - User names and identifiers that are stored as secrets pass.
-#   - Webhook URLs such as `curl "$SLACK_WEBHOOK"` pass unless the parameter `webhooks` is true, because they
-#     only allow messages to be sent.
-#   - Scripts in other languages than shell are not checked.
+#   - The control fails for a secret in a build argument, even if the command contains only its name.
+#     `--secret` is allowed.
+#   - The control accepts standard input, here-documents, files, environment variables, `env://` and shell
+#     built-ins such as `echo`, `printf` and `test`.
+#   - User names and identifiers that are stored as secrets may appear in arguments.
+#   - Webhook URLs such as `curl "$SLACK_WEBHOOK"` are allowed, because they can only send messages. To report
+#     them too, set the parameter `webhooks` to true.
+#   - Only shell scripts are checked.
 #   - GitHub Actions inserts `${{ secrets.NAME }}` into the command before it runs, so the secret is visible.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/secrets/

@@ -6,14 +6,14 @@
 #   - Secrets of an environment are available only to jobs that use this environment, after its approval.
 #   - In a production pipeline, a job that neither changes production nor signs may also receive a production
 #     secret, but only if it uses the secret.
-#   - A job passes if `auditor` cannot determine what the job does.
+#   - The control passes for a job if `auditor` cannot determine what the job does.
 #   - A secret or cloud role is a production credential if it reaches a step that changes production. Hosts,
 #     user names and secrets for coverage, scanners, chat and error tracking do not count.
-#   - A job fails if it receives such a credential and runs for pull requests, only runs tests, or logs in to
-#     another environment with it. A secret with the same name in another environment of GitHub passes.
-#   - A plan of Terraform or Pulumi, or a change outside of production, fails with such a credential, except
-#     in the pipeline or environment of production.
-#   - A job for pull requests fails if it receives all secrets with `toJSON(secrets)`.
+#   - The control fails if a job with a production credential runs for pull requests, only runs tests, or uses
+#     the credential for another environment. Another GitHub environment may have a secret with the same name.
+#   - Terraform plans, Pulumi plans and changes outside of production may use a production credential only in
+#     the production pipeline or environment.
+#   - The control fails if a job for pull requests receives all secrets with `toJSON(secrets)`.
 #   - Secrets that match `scope.production.secrets` are production secrets too. Names that contain `PUBLIC`
 #     are ignored.
 # related_resources:
@@ -49,8 +49,8 @@
 #     nis2-2024-2690: [11.2.2(a), 11.6.2(b)]
 #   remediation: |
 #     Remove the secret from `secrets` or `env` of the job, of the workflow, and of the templates that the job
-#     extends. Move steps that need it to a job that changes production or signs artifacts, in a pipeline that
-#     no pull request starts.
+#     extends. Move steps that need the secret to a job that changes production or signs artifacts. That job
+#     must not run for pull requests.
 #   examples:
 #     passes: |
 #       unit: {stage: test, script: [go test ./...]}

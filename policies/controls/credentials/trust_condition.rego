@@ -6,30 +6,31 @@
 #   - For GitHub Actions, it must check the repository, and the branch or environment. Any claim that
 #     contains them counts, such as `repository_id`, or a subject with a custom template.
 #   - The trust policy must require an exact value for each of these claims, or one of a list of exact values.
-#     Prefixes, wildcards, patterns, negations and comparisons that ignore case fail.
-#   - If alternatives are combined with `||`, the one that matches most tokens counts.
+#     The control fails for prefixes, wildcards, patterns, negations and comparisons that ignore case.
+#   - If alternatives are combined with `||`, the control evaluates the broadest alternative.
 #   - In gocdnext runs for pull requests, `ref` contains the branch of the pull request. If a pipeline has
 #     such runs, the trust policy must check `sub`.
-#   - Only production branches may access the production identity. A short-lived branch such as `feature/x`
-#     fails. Another branch, such as `develop`, has an unknown result until it is configured.
+#   - Only production branches may access the production identity. The control fails for a short-lived branch
+#     such as `feature/x`. Another branch, such as `develop`, has an unknown result until it is configured.
 #   - On Google Cloud, a binding to one attribute or to a whole pool is evaluated together with the condition
 #     of its provider.
-#   - A binding to a whole pool fails if its providers allow different runs.
-#   - An AWS role fails if every AWS account can assume it, or if it has no condition for tokens of
-#     any issuer.
+#   - The control fails for a binding to a whole pool if the providers of the pool allow different runs.
+#   - The control fails if every AWS account can assume a role. It also fails if an AWS role accepts the
+#     tokens of an issuer without any condition.
 #   - A claim that gocdnext tokens do not contain matches no pipeline. Examples are `project` instead of
 #     `project_slug`, and `refs/heads/main` instead of `main`.
 #   - AWS passes only `sub` and `aud` of gocdnext tokens to conditions. Conditions for other claims match no
 #     pipeline.
-#   - Each variable file (`.tfvars`) in the repository is a possible input, and the worst one decides.
-#   - A variable that is compared by equality passes, because it contains a single value.
+#   - Each variable file (`.tfvars`) in the repository is a possible input. The file with the worst result
+#     counts.
+#   - The control accepts a variable that is compared by equality, because it contains a single value.
 #   - A role is connected with the jobs of GitHub Actions that log in with it, also in other repositories of
 #     the audit. If a production job waits for the reviewers of an environment, its role must not accept
-#     jobs without an approval. Its production environment must not allow every branch.
+#     jobs without an approval. The production environment of the job must not allow every branch.
 #   - A condition for a shared workflow (`job_workflow_ref`) must name its branch, tag or commit. It does not
 #     replace the conditions for the repository and branch that call the workflow.
-#   - An AWS role fails if a production job of a trusted repository names it, but it accepts none of the
-#     tokens of that job. The subjects are assumed to have GitHub's default format.
+#   - The control fails if a production job of a trusted repository uses an AWS role that rejects all tokens
+#     of this job. The subjects are assumed to have GitHub's default format.
 #   - Other issuers are not evaluated.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/id-tokens/

@@ -1,13 +1,14 @@
 # METADATA
 # title: Production deployments do not use stored keys or kubeconfigs
 # description: |
-#   - A job passes if it authenticates with an identity token (in gocdnext, `id_tokens`; in GitHub Actions,
-#     `id-token: write` and a login action with a role).
-#   - In gocdnext, a registered cluster that uses its own token or none passes too.
-#   - A job fails if it receives a kubeconfig or key as a secret, even through a template or next to an unused
-#     identity token.
-#   - In GitHub Actions, this applies to every tool. The key is the secret that the tool reads, or the most
-#     likely one that reaches its step. Hosts, user names and secrets for chat or error tracking do not count.
+#   - The control passes if a job authenticates with an identity token (in gocdnext, `id_tokens`; in GitHub
+#     Actions, `id-token: write` and a login action with a role).
+#   - In gocdnext, the control also accepts a registered cluster that uses its own token or no token.
+#   - The control fails if a job receives a kubeconfig or key as a secret, even through a template or next to
+#     an unused identity token.
+#   - In GitHub Actions, this applies to every tool. The finding names the secret that the tool reads, or else
+#     the most likely secret of the step. Hosts, user names and secrets for chat or error tracking do not
+#     count.
 #   - A job that only sets `cluster` has an unknown result, because only the gocdnext server knows whether the
 #     cluster uses a kubeconfig.
 #   - Jobs that only commit to a deployment repository are not evaluated, because they access no cluster.

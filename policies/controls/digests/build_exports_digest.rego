@@ -4,7 +4,7 @@
 #   - The job must declare an output for the digest.
 #   - The job must also set this output. The `buildx` plugin of gocdnext 0.93, for example, sets no outputs.
 #   - In GitHub Actions, the output of a step must also be listed in `outputs` of the job. A called workflow
-#     must list it again under `on.workflow_call.outputs`. An artifact with the digest also counts.
+#     must list the output again under `on.workflow_call.outputs`. An artifact with the digest also counts.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow

@@ -2,8 +2,8 @@
 # title: Production charts reference every container image by digest
 # description: |
 #   - `auditor` renders the chart with a digest in the value that the deployment sets.
-#   - A template fails if it ignores this value, for example because it uses only `image.tag`, or if it
-#     replaces the digest with another one.
+#   - The control fails if a template ignores this value, for example by using only `image.tag`. It also fails
+#     if a template replaces the digest.
 #   - An image with both a tag and a digest passes, because the digest has priority.
 #   - If `digest_value` is not configured and the chart has no value `image.digest`, the digests in the values
 #     of the chart count.

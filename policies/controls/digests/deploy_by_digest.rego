@@ -1,13 +1,14 @@
 # METADATA
 # title: Deployments use the digest of the image that was built
 # description: |
-#   - Jobs that set a tag fail, even if they also set a digest. So do jobs that do not set the image at all.
-#   - A digest fails if it is empty or hard-coded, comes from a variable or a tag, or was read before the same
-#     tag was pushed again.
-#   - A digest from another job fails if that job is missing in `needs` or does not declare the output.
-#   - The setting must have an effect. It fails if the chart does not use the value, if another value turns
-#     the digest off, or if no manifest contains the image name. It also fails if a post-renderer in the
-#     repository changes the images.
+#   - The control fails if a job sets a tag, even together with a digest. It also fails if a job does not set
+#     the image at all.
+#   - The control fails if the digest is empty or hard-coded, or comes from a variable or a tag. It also fails
+#     if the tag was pushed again after its digest was read.
+#   - If the digest comes from another job, that job must be in `needs` and must declare the output.
+#   - The digest must reach the deployed manifests. The control fails if the chart does not use the value, if
+#     another value turns the digest off, or if no manifest contains the image name. It also fails if a
+#     post-renderer in the repository changes the images.
 #   - Manifests, values and kustomizations in the repository are evaluated with the changes that `sed`, `yq`
 #     and `envsubst` make. Charts from other sources are assumed to use the value.
 #   - In GitHub Actions, an output that does not exist is empty, without an error. The default of the chart is

@@ -4,7 +4,7 @@
 #   - In gocdnext, the plugins `buildx` and `docker` publish `latest` unless `tags` is set.
 #   - In GitHub Actions, `docker/metadata-action` adds `latest` to version tags unless `flavor` contains
 #     `latest=false`.
-#   - Additional tags of a promotion count like the first tag.
+#   - If a promotion publishes several tags, all of them are evaluated.
 #   - A pipeline that publishes only mutable tags counts as a release pipeline, unless pushes or pull requests
 #     start it.
 # related_resources:

@@ -3,14 +3,16 @@
 # description: |
 #   - Plugins, actions, job images and service containers can read the secrets of their job and change what is
 #     released.
-#   - References without a tag or with a variable instead of a digest fail too.
+#   - The control also fails if a reference has no tag, or has a variable instead of a digest.
 #   - Images and gocdnext plugins are evaluated in release and production pipelines.
 #   - In GitHub Actions, actions and called workflows are evaluated in all workflows, with one finding for
 #     each job. They must be pinned by commit. `.github/workflows/actions.lock` pins actions, but not called
 #     workflows.
 #   - A full version such as `v1.2.3` passes if its release on GitHub is immutable. This requires a token.
-#   - A production job must not run an action of its repository from a commit that an input chooses.
-#   - `slsa-framework/slsa-github-generator` passes with a version tag, because it accepts nothing else.
+#   - If an input selects the commit to check out, a production job must not run a local action from that
+#     checkout.
+#   - `slsa-framework/slsa-github-generator` may have a version tag, because the generator does not work with
+#     other references.
 # related_resources:
 #   - ref: https://slsa.dev/spec/v1.2/threats
 #     description: SLSA threats

@@ -4,8 +4,9 @@
 #   - The comparison can be in the deployment job or in a job that it waits for.
 #   - Settings that have no effect do not count. gocdnext 0.93, for example, ignores `require-digest-match`
 #     for plugins that are referenced with their registry.
-#   - A deployment by the digest that the same run built passes without a comparison, because it uses no tag.
-#     It fails if it builds the image again after another pipeline has released it and deployed it to staging.
+#   - No comparison is needed if a run deploys the digest that it built, because no tag is involved. However,
+#     the control fails if the run rebuilds an image that another pipeline has released and deployed to
+#     staging.
 #   - Deployments without an image are not evaluated.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
@@ -38,7 +39,7 @@
 #     nis2-2024-2690: [6.4.2]
 #   remediation: |
 #     Add a job that compares the digest of the tag with the digest that the release recorded. Make the
-#     deployment wait for it.
+#     deployment wait for this job.
 #   remediation_examples:
 #     gocdnext: |
 #       preflight:

@@ -3,8 +3,8 @@
 # description: |
 #   - `auditor` reads the current digest of each tag from the registry and compares it with the digest in
 #     running workloads or manifests.
-#   - After a tag was moved, people who read it confuse two images, and deployments by tag use the new one.
-#     The new image fails even if it is signed.
+#   - A moved tag makes people confuse two images, and deployments by tag use the new image. The control fails
+#     even if the new image is signed.
 #   - Without its tag, an image can no longer be assigned to a release. Many registries also delete images
 #     without tags.
 #   - For images that are referenced only by tag, see `digests.workloads_by_digest`.
@@ -36,8 +36,8 @@
 #     `crane tag IMAGE@DIGEST TAG`. If the tag now points to the right image, release that image under a new
 #     tag and deploy it by digest.
 #
-#     To prevent this, turn on immutable tags in the registry. Amazon ECR, Google Artifact Registry, Harbor
-#     and Quay support them.
+#     To prevent tags from being moved, turn on immutable tags in the registry. Amazon ECR, Google Artifact
+#     Registry, Harbor and Quay support them.
 #   examples:
 #     passes: |
 #       v1.4.0 -> sha256:4c9a75cc...    # production runs sha256:4c9a75cc...

@@ -2,13 +2,13 @@
 # title: External charts, manifests and images use fixed versions
 # description: |
 #   - Charts need a full version, and manifests need a tag or a commit. Images need a digest or a version tag.
-#   - An image with a tag also fails if another file references the same image by digest, or an image of the
-#     same publisher with the same tag.
-#   - Kustomizations, workloads, the objects of Flux, Argo CD and K3s, releases of helmfile, and images in the
-#     chart values that they set are evaluated.
-#   - Images that Argo CD Image Updater replaces fail too, unless it commits the new version.
-#   - Repositories of the same owner that Flux and Argo CD follow are not evaluated. Neither are folders for
-#     staging, tests and development.
+#   - A version tag is not enough if another file pins the same image by digest. The same applies if the
+#     pinned image has the same publisher and tag.
+#   - The control evaluates kustomizations, workloads, helmfile releases, and the objects of Flux, Argo CD and
+#     K3s. It also evaluates the images in their chart values.
+#   - The control also fails if Argo CD Image Updater replaces an image without committing the new version.
+#   - Flux and Argo CD may follow a repository of the same owner: such references are not evaluated. Neither
+#     are folders for staging, tests and development.
 # related_resources:
 #   - ref: https://fluxcd.io/flux/components/helm/helmreleases/
 #     description: Flux, HelmRelease

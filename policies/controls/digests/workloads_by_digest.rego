@@ -1,15 +1,14 @@
 # METADATA
 # title: Production manifests reference first-party images by digest
 # description: |
-#   - Images that a kustomization sets replace those in its manifests. A tag there removes the digest. The
-#     same applies to images that Argo CD or Flux sets, and to a digest that a pipeline job sets when it
-#     applies the files.
-#   - Tags fail even if a controller updates them automatically.
+#   - Images that a kustomization sets replace those in its manifests. A tag in the kustomization removes the
+#     digest. Argo CD, Flux and a pipeline job that sets a digest also override the manifests.
+#   - The control fails for a tag even if a controller updates the tag automatically.
 #   - An image is first-party if it matches `scope.production.images`, if its name contains the owner of the
 #     repository, or if it is in the private registry of a cloud account.
 #   - Without `scope.production.images`, the images that the repository builds or deploys by commit are
-#     first-party too. If none is recognized and production runs images of unknown publishers, one result is
-#     unknown.
+#     first-party too. If no first-party image is recognized and production runs images of unknown publishers,
+#     one result is unknown.
 #   - Related controls evaluate the digest that a job sets (`digests.deploy_by_digest`), charts
 #     (`digests.chart_renders_digest`) and running clusters (`digests.running_by_digest`).
 # related_resources:

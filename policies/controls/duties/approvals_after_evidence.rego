@@ -3,8 +3,8 @@
 # description: |
 #   - Each approval of a gocdnext deployment must be later than the staging evidence for the deployed version.
 #     An earlier approval cannot be based on these results.
-#   - Approvals before a gate was started again do not count, because gocdnext discards them.
-#   - Reading the times of approvals requires the role `admin`. Without them, the result is unknown.
+#   - If a gate was restarted, its earlier approvals do not count, because gocdnext discards them.
+#   - Reading the times of approvals requires the role `admin`. Without this role, the result is unknown.
 #   - GitHub does not record the time of an approval, so its deployments are not evaluated.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/

@@ -6,7 +6,7 @@
 #   - A person counts if they have an enabled account with the role `maintainer` or `admin`.
 #   - A person with several accounts, or in several groups, counts once. List the accounts of each person in
 #     `scope.people`. Service accounts do not count.
-#   - Reading groups and users requires the role `admin`. Without them, the result is unknown.
+#   - Reading groups and users requires the role `admin`. Without this role, the result is unknown.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/approvals/
 #     description: Approval gates
@@ -28,8 +28,8 @@
 #     nist-800-53-r5: [AC-5]
 #     iso27001-2022: [A.5.3]
 #   remediation: |
-#     On the gocdnext server, add people who do not write changes to the approver groups. Each of them needs
-#     an enabled account with the role `maintainer`.
+#     On the gocdnext server, add more people to the approver groups. Choose people who do not write changes.
+#     Each of them needs an enabled account with the role `maintainer`.
 #   examples:
 #     passes: |
 #       approval: {approver_groups: [release-approvers, sre], required: 2}

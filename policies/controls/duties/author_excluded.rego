@@ -5,13 +5,14 @@
 #     person who started the run. GitHub cannot exclude the author.
 #   - If another workflow dispatches the run, GitHub excludes only the account of its token, so the control
 #     fails.
-#   - Anyone can approve a pull request that a job opens, so its branch must require 2 approvals.
-#   - The gate with the most required approvals before the job counts. If another gate excludes the person,
-#     the control still fails.
+#   - If a job opens a pull request, even the person who started the job can approve it. The target branch
+#     must therefore require 2 approvals.
+#   - The gate with the most required approvals before the job counts. It is not enough that another gate
+#     excludes the person.
 #   - An exclusion that the declared version of gocdnext does not support has no effect.
 #   - With gocdnext 0.93, the control fails if a person who wrote a commit in the audit period can approve.
-#     This requires the members of the approver groups: `url` in the gocdnext source, and the role `admin`.
-#     Without them, the result is unknown.
+#     To read the approver groups, `auditor` needs `url` in the gocdnext source and the role `admin`. Without
+#     this access, the result is unknown.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Approver groups exclude the PR author

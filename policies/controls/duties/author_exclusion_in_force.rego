@@ -1,13 +1,13 @@
 # METADATA
 # title: No author of a deployed change approved its deployment
 # description: |
-#   - A deployment of gocdnext fails if an approver is an author or co-author of a commit since the last
-#     successful deployment. It also fails if enough other people approved.
+#   - The control fails if an approver of a gocdnext deployment is an author or co-author of a commit since
+#     the last successful deployment. This applies even if enough other people approved.
 #   - If another pipeline deployed the commit of an approver to the same environment first, the result is
 #     unknown, because that pipeline can deploy another service.
 #   - Accounts in gocdnext and authors in Git are matched by `scope.people` or by e-mail address. If this does
 #     not show whether an approver is an author, the result is unknown.
-#   - Reading approvals requires the role `admin`. Without them, the result is unknown.
+#   - Reading approvals requires the role `admin`. Without this role, the result is unknown.
 #   - `duties.author_excluded` evaluates who can approve today. For GitHub Actions,
 #     `duties.deployments_approved` evaluates the approvals of authors.
 # related_resources:

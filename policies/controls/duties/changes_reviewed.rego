@@ -2,9 +2,10 @@
 # title: Someone other than the author approved each merged change
 # description: |
 #   - The approval must be valid at the time of the merge. It stays valid if GitHub merges the base branch
-#     into the pull request, but not if the pull request gets another base branch.
+#     into the pull request. It becomes invalid if the pull request gets another base branch.
 #   - The reviewer must have had write access at the merge. For merges of the last 31 days, today's access is
-#     sufficient. Earlier ones need a proof, such as an earlier push by the reviewer, or are unknown.
+#     sufficient. Older merges need proof, such as an earlier push by the reviewer. Without proof, the result
+#     is unknown.
 #   - Contributors are the person who opened the pull request, and the authors, co-authors, committers and
 #     pushers of its commits. Accepting a suggestion makes its author a co-author.
 #   - Conflicts that someone resolved on GitHub's website cannot be distinguished from GitHub's own merges.
@@ -12,7 +13,7 @@
 #     requests. If these disagree, the result is unknown.
 #   - For changes that a bot merges automatically, add one waiver with `authors`, such as `["renovate[bot]"]`.
 #     It covers only changes without other contributors.
-#   - Approvals from accounts in `scope.machine_accounts` do not count, like those from GitHub Apps.
+#   - Approvals from GitHub Apps and from accounts in `scope.machine_accounts` do not count.
 #   - Changes without a pull request are evaluated by `duties.no_direct_pushes`.
 # related_resources:
 #   - ref: https://slsa.dev/spec/v1.2/source-requirements

@@ -4,8 +4,8 @@
 #   - Critical files also include Terraform files with cloud trust policies, manifests with admission
 #     policies, code for authentication and secrets, CODEOWNERS, and the configuration and policies of
 #     `auditor`. The parameter `paths` defines them.
-#   - Only the last line of CODEOWNERS that matches a file counts. It replaces the owners of earlier lines. A
-#     line without owners removes them.
+#   - Only the last line of CODEOWNERS that matches a file counts. It replaces the owners of earlier lines. If
+#     that line names no owners, the file has none.
 #   - A team counts as several people.
 #   - Repositories without CODEOWNERS are reported by `duties.code_owners_valid`.
 # related_resources:

@@ -6,7 +6,7 @@
 #     owner.
 #   - GitHub reads UTF-8. A UTF-16 file has no effect, and a carriage return alone does not end a line.
 #   - A line with a mistake in its path, such as `*@my-org/team` without a space, can be valid but match no
-#     file. It fails too.
+#     file. The control fails for such a line too.
 #   - In GitHub itself, a line is also invalid if an owner does not exist or has no write access.
 #   - GitLab and other hosts have different rules. Repositories there have an unknown result.
 # related_resources:

@@ -1,22 +1,25 @@
 # METADATA
 # title: Independent people approved each deployment to production
 # description: |
-#   - As many different people must have approved as the approval gate requires. In GitHub Actions, this is
-#     one required reviewer of the environment. Approvals for other environments do not count.
+#   - Each approval that the gate requires must come from a different person. In GitHub Actions, one required
+#     reviewer of the environment is enough. Approvals for other environments do not count.
 #   - In gocdnext, each gate needs the approvals that the pipeline file in Git required, even if the server
-#     required fewer. Several accounts of one person count once. Approvals before a gate was started again do
-#     not count. Approvals of authors count here, and `duties.author_exclusion_in_force` reports them.
+#     required fewer. Several accounts of one person count once. If a gate was restarted, its earlier
+#     approvals do not count. Approvals of authors count here, and `duties.author_exclusion_in_force` reports
+#     them.
 #   - If a label reduced the required approvals (`quorum_by_label`), GitHub must show that the pull request
 #     had this label when the gate was approved. A rerun in gocdnext keeps labels that were removed.
-#   - In GitHub Actions, an approval does not count if the person started the run, started it again for this
-#     deployment, or is an author or co-author of a commit since the last successful deployment.
+#   - In GitHub Actions, an approval does not count if the person started the run, or restarted it for this
+#     deployment. Nor does it count if the person wrote or co-wrote a commit since the last successful
+#     deployment.
 #   - Approvals from apps, service accounts and accounts in `scope.machine_accounts` do not count.
 #   - GitHub does not record which job or attempt an approval is for. If this matters, the result is unknown.
 #   - GitHub keeps no record of jobs without an environment, so they are not evaluated. The result of a job
 #     with `deployment: false` is unknown.
 #   - Deployments without any approval are evaluated by `duties.no_gate_bypass`, and jobs without an approval
 #     gate by `duties.production_gated`.
-#   - Deployments of gocdnext require `url` in the gocdnext source, and their approvals the role `admin`.
+#   - Deployments of gocdnext require `url` in the gocdnext source. Reading their approvals requires the role
+#     `admin`.
 # related_resources:
 #   - ref: https://docs.github.com/actions/reference/workflows-and-actions/deployments-and-environments
 #     description: Deployments and environments

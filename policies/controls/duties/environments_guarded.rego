@@ -7,8 +7,8 @@
 #   - A required reviewer in `scope.machine_accounts` is a program, which can approve without a person.
 #   - Without a list of branches or tags, anyone with write access can deploy unreviewed code. "Protected
 #     branches only" allows all branches if no branch has classic branch protection.
-#   - Administrators can bypass the rules unless this is turned off.
-#   - If no workflow uses an environment, all of its defects are one finding.
+#   - By default, administrators can bypass the rules.
+#   - If no workflow uses an environment, its missing rules are reported as one finding.
 # related_resources:
 #   - ref: https://docs.github.com/actions/reference/workflows-and-actions/deployments-and-environments
 #     description: Deployments and environments

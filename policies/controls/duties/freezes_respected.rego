@@ -3,7 +3,7 @@
 # description: |
 #   - Every gocdnext deployment to production is evaluated, including rollbacks and failed deployments.
 #   - Freezes and their ends are read from the audit log of the server, which requires the role `admin`.
-#     Without it, the result is unknown.
+#     Without this role, the result is unknown.
 #   - Deployments of GitHub Actions are not evaluated.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/environments/
@@ -34,7 +34,8 @@
 #     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Review what was deployed. If it was necessary, add a waiver to auditor.yaml. Another person must approve
-#     it. gocdnext enforces a freeze only if its name is exactly the `environment` of the job.
+#     the waiver. gocdnext enforces a freeze only if the name of the frozen environment exactly matches
+#     `environment` in the job.
 #   remediation_examples:
 #     auditor.yaml: |
 #       waivers:

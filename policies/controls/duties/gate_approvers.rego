@@ -6,7 +6,8 @@
 #   - In gocdnext, a group with an empty name has no members, and variables in group names are not replaced. A
 #     display name does not identify a person, because people choose their own.
 #   - In GitHub Actions, the groups are the teams among the required reviewers of the environment.
-#   - For a pull request in a deployment repository, they are the teams that must approve as code owners.
+#   - For a pull request in a deployment repository, the groups are the teams that must approve as code
+#     owners.
 #   - The members of the groups are not evaluated.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/approvals/

@@ -5,9 +5,10 @@
 #     approval.
 #   - GitHub Actions requires one approval for each environment, so the control counts people. The person who
 #     starts the run counts if "Prevent self-review" is on.
-#   - Several environments count only if their reviewers differ. Runs that no person starts, such as
-#     scheduled ones, have no additional person.
-#   - For a pull request in a deployment repository, the approvals that its branch requires count.
+#   - Several environments count only if their reviewers differ. If no person starts a run, such as a
+#     scheduled run, only its reviewers count.
+#   - For a pull request in a deployment repository, the control counts the approvals that the target branch
+#     requires.
 #   - Pull request labels that change the number of required approvals are evaluated by
 #     `duties.quorum_overrides`.
 # related_resources:

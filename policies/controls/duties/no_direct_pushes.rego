@@ -2,7 +2,7 @@
 # title: All changes to production branches came from pull requests
 # description: |
 #   - The dates in commits do not count, because the people who push can choose them.
-#   - A push also fails if GitHub shows it as the merge of a pull request.
+#   - A direct push is a finding even if GitHub shows it as the merge of a pull request.
 #   - A force push can remove reviewed commits. Deleting and recreating a branch counts as a force push.
 #   - Commits that were pushed together have one result, which is named after the last commit.
 #   - GitHub attributes a push with a deploy key to the person who added the key. Findings therefore name such

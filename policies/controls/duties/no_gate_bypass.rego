@@ -1,14 +1,15 @@
 # METADATA
 # title: No deployment to production bypassed its approval gate
 # description: |
-#   - A deployment fails if it started after a rejection and has no approval. Failed deployments count too,
-#     because they may have changed production.
-#   - In gocdnext, a deployment fails if it had no approval gate, or if a rollback or rerun repeated it
-#     without a new approval. It also fails if an approver joined an approver group for this approval.
-#   - GitHub does not record since when an environment has had required reviewers. A deployment without any
-#     review therefore fails only if an earlier one in the audit period was reviewed. Otherwise it is unknown.
-#   - The same applies to deployments that were recorded with GitHub's API, without a workflow run. They are
-#     also unknown if an earlier deployment of the same commit was approved.
+#   - The control fails if a deployment started after a rejection and has no approval. Failed deployments
+#     count too, because they may have changed production.
+#   - In gocdnext, the control fails if a deployment had no approval gate, or if a rollback or rerun had no
+#     new approval. It also fails if a person joined an approver group only to give this approval.
+#   - GitHub does not record since when an environment has had required reviewers. An unreviewed deployment is
+#     therefore a finding only if an earlier deployment in the audit period was reviewed. Otherwise, its
+#     result is unknown.
+#   - The same applies to deployments that were recorded with GitHub's API, without a workflow run. Their
+#     result is also unknown if an earlier deployment of the same commit was approved.
 #   - The result is unknown for a re-run without an approval of its own, and for a deleted workflow run.
 #   - If administrators can bypass the reviewers, an approval counts only from a person who is a required
 #     reviewer today. Otherwise the result is unknown.
@@ -52,7 +53,7 @@
 #     nis2-2024-2690: [6.4.1, 6.4.3]
 #   remediation: |
 #     Review what was deployed. If the bypass was necessary, add a waiver to auditor.yaml. Another person must
-#     approve it. To prevent bypasses on GitHub, see `duties.environments_guarded`.
+#     approve the waiver. To prevent bypasses on GitHub, see `duties.environments_guarded`.
 #   remediation_examples:
 #     auditor.yaml: |
 #       waivers:

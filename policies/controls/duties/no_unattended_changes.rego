@@ -3,11 +3,13 @@
 # description: |
 #   - The control evaluates the pull requests of Dependabot and Renovate that a workflow approves or merges,
 #     and `automerge` in the configuration of Renovate.
-#   - It fails if no person must approve them, and the merge starts a deployment without an approval gate.
+#   - The control fails if these pull requests need no approval from a person, and their merge starts a
+#     deployment without an approval gate.
 #   - An approval with `GITHUB_TOKEN` counts only if GitHub Actions can approve pull requests.
-#   - Authors in `changes.standard` pass. The result still lists their updates.
+#   - The control accepts bots that are listed in `changes.standard`. The result still lists their updates.
 #   - Shared presets of Renovate are not read. If Renovate can bypass the review, or a workflow approves
-#     its pull requests, the result is unknown unless its file turns on `automerge`.
+#     its pull requests, the result is therefore unknown. The exception is a Renovate file that itself turns
+#     on `automerge`.
 # related_resources:
 #   - ref: https://docs.github.com/code-security/dependabot/working-with-dependabot
 #     description: Working with Dependabot

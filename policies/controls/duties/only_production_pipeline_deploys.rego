@@ -6,8 +6,9 @@
 #     to production by namespace, environment, cluster or credentials.
 #   - In GitHub Actions, a pipeline is a workflow for one kind of event, so `if: github.event_name == 'push'`
 #     separates pipelines.
-#   - In GitHub Actions, a production job may share a workflow with tests, builds or releases if it waits for
-#     an environment with required reviewers, and no pull request starts it.
+#   - In GitHub Actions, a production job may share a workflow with tests, builds or releases on two
+#     conditions. The job must wait for an environment with required reviewers, and no pull request may start
+#     it.
 #   - Several dedicated production pipelines are allowed. All controls for production apply to each of them.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/

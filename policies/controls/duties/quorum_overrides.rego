@@ -3,8 +3,8 @@
 # description: |
 #   - A label may increase the number of required approvals.
 #   - Labels are compared without regard to upper and lower case.
-#   - Some pipelines never start in a way that provides labels. There, the setting has no effect and passes,
-#     and `pipelines.honoured_keys` reports it.
+#   - In a pipeline whose runs never have labels, `quorum_by_label` has no effect. This control then passes,
+#     and `pipelines.honoured_keys` reports the setting.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/approvals/
 #     description: Approval gates

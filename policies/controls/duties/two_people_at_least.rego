@@ -1,14 +1,16 @@
 # METADATA
 # title: A change to production needs at least {minimum} people
 # description: |
-#   - The control counts the different people who must act on a change after its last edit, including the
-#     edit. Machine accounts do not count. A person who holds the key of one does (`scope.people`).
-#   - All paths count: a reviewed change or a bypass of the branch rules, followed by a deployment job or an
-#     edit of its pipeline file; a pipeline that is sent to the CI server; a direct change in the cluster.
+#   - The control counts the person who last edited a change, and everyone who must act after that edit.
+#     Machine accounts do not count, but the people who hold their keys do (`scope.people`).
+#   - All paths to production count. A person can merge a reviewed change or bypass the branch rules, and then
+#     run a deployment job or edit its pipeline file. A person can also send a pipeline to the CI server, or
+#     change the cluster directly.
 #   - The finding is the path that needs the fewest people. Other controls report its causes separately.
-#   - A path that needs no person with write access always fails, and is reported first.
-#   - Evidence that could not be read gives an interval, such as "1 or 2 people". The result is unknown if the
-#     interval contains numbers below and at the minimum.
+#   - If a person without write access can change production, the control always fails. The report shows this
+#     path first.
+#   - If some evidence could not be read, the number is a range, such as "1 or 2 people". The result is
+#     unknown if only part of the range meets the minimum.
 #   - Changes of the rules themselves, by administrators of GitHub, the CI server or the identity provider,
 #     are not modeled.
 # related_resources:

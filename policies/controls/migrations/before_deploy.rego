@@ -3,9 +3,9 @@
 # description: |
 #   - The approval gate must be in the same pipeline as the migration job.
 #   - The deployment must list the migration job in `needs`, or in gocdnext be in a later stage. Otherwise,
-#     both start at the same time. A migration job that runs after the deployment fails too.
+#     both start at the same time. The control also fails if the migration job runs after the deployment.
 #   - If another pipeline deploys to production, it must start after the migration pipeline has finished.
-#   - A script fails if it deploys before it migrates, or if it continues after a failed migration.
+#   - The control fails if a script deploys before it migrates, or continues after a failed migration.
 #   - A migration job without an environment, namespace or cluster counts as a production job if its pipeline
 #     deploys to production.
 #   - Migrations that run in init containers are not checked either.

@@ -1,8 +1,8 @@
 # METADATA
 # title: Destructive migrations require {minimum} or more approvals
 # description: |
-#   - GitHub Actions requires one approval for each environment, whatever is migrated. There, the migration
-#     job needs an environment with other required reviewers than the deployment.
+#   - GitHub Actions always requires only one approval for each environment. The migration job therefore needs
+#     an environment whose required reviewers differ from those of the deployment.
 #   - In gocdnext, if several approval gates precede a production job, the gate that requires the most
 #     approvals counts.
 #   - A higher number for certain labels (`quorum_by_label`) counts only on this gate, and only if pull

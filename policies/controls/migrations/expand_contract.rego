@@ -3,8 +3,8 @@
 # description: |
 #   - A change passes if the code of the previous release does not use the table, column or other object. The
 #     search covers all files of the repository except migrations.
-#   - A query for all columns of a table uses each of them. So do an `INSERT` without column names and a Rails
-#     model without `ignored_columns`.
+#   - A query such as `SELECT *` counts as a use of every column. So do an `INSERT` without column names and a
+#     Rails model without `ignored_columns`.
 #   - The search is not conclusive if other repositories use the database or contain the code. A comment must
 #     then name the migration that added the replacement: `-- contract-of: 003_add_email.sql`.
 #   - In a Liquibase changelog, the comment or label names the ID of the changeset that added the replacement.
@@ -13,8 +13,9 @@
 #   - The named migration must be part of {releases} or more releases that do not contain the destructive
 #     change.
 #   - Destructive changes are `DROP` and `RENAME` of a table, column, view, function or enum value, and
-#     smaller types. `TRUNCATE`, and `DELETE` or `UPDATE` of all rows, count too.
-#   - It is also destructive to require a value for a column that an `INSERT` could leave out.
+#     changes to a smaller data type. `TRUNCATE`, and `DELETE` or `UPDATE` of all rows, count too.
+#   - Making an optional column mandatory is also destructive, because an existing `INSERT` may omit the
+#     column.
 #   - To find these changes, `auditor` applies the migrations of each release to a model of the schema.
 #   - A longer `varchar`, a table that is rebuilt with its rows, and objects that no release contains yet are
 #     not destructive.
@@ -22,8 +23,9 @@
 #   - If a pipeline deploys each merge to production, the commits of the default branch are the releases.
 #   - Otherwise, releases are Git tags that contain a version. Pre-releases do not count, unless no final
 #     release has followed them for half a year.
-#   - Without such tags, tags that name a commit, a build or a deployment are the releases. Without these,
-#     changes that have been on the default branch for longer than the audit period count as released.
+#   - If no tag contains a version, the releases are the tags that name a commit, a build or a deployment. If
+#     there are no such tags either, changes from before the audit period on the default branch count as
+#     released.
 #   - Changes that were released before the audit period are counted, but evaluated only if the parameter
 #     `older` is true.
 #   - The result is unknown in a shallow clone, for SQL that cannot be parsed, for dynamic SQL, and for
@@ -66,8 +68,8 @@
 #   remediation: |
 #     Release the migration that adds the replacement first. Remove the old table or column in a later
 #     release, when no code uses it. If the code uses the same name for something else, or if other
-#     repositories use the database, name the migration that added the replacement in a comment. In a
-#     Python or Ruby migration, this comment starts with `#`. Do not edit
+#     repositories use the database, add a `contract-of` comment. In the comment, name the migration that
+#     added the replacement. In a Python or Ruby migration, this comment starts with `#`. Do not edit
 #     migrations that have already been applied. Instead, add a waiver with a reason, for example with
 #     `subjects: ["my-org/my-app/migrations/00*"]`.
 #   remediation_examples:

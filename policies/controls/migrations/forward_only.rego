@@ -1,12 +1,12 @@
 # METADATA
 # title: Pipelines run only forward migrations
 # description: |
-#   - Commands such as `down`, `undo`, `rollback`, `revert`, `redo`, `reset`, `downgrade`, `repair`, `clean`,
-#     `drop` and `force` fail in every pipeline.
-#   - These commands are also found behind `kubectl exec`, `docker run`, `npx`, Maven and Gradle. A down file
-#     that `psql` runs fails too.
-#   - `helm rollback` passes, because it reverts a deployment and not a migration.
-#   - Down sections of migration files pass if no job runs them. Comments are ignored.
+#   - In every pipeline, the control fails for commands such as `down`, `undo`, `rollback`, `revert`, `redo`,
+#     `reset`, `downgrade`, `repair`, `clean`, `drop` and `force`.
+#   - These commands are also found behind `kubectl exec`, `docker run`, `npx`, Maven and Gradle. The control
+#     also fails if `psql` runs a down migration.
+#   - `helm rollback` is allowed, because it reverts a deployment and not a migration.
+#   - Down sections of migration files are allowed if no job runs them. Comments are ignored.
 #   - Migrations that run in Helm hooks, in init containers or in the application are not checked.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/recipes/trunk-based-release-flow/

@@ -1,10 +1,11 @@
 # METADATA
 # title: PostgreSQL migrations avoid long locks on tables in use
 # description: |
-#   - `CREATE INDEX` without `CONCURRENTLY` fails, because it blocks all write access to the table.
-#   - `SET NOT NULL` fails, unless a check that was validated before excludes NULL.
-#   - A new column fails if its default differs from row to row, such as a random UUID. PostgreSQL then
-#     rewrites the whole table.
+#   - The control fails for `CREATE INDEX` without `CONCURRENTLY`, because this statement blocks all write
+#     access to the table.
+#   - The control fails for `SET NOT NULL`, unless a validated `CHECK` constraint already excludes NULL.
+#   - The control fails if the default of a new column differs from row to row, such as a random UUID.
+#     PostgreSQL then rewrites the whole table.
 #   - Migrations that were released before the audit period are not evaluated.
 # related_resources:
 #   - ref: https://www.postgresql.org/docs/current/explicit-locking.html

@@ -2,8 +2,8 @@
 # title: Migrations do not disable lock or statement timeouts
 # description: |
 #   - A migration that waits for a lock without a limit blocks all later queries on the table.
-#   - In migrations, `SET lock_timeout = 0` fails. The same applies to `set_config`, `ALTER ROLE` and database
-#     dumps.
+#   - The control fails if a migration contains `SET lock_timeout = 0`. It also finds this setting in
+#     `set_config`, `ALTER ROLE` and database dumps.
 #   - In jobs, `PGOPTIONS`, connection strings and plugin inputs such as `lock-timeout: "0"` are checked.
 # related_resources:
 #   - ref: https://www.postgresql.org/docs/current/runtime-config-client.html

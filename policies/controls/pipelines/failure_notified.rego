@@ -1,7 +1,8 @@
 # METADATA
 # title: Failed production pipelines send a notification
 # description: |
-#   - In gocdnext, an empty list of notifications fails, because it disables the notifications of the project.
+#   - In gocdnext, the control fails for an empty list of notifications, because such a list disables the
+#     notifications of the project.
 #   - A gocdnext pipeline without `notifications` has an unknown result. It uses the notifications of the
 #     project, which are stored on the gocdnext server.
 #   - In GitHub Actions, a step or job with `if: failure()` or `if: always()` must send the notification. The

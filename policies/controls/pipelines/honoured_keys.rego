@@ -1,17 +1,17 @@
 # METADATA
 # title: Pipeline files are valid, and every setting takes effect
 # description: |
-#   - A file fails for every key, value or YAML document that its product rejects or ignores.
+#   - The control reports every key, value or YAML document that the CI system rejects or ignores.
 #   - GitHub runs no job of a workflow that it rejects. Examples are an unknown key, a missing job in `needs`,
-#     and `environment` beside `uses` in a job. With the source `github`, this includes a call of a workflow
-#     that needs more than the default permissions of the repository.
+#     and `environment` beside `uses` in a job. With the source `github`, the control also finds called
+#     workflows that need more than the default permissions of the repository.
 #   - Keys that `auditor` does not know have an unknown result, because GitHub may support them.
 #   - gocdnext 0.93 rejects a file with unknown keys, such as `exclude_pr_author`, `oidc` or
 #     `strategy.matrix`.
 #   - gocdnext 0.93 ignores `include`, a second YAML document, and `approval:` without a value. It also
 #     ignores `require-digest-match` if the plugin is referenced by its registry.
 #   - In gocdnext 0.93, `${{ NAME }}` in a variable can refer only to `CI_*` and to the secrets of the job.
-#     A job fails if one of its variables, or of the pipeline, refers to another variable.
+#     A job cannot run if a variable of the job or of the pipeline refers to another variable.
 #   - Other controls have an unknown result if they would pass only because of a rejected file.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/reference/yaml/
@@ -39,8 +39,9 @@
 #     iso27001-2022: [A.8.9]
 #     nis2-2024-2690: [6.3.1]
 #   remediation: |
-#     If the setting refers to something that is missing, such as a job in `needs`, declare it. Otherwise, use
-#     a supported setting. If the file cannot be parsed, correct it at the location of the finding.
+#     If the setting refers to something that is missing, such as a job in `needs`, add the missing item.
+#     Otherwise, use a supported setting. If the file cannot be parsed, correct it at the location of the
+#     finding.
 #   remediation_examples:
 #     gocdnext server with another version, in auditor.yaml: |
 #       sources:

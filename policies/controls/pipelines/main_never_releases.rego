@@ -4,8 +4,8 @@
 #   - An image with a release tag, or with the tag `latest`, counts as a release.
 #   - A gocdnext pipeline without `when` runs on pushes. Release and production pipelines therefore need
 #     `when`.
-#   - In GitHub Actions, a job passes if it waits for an environment with required reviewers. Releases by
-#     release-please pass too, because merging its pull request is the decision to release.
+#   - In GitHub Actions, the control accepts a job that waits for an environment with required reviewers. It
+#     also accepts releases by release-please, because merging its pull request is the decision to release.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow

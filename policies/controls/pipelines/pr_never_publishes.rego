@@ -5,21 +5,24 @@
 #   - Production secrets are those that reach a step that changes production, and those that match
 #     `scope.production.secrets`. The cloud role of such a step counts too, even for `terraform plan`.
 #   - In gocdnext, the plugins `buildx`, `docker` and `kaniko` push images unless `push: "false"` is set.
-#     `cache: registry` fails, because it writes to a shared build cache even with `push: "false"`.
+#     The control fails for `cache: registry`, because this setting writes to a shared build cache even with
+#     `push: "false"`.
 #   - In gocdnext, a pipeline is also evaluated if it runs on pushes too, or if a Git material starts it for
 #     pull requests.
 #   - In GitHub Actions, each job is evaluated separately. With `pull_request` and the events of reviews,
 #     forks get no secrets, but other branches of the repository do.
-#   - A job that uses secrets in a production environment fails, whatever their names are. Environments
-#     whose names indicate read access, such as `production-plan`, pass.
+#   - The control fails if a job uses any secret in a production environment. Environments whose names
+#     indicate read access, such as `production-plan`, are allowed.
 #   - People without write access can cause `pull_request_target`, `workflow_run`, and the events of issues,
-#     discussions and comments. A job fails if it runs their code, text or artifact, and has a secret, a token
-#     with write access, or write access to a cache that a job with credentials restores.
+#     discussions and comments. The control fails if a privileged job runs their code, text or artifact. A job
+#     is privileged if it has a secret or a token with write access. It is also privileged if it can write to
+#     a cache that a job with credentials restores.
 #   - The result is unknown if an action that was not read receives a secret on such an event.
-#   - With `workflow_run`, a job with a production credential fails if it extracts an artifact of the pull
-#     request into its workspace, because the artifact can replace scripts and configuration files.
-#   - A job passes if it runs no code from the pull request, or if it waits for an environment with required
-#     reviewers. An approval does not count for a branch of a fork, which can move afterward.
+#   - With `workflow_run`, a job with a production credential must not extract an artifact of the pull request
+#     into its workspace. The artifact could replace scripts and configuration files.
+#   - The control accepts a job that runs no code from the pull request, or that waits for an environment with
+#     required reviewers. An approval does not count if the job checks out the branch of a fork, because that
+#     branch can change after the approval.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow

@@ -3,16 +3,17 @@
 # description: |
 #   - The checks can be in different pipelines and stages. The build does not need to list them in `needs`.
 #   - In GitHub Actions, the workflows of a repository are evaluated together, with one result. Workflows that
-#     check nothing, such as those that add labels, do not count. Those that run on every push count, because
-#     pull requests show their results.
+#     check nothing, such as those that add labels, do not count. Workflows that run on every push count,
+#     because pull requests show their results.
 #   - A check does not count if its failure is ignored, for example with exit code 0, `|| true` or
 #     `continue-on-error: true`.
-#   - A pipeline fails if it runs only for changes to certain paths, and no other pipeline runs for the rest.
+#   - The control fails if a pipeline runs only for changes to certain paths, and no other pipeline covers the
+#     remaining paths.
 #   - A linter or test command that only lists or prints what it would do does not count. Examples are
 #     `-list`, `--help` and a `package.json` script that calls `echo`.
 #   - A formatter counts only with an option such as `--check`, or if `git diff --exit-code` follows it.
-#   - Pipelines of other CI products are not read. If the repository has some, a missing check has an unknown
-#     result.
+#   - Pipelines of other CI products are not read. If the repository has such pipelines, a missing check has
+#     an unknown result.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow

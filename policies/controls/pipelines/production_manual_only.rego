@@ -5,10 +5,10 @@
 #     are automatic starts too.
 #   - If a gocdnext pipeline has a Git material for the repository of the project, the `on` setting of that
 #     material replaces `when`.
-#   - In GitHub Actions, another start passes if each production job waits for an environment with required
-#     reviewers. They decide when production changes.
-#   - In GitHub Actions, a job that only opens a pull request in a deployment repository passes if the branch
-#     requires approvals.
+#   - In GitHub Actions, an automatic start is allowed if each production job waits for an environment with
+#     required reviewers. The reviewers then decide when production changes.
+#   - In GitHub Actions, the control accepts a job that only opens a pull request in a deployment repository,
+#     if the target branch requires approvals.
 #   - `workflow_dispatch` is not a manual start if a job in the audit sends it automatically.
 #   - A workflow that only other workflows call is evaluated where it is called.
 #   - With `url` in the gocdnext source, the server is evaluated too: the triggers of its definition, the
@@ -42,7 +42,7 @@
 #     iso27001-2022: [A.8.32]
 #     nis2-2024-2690: [6.4.1]
 #   remediation: |
-#     Allow only manual starts, and remove all others.
+#     Remove all automatic triggers, so that only a person can start the pipeline.
 #   remediation_examples:
 #     gocdnext: |
 #       when:

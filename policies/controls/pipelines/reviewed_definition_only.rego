@@ -4,7 +4,7 @@
 #   - A gocdnext project can allow pull requests from the same repository to run the pipeline files of their
 #     own branch. Anyone who can push a branch then decides which jobs run, before any review.
 #   - The control evaluates today's setting of the project (`pr-head-config`). If the audit log can be read,
-#     it also fails if the setting was turned on and off again in the audit period.
+#     the control also fails if the setting was turned on and off again in the audit period.
 #   - Reading the setting requires the role `maintainer`. With a lower role, the result is unknown.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
@@ -30,7 +30,7 @@
 #   remediation: |
 #     As an administrator of the gocdnext server, send `{"enabled": false}` to
 #     `PUT /api/v1/projects/SLUG/pr-head-config`. Then review the pull requests that changed pipeline files
-#     while it was on.
+#     while the setting was on.
 #   examples:
 #     passes: |
 #       GET /api/v1/projects/my-app/pr-head-config: {enabled: false}

@@ -2,16 +2,16 @@
 # title: The delivery process is covered by pipelines
 # description: |
 #   - With gocdnext, a repository needs pipelines for pull requests, the main branch, releases and production.
-#     With GitHub Actions only, it needs a workflow that checks pull requests, because a library, for example,
-#     has no production environment.
+#     A repository that uses only GitHub Actions needs just a workflow that checks pull requests. It could be
+#     a library, which has no production environment.
 #   - A release pipeline creates a release tag or publishes a release image. A production pipeline changes
 #     production.
 #   - The tasks can be distributed over any number of files.
 #   - Pipelines that run only for other branches do not count as pipelines for pull requests or the main
 #     branch.
 #   - Files that the product does not load, and the second document of a file, do not count.
-#   - Pipelines of other CI products are not read. If the repository has some, a missing pipeline has an
-#     unknown result.
+#   - Pipelines of other CI products are not read. If the repository has such pipelines, a missing pipeline
+#     has an unknown result.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow

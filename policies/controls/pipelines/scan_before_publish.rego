@@ -3,7 +3,7 @@
 # description: |
 #   - An earlier job must scan the image for vulnerabilities, and an earlier job must sign it.
 #   - A scan or signature of another build does not count.
-#   - An image that is copied by tag instead of by digest fails.
+#   - The control fails if the image is copied by tag instead of by digest.
 #   - `pipelines.scan_blocks` evaluates whether the scan can fail. `signatures.release_signs_digest` evaluates
 #     what is signed.
 # related_resources:
@@ -12,8 +12,8 @@
 # custom:
 #   risk: An image can be released before it is scanned and signed
 #   summary: >-
-#     A release tag must be created by copying an image, by digest, after it has been scanned and signed. A
-#     build that pushes the release tag itself fails.
+#     A release tag must be created by copying an image, by digest, after it has been scanned and signed. The
+#     build itself must not push the release tag.
 #   severity: high
 #   step: 3
 #   aspects: [design]
@@ -31,8 +31,8 @@
 #     nis2-2024-2690: [6.2.2(d), 6.10.1]
 #     cra-2024-2847: [I(2)(a), II(3)]
 #   remediation: |
-#     Push the image with a temporary tag. After it has been scanned and signed, copy it by digest to the
-#     release tag.
+#     Push the image with a temporary tag. After the image has been scanned and signed, copy it by digest to
+#     the release tag.
 #   remediation_examples:
 #     gocdnext: |
 #       jobs:

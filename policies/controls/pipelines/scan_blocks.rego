@@ -1,16 +1,17 @@
 # METADATA
 # title: Security scans block vulnerabilities and leaked secrets
 # description: |
-#   - A scan fails with exit code 0 or `|| true`, or if it ignores one of these severities: {severities}.
+#   - The control fails if a scan always exits with 0, is followed by `|| true`, or ignores one of these
+#     severities: {severities}.
 #   - Options and output formats with which a scanner always succeeds have the same effect. Examples are
-#     `--soft-fail`, `gosec -no-fail` and `govulncheck -format sarif`. Such a scan passes if another run of
-#     the scanner in the job can fail.
-#   - An image scan that only writes a report passes if another scan of the same image can fail the job.
-#   - In a release pipeline, an image scan fails if it identifies the image by tag, or if the image does not
+#     `--soft-fail`, `gosec -no-fail` and `govulncheck -format sarif`. Such a scan is allowed if another run
+#     of the scanner in the job can fail.
+#   - An image scan that only writes a report is allowed if another scan of the same image can fail the job.
+#   - In a release pipeline, the control fails if a scan identifies the image by tag, or if the image does not
 #     come from the build.
-#   - A scan fails if it cannot find anything. This is the case if it covers only operating system packages or
-#     a folder without dependencies, or if it skips the workspace or the lock file.
-#   - The same applies to scans with an allowlist for everything, without rules, or of staged changes only.
+#   - The control fails if a scan cannot find anything. Examples are scans of only operating system packages
+#     or of a folder without dependencies, and scans that skip the workspace or the lock file.
+#   - The control also fails if a scan has no rules, allows everything, or covers only staged changes.
 #   - Options, the variables `TRIVY_*` and `GRYPE_*`, and configuration files such as `trivy.yaml`,
 #     `.gitleaks.toml` and `.grype.yaml` are evaluated.
 #   - Files that exclude single findings, such as `.trivyignore`, `.gitleaksignore` and baselines, are not

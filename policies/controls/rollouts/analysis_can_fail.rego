@@ -1,20 +1,20 @@
 # METADATA
 # title: Automated analysis can stop a faulty production rollout
 # description: |
-#   - An analysis fails if a template or the value of an argument is missing.
-#   - An analysis fails if the controller rejects it, for example because of a metric in a step that has an
-#     `interval` but no `count`.
-#   - A metric fails if it has no condition, or one that is always true. It also fails if it tolerates as many
-#     failures as there are measurements.
-#   - A metric that is a dry run, and a webhook that only generates load, pass if another metric can fail.
-#   - Metrics with the Argo provider `web` pass without a condition, because responses other than 2xx are
+#   - The control fails if an analysis template or the value of an argument is missing.
+#   - The control fails if the controller rejects an analysis. For example, a metric in a step must not have
+#     an `interval` without a `count`.
+#   - The control fails if a metric has no condition, or a condition that is always true. It also fails if a
+#     metric tolerates as many failures as there are measurements.
+#   - Dry-run metrics and webhooks that only generate load are allowed if another metric can stop the rollout.
+#   - Metrics with the Argo provider `web` need no condition, because responses other than 2xx are
 #     errors.
-#   - An analysis in the background fails if it can only fail after the last step. An experiment fails if it
-#     does not require its analysis.
-#   - In a running cluster, an analysis fails if at least three past runs of the current metrics had no valid
-#     measurement, but the release was promoted.
+#   - A background analysis must be able to stop the rollout before the last step has ended. An experiment
+#     must require its analysis.
+#   - In a running cluster, the control fails if releases were promoted without a valid measurement in at
+#     least three runs of the current metrics.
 #   - Deleted runs are not considered.
-#   - Thresholds are not evaluated, nor whether a query measures only the new release.
+#   - The control does not evaluate thresholds, or whether a query measures only the new release.
 # related_resources:
 #   - ref: https://argo-rollouts.readthedocs.io/en/stable/features/analysis/
 #     description: Argo Rollouts, analysis
@@ -24,7 +24,7 @@
 #   risk: An analysis of a production rollout is missing or ineffective
 #   summary: >-
 #     Every Argo Rollout and Flagger Canary in production needs an analysis, and each analysis must be able to
-#     fail. Missing templates, analyses with only dry runs, and conditions that are always true fail.
+#     fail. The control reports missing templates, analyses with only dry runs, and always-true conditions.
 #   severity: high
 #   step: 3
 #   prerequisite: 4

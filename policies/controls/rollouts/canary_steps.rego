@@ -2,11 +2,11 @@
 # title: Production rollouts deliver new releases in steps
 # description: |
 #   - Between 0% and 100% of the traffic, a pause, an analysis or an experiment must hold the rollout.
-#   - Pauses of a fixed duration pass, even if they are short.
-#   - A Rollout without a strategy, and a canary without steps, fail.
+#   - The control accepts pauses of a fixed duration, even if they are short.
+#   - The control fails if a Rollout has no strategy, or if a canary has no steps.
 #   - A Flagger Canary with only `iterations`, or without a mesh, counts as a blue/green deployment.
-#   - A Rollout or Canary fails if its controller rejects or ignores it. Examples are a Pod template without
-#     labels, an invalid duration, a suspended Canary and a skipped analysis.
+#   - The control fails if the controller rejects or ignores a Rollout or Canary. Examples are a Pod template
+#     without labels, an invalid duration, a suspended Canary and a skipped analysis.
 # related_resources:
 #   - ref: https://argo-rollouts.readthedocs.io/en/stable/features/canary/
 #     description: Argo Rollouts, canary strategy

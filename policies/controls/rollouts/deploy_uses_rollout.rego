@@ -1,9 +1,9 @@
 # METADATA
 # title: Helm deployments to production enable progressive delivery
 # description: |
-#   - The job must pass the settings and values files that the chart needs to render a Rollout or Canary. It
-#     must not pass a value that disables it.
-#   - A Deployment in the chart passes if a Rollout or Canary manages it.
+#   - The job must pass the settings and values files that the chart needs to render a Rollout or Canary. The
+#     job must not pass a value that disables the Rollout or Canary.
+#   - A Deployment in the chart is allowed if a Rollout or Canary manages it.
 #   - The result is unknown if the chart is not listed in `sources.helm`, or if the job uses values that are
 #     not in the repository.
 # related_resources:

@@ -2,15 +2,15 @@
 # title: Production namespaces reject plain Deployments
 # description: |
 #   - There is one result for each production namespace in auditor.yaml.
-#   - Supported are `validate` rules and ValidatingPolicies of Kyverno, and ValidatingAdmissionPolicies of
-#     Kubernetes with a binding that denies.
-#   - A policy fails if it only audits, does not match the namespace or an operation, or admits some
-#     Deployments.
-#   - A policy also fails if it admits requests when it cannot be evaluated, or if a PolicyException or a
+#   - The control supports Kyverno's `validate` rules and ValidatingPolicies. It also supports Kubernetes'
+#     ValidatingAdmissionPolicies if their binding has the action `Deny`.
+#   - The control fails if the policy only audits, does not match the namespace or an operation, or admits
+#     some Deployments.
+#   - The control also fails if errors in the policy let requests through, or if a PolicyException or a
 #     resource filter exempts Deployments.
 #   - `allowExistingViolations`, which permits changes to Deployments that already exist, is not evaluated.
-#   - Without such a policy, manifests that configure a cluster fail. Manifests of a single application have
-#     an unknown result.
+#   - If manifests configure a cluster but contain no such policy, the control fails. Manifests of a single
+#     application have an unknown result.
 # related_resources:
 #   - ref: https://argo-rollouts.readthedocs.io/en/stable/migrating/
 #     description: Argo Rollouts, from Deployment to Rollout
@@ -35,8 +35,8 @@
 #     cis-sscs-1.0: [5.2.1]
 #     iso27001-2022: [A.8.32]
 #   remediation: |
-#     Add an admission policy that rejects Deployments in every production namespace. Exclude Deployments that
-#     a Canary manages by name.
+#     Add an admission policy that rejects Deployments in every production namespace. If a Canary manages a
+#     Deployment, exclude that Deployment by name.
 #   remediation_examples:
 #     Kyverno: |
 #       # Kyverno 1.17 or newer

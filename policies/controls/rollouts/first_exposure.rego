@@ -2,10 +2,10 @@
 # title: The first rollout step reaches only a small share of users
 # description: |
 #   - With traffic routing, the share is the weight of the step.
-#   - Without traffic routing, the share is calculated like in the controller, from the smallest number of
-#     Pods. The minimum of an autoscaler takes precedence over `replicas`.
+#   - Without traffic routing, `auditor` calculates the share as the controller does, using the smallest
+#     number of Pods. The minimum of an autoscaler takes precedence over `replicas`.
 #   - The number of Pods is rounded, so more replicas can lead to a larger share. With 3 replicas, a weight of
-#     5% results in one of 4 Pods.
+#     5% gives 1 new Pod out of 4.
 #   - Charts are evaluated with the values that their production deployments pass.
 # related_resources:
 #   - ref: https://argo-rollouts.readthedocs.io/en/stable/features/canary/

@@ -4,9 +4,9 @@
 #   - Deployments from manifests are evaluated in production namespaces.
 #   - Charts are evaluated if a file sets their namespace: an Argo CD Application, a HelmRelease or
 #     `sources.helm`. They are also evaluated with a values file such as `values-prod.yaml`.
-#   - The same images are first-party as in `digests.workloads_by_digest`.
-#   - In first-party charts, unknown images are first-party too. So are templates that render a Rollout with
-#     other values.
+#   - `digests.workloads_by_digest` describes which images are first-party.
+#   - In first-party charts, unknown images are first-party too. A template also counts as first-party if
+#     other values would make it render a Rollout.
 #   - `rollouts.deploy_uses_rollout` evaluates charts that pipelines deploy.
 # related_resources:
 #   - ref: https://argo-rollouts.readthedocs.io/en/stable/migrating/

@@ -1,16 +1,17 @@
 # METADATA
 # title: A failed smoke test rolls back the production deployment
 # description: |
-#   - The smoke test must start after the rollout has finished, if a job waits for it.
-#   - The rollback must apply to the deployment that was tested. In gocdnext, it must be in the job of the
-#     smoke test, because a failed job starts no later jobs.
+#   - If a job waits for the rollout, the smoke test must start after the rollout has finished.
+#   - The rollback must apply to the deployment that was tested. In gocdnext, the rollback must be in the job
+#     of the smoke test, because a failed job starts no later jobs.
 #   - In GitHub Actions, the rollback can also be in a later step or job with `if: failure()`. Without this
-#     condition, it is skipped if the test fails.
-#   - The job must fail even after a successful rollback. A script that ignores the result of the test fails.
-#   - A test that calls `localhost` or a service in another namespace fails. If the address refers to staging,
-#     the result is unknown. All other addresses pass.
+#     condition, GitHub skips the rollback if the test fails.
+#   - The job must fail even after a successful rollback. The control fails if a script ignores the result of
+#     the test.
+#   - The control fails if the test calls `localhost` or a service in another namespace. If the address refers
+#     to staging, the result is unknown. All other addresses are accepted.
 #   - Jobs that only commit to a deployment repository are not evaluated, because they end before the rollout.
-#   - `helm rollback` without a revision passes, because it restores the previous one.
+#   - `helm rollback` needs no revision number, because it restores the previous revision by default.
 #   - The control applies on every platform, but not to containers that run once or on a schedule.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/

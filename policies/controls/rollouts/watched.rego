@@ -1,19 +1,20 @@
 # METADATA
 # title: The pipeline waits for the production rollout to succeed
 # description: |
-#   - Accepted are `kubectl argo rollouts status`, `kubectl wait` for a healthy Rollout or a promoted Canary,
-#     and `argocd app wait`. They can run in a later job or in the same one.
+#   - The control accepts `kubectl argo rollouts status`, `kubectl wait` for a healthy Rollout or a promoted
+#     Canary, and `argocd app wait`. These commands can run in the deployment job or in a later job.
 #   - `helm --wait` and `kubectl rollout status` are accepted only if no Rollout or Canary is deployed,
-#     because they do not wait for these.
-#   - On other platforms, a command passes if it waits by itself, such as `flyctl deploy`, or if a command
-#     such as `aws ecs wait services-stable` follows. For an unknown tool, the result is unknown.
+#     because these commands do not wait for Rollouts and Canaries.
+#   - On other platforms, the deployment command must wait by itself, as `flyctl deploy` does. Alternatively,
+#     a command such as `aws ecs wait services-stable` must follow. For an unknown tool, the result is
+#     unknown.
 #   - Containers that run once or on a schedule are not evaluated.
 #   - Each Rollout of the deployed chart must be checked, in the place to which it was deployed.
-#   - `get rollout --watch` fails, because it does not stop when a rollout degrades. `--watch=false` fails,
-#     because it does not wait.
-#   - A command fails if its error is ignored, or if the job has no kubeconfig.
-#   - In GitHub Actions, a command fails if `cancel-in-progress` stops it when the next run starts.
-#   - A command without a timeout passes. It can wait until the job times out.
+#   - `get rollout --watch` does not count, because it does not stop when a rollout degrades. `--watch=false`
+#     does not count, because it does not wait.
+#   - A command does not count if its error is ignored, or if the job has no kubeconfig.
+#   - In GitHub Actions, a command does not count if `cancel-in-progress` stops it when the next run starts.
+#   - A command needs no timeout. It can wait until the job times out.
 # related_resources:
 #   - ref: https://argo-rollouts.readthedocs.io/en/stable/generated/kubectl-argo-rollouts/kubectl-argo-rollouts_status/
 #     description: kubectl argo rollouts status

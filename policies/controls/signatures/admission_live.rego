@@ -7,10 +7,10 @@
 #   - At least one replica of the admission controller must be available.
 #   - The status of the policy must show that its current version is applied. Without a status, the result is
 #     unknown.
-#   - Kyverno must have received a request in the 100 seconds before the cluster was read. Its lease
-#     `kyverno-health` shows this.
+#   - Kyverno must have received a request in the 100 seconds before the cluster was read. The Lease object
+#     `kyverno-health` records the time of the last request.
 #   - If the admission controller is unavailable, the failure policy `Fail` blocks every release, and `Ignore`
-#     admits every image. The finding states which one applies.
+#     admits every image. The finding names the failure policy that applies.
 # related_resources:
 #   - ref: https://kyverno.io/docs/troubleshooting/
 #     description: Kyverno, troubleshooting
@@ -39,12 +39,12 @@
 #     nis2-2024-2690: [6.9.2]
 #   remediation: |
 #     Repair the admission controller, not the policy. If no replica is available, or if the controller
-#     receives no requests, restart its Deployment. It then recreates its webhooks and their certificates.
+#     receives no requests, restart its Deployment. The controller then recreates its webhooks and their
+#     certificates.
 #
 #     If the policy is not applied, run `kubectl describe` for the policy and read the log of the controller.
 #
-#     If another tool overwrites the webhooks, such as a GitOps tool with an old copy, exclude them from that
-#     tool.
+#     If another tool overwrites the webhooks, such as a GitOps tool, configure that tool to ignore them.
 #   examples:
 #     passes: |
 #       status: {conditions: [{type: Ready, status: "True"}]}

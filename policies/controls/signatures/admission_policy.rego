@@ -7,18 +7,20 @@
 #     digest, when a Pod is created and when it is changed.
 #   - The effective setting counts. Overrides, exclusions and selectors can turn an enforcing policy into one
 #     that only reports.
-#   - policy-controller fails with `mode: warn`, with `no-match-policy: allow`, if the namespace has not opted
-#     in, or if an authority accepts every image or checks only attestations.
-#   - Connaisseur fails in detection mode, or if a more specific rule approves the image.
-#   - Without an image pattern in auditor.yaml, the control fails if the manifests configure a cluster, run
-#     first-party images in production and contain no policy that verifies images.
+#   - For policy-controller, the control fails with `mode: warn` or `no-match-policy: allow`, or if the
+#     namespace has not opted in. It also fails if an authority accepts every image or checks only
+#     attestations.
+#   - For Connaisseur, the control fails in detection mode, or if a more specific rule approves the image.
+#   - Without an image pattern in auditor.yaml, the control fails if the manifests contain no policy that
+#     verifies images. This applies only to manifests that configure a cluster and run first-party images in
+#     production.
 #   - Manifests configure a cluster if they contain a policy, an admission controller, the Flux Kustomization
 #     in `flux-system`, the chart of Argo CD or Flux, an AppProject, or an Application that deploys other
 #     Applications.
-#   - The manifests of a single application do not configure a cluster. A cluster that also gets policies from
-#     sources that are not read does not fail for this reason.
-#   - If it is unknown whose images run in production, manifests that contain more than policies fail for all
-#     images.
+#   - The manifests of a single application do not configure a cluster. If a cluster also gets policies from
+#     unread sources, a missing policy is not a finding.
+#   - If it is unknown which images are first-party, the finding applies to all images, unless the manifests
+#     contain only policies.
 # related_resources:
 #   - ref: https://kyverno.io/docs/policy-types/cluster-policy/verify-images/
 #     description: Kyverno, verify images

@@ -3,7 +3,8 @@
 # description: |
 #   - Without a setting, the failure policy is `Fail`.
 #   - The Kyverno option `--forceFailurePolicyIgnore` overrides the setting in every policy.
-#   - For policy-controller, the validating webhook is evaluated. For Connaisseur, it is the mutating webhook.
+#   - For policy-controller, the validating webhook is evaluated. For Connaisseur, the mutating webhook is
+#     evaluated.
 # related_resources:
 #   - ref: https://kyverno.io/docs/policy-types/cluster-policy/policy-settings/
 #     description: Kyverno, policy settings

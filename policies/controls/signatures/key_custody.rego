@@ -1,15 +1,15 @@
 # METADATA
 # title: Only signing jobs receive the signing key
 # description: |
-#   - A job that signs or attests fails if its key is a file in the workspace or in an artifact, or is written
-#     in the pipeline file.
-#   - A signing job also fails if it can use the Docker socket of a host that other jobs use too (in gocdnext,
-#     `docker: true`).
-#   - The result of the signing job fails if another job, which does not sign anything, declares the secret
-#     with its key.
-#   - A pipeline that releases nothing, and that pushes or pull requests start, must not sign with the key of
-#     a release pipeline. Otherwise, a signature does not prove that the image was scanned and released.
-#   - Keys that are passed as a secret, key management services and keyless signing pass.
+#   - The control fails if a job signs or attests with a key from the workspace, from an artifact or from the
+#     pipeline file.
+#   - The control also fails if a signing job can use the Docker socket of a host that other jobs use too (in
+#     gocdnext, `docker: true`).
+#   - If a job that signs nothing declares the secret with the signing key, the control fails for the signing
+#     job.
+#   - A pipeline that runs on pushes or pull requests must not sign with the release key, unless it publishes
+#     a release. Otherwise, a signature does not prove that the image was scanned and released.
+#   - The control accepts keys in secrets, key management services and keyless signing.
 #   - In GitHub Actions, every job and action can read the secrets in `env` of the workflow.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/

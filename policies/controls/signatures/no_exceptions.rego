@@ -1,8 +1,8 @@
 # METADATA
 # title: No exception exempts production images from verification
 # description: |
-#   - An exception fails if a production image can bypass verification because of it, alone or together with
-#     other exceptions.
+#   - The control fails if an exception, alone or together with others, lets a production image bypass
+#     verification.
 #   - PolicyExceptions, skip lists, resource filters, excluded accounts, webhook selectors and match
 #     conditions are evaluated.
 #   - A PolicyException that Kyverno ignores does not count.
@@ -37,8 +37,8 @@
 #     iso27001-2022: [A.8.19]
 #     nis2-2024-2690: [6.9.2]
 #   remediation: |
-#     Remove the exception, or limit it to namespaces and images outside production. If you need it for a
-#     limited time, add a waiver.
+#     Remove the exception, or limit it to namespaces and images outside production. If you need the exception
+#     for a limited time, add a waiver.
 #   remediation_examples:
 #     auditor.yaml: |
 #       waivers:

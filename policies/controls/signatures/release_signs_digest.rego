@@ -2,11 +2,13 @@
 # title: Releases sign each image digest before they publish the release tag
 # description: |
 #   - Every image that a release pipeline pushes must be signed. Jobs that only verify or attest do not count.
-#   - The signature must refer to the digest from the build. Signing a tag fails.
-#   - A multi-platform image must be signed too, not only the images of each platform.
-#   - The job fails if it can succeed without the signature, for example because of `|| true` or a condition.
+#   - The signature must refer to the digest from the build. The control fails if a job signs a tag.
+#   - For a multi-platform image, it is not enough to sign the image of each platform. The index must be
+#     signed too.
+#   - The control fails if the job can succeed without the signature, for example because of `|| true` or a
+#     condition.
 #   - The image must be scanned before it is signed, and signed before a job publishes its release tag.
-#   - An image that is built for a deployment to production counts as released, also without a release tag.
+#   - An image that is built for a deployment to production counts as released, even without a release tag.
 # related_resources:
 #   - ref: https://docs.sigstore.dev/cosign/signing/signing_with_containers/
 #     description: Signing containers

@@ -6,8 +6,8 @@
 #     `verifyDigest` rejects images that are referenced only by tag.
 #   - An entry without attestors and with `required: false` only handles digests, so it is not evaluated.
 #   - Kyverno applies these settings of an ImageValidatingPolicy only since version 1.19.
-#   - policy-controller always does both. Connaisseur adds the digest unless the mode of a rule is
-#     `insecureValidateOnly`.
+#   - policy-controller always requires verification and adds the digest. Connaisseur adds the digest unless
+#     the mode of a rule is `insecureValidateOnly`.
 # related_resources:
 #   - ref: https://kyverno.io/docs/policy-types/cluster-policy/verify-images/
 #     description: Kyverno, verify images
@@ -36,8 +36,8 @@
 #     iso27001-2022: [A.8.19]
 #     nis2-2024-2690: [6.9.2]
 #   remediation: |
-#     Turn on the three settings, or remove them, because they are on by default. In Connaisseur, remove the
-#     mode `insecureValidateOnly`.
+#     Turn on `required`, `mutateDigest` and `verifyDigest`. You can also remove these settings, because they
+#     are on by default. In Connaisseur, remove the mode `insecureValidateOnly`.
 #   remediation_examples:
 #     Kyverno ImageValidatingPolicy: |
 #       spec:

@@ -6,7 +6,8 @@
 #   - One valid signature is enough, even if there are invalid ones.
 #   - Attestations do not count, although `cosign verify` in version 3 accepts them.
 #   - If production uses a multi-platform image, a signature for one of its platforms is not enough.
-#   - If no valid signature is found and one of the two locations could not be read, the result is unknown.
+#   - If no valid signature is found and either the tags or the bundles could not be read, the result is
+#     unknown.
 #   - Images that appear only in manifests are evaluated too. The report marks them, because they were not
 #     seen in a running cluster.
 # related_resources:

@@ -6,10 +6,10 @@
 #   - With a placeholder or an invalid key, no signature can be verified.
 #   - Anyone can sign with a published sample key. Keyless identities with wildcards accept signatures of
 #     other people.
-#   - One workflow in several repositories of one owner, such as `shop-*`, passes if `scope.signers` has the
-#     same pattern.
-#   - A key fails if the request for the new Pod selects it, because its author could then use a different
-#     key.
+#   - One workflow in several repositories of one owner, such as `shop-*`, is accepted if `scope.signers` has
+#     the same pattern.
+#   - The control fails if the request for a new Pod selects the key, because the sender of the request could
+#     then choose any key.
 # related_resources:
 #   - ref: https://docs.sigstore.dev/cosign/verifying/verify/
 #     description: Sigstore, keys and identities
