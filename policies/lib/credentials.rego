@@ -15,7 +15,9 @@ title(credential) := sprintf("the %v `%v`", [credential.kind, credential.name])
 # A sentence that shows why a credential counts as a production credential; "" for the job that uses it.
 origin(id, credential) := "" if {
 	credential.used_by == id
-} else := sprintf(" The production job `%v` uses it too.", [regex.replace(credential.used_by, `^[^#]*#`, "")])
+} else := sprintf(" Production job `%v` has the same credential.", [
+	regex.replace(credential.used_by, `^[^#]*#`, ""),
+])
 
 # How to take a credential from a job.
 withhold(id, job, credential) := concat(" ", [

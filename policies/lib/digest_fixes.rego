@@ -22,7 +22,7 @@ deploy(id, touch, setting) := {"fix": _kamal, "example": ""} if {
 
 _keep := "Keep your own expressions for the repository and the tag."
 
-_next := "The next audit shows how to deploy this digest."
+_next := "Then audit again to see how to deploy this digest."
 
 _kamal := "Kamal deploys tags. Make them immutable in the registry, and add a waiver."
 

@@ -13,7 +13,7 @@ guide(part) := sprintf("For a complete example, run `auditor explain release-wor
 # The fix for a command that exists, but cannot fail its job.
 must_fail := concat(" ", [
 	"Let this command fail its job.",
-	"Remove what ignores its failure, such as `continue-on-error` or `|| true`. For a pipe, set `shell: bash`.",
+	"Remove settings such as `continue-on-error` or `|| true`. If the command is in a pipe, set `shell: bash`.",
 ])
 
 # An example: a waiver for one resource, which expires within a year.

@@ -441,7 +441,7 @@ def _run_branch(
     state, (condition, body) = fork.state, node.branches[index]
     is_last = index == len(node.branches) - 1
     on_failure = is_last and _fails_job(node.otherwise, context, state, failed=True)
-    reason = "the script uses its exit code only as a condition"
+    reason = "the script uses the command's exit code only as a condition"
     condition_context = Context(
         run_nested,
         strict=False,

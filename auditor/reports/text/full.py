@@ -256,12 +256,12 @@ def _assumption_lines(report: Report) -> Iterator[Line]:
     if not report.assumed:
         return
     yield EMPTY
-    yield Line(Text.assemble(("Assumed", "bold"), " (each entry ends with the way to replace the assumption):"), 0, 2)
+    yield Line(Text.assemble(("Assumed", "bold"), " (each entry ends with a setting or step to use instead):"), 0, 2)
     for assumption in report.assumed:
         description = (
             ""
             if assumption.line.startswith("scope:") and assumption.value in assumption.line
-            else f"{one_line(assumption.what)}: {one_line(assumption.value)}   "
+            else f"{one_line(assumption.what)}: {one_line(assumption.value)}. To change this: "
         )  # the line to add already contains both
         yield Line(Text.assemble(description, (one_line(assumption.line), "dim" if description else "")), 2, 2)
 

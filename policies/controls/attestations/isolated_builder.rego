@@ -36,8 +36,7 @@
 #     slsa-1.2: [isolated, provenance-unforgeable]
 #     nis2-2024-2690: [6.2.2(c)]
 #   remediation: |
-#     Generate the provenance in an isolated job. Neither the image build nor the authors of the code may
-#     influence that job.
+#     Generate the provenance where the image build, and people who change the code, cannot influence it.
 #   remediation_examples:
 #     gocdnext: |
 #       slsa-provenance:

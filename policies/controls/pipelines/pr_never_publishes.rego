@@ -196,7 +196,7 @@ failures contains {
 	data.lib.scope.production_secret(secret.name)
 	absent := data.lib.pipelines.unreviewed_unless(job)
 	message := sprintf("%v has access to the production secret `%v`.", [_title(id, job), secret.name])
-	fix := sprintf("%v Move steps that need it to a pipeline that no pull request starts.", [
+	fix := sprintf("%v Move steps that need the secret to a pipeline that no pull request starts.", [
 		_without_secret(id, job, secret.name),
 	])
 }

@@ -316,7 +316,7 @@ _shared(name, fields) := {"production_credentials": [object.union(
 
 test_fail_role_of_a_production_job if {
 	some failure in _github(_shared("deploy", {"kind": "role"}), _request)
-	endswith(failure.message, "the role `deploy`. The production job `deploy.yml/deploy` uses it too.")
+	endswith(failure.message, "the role `deploy`. Production job `deploy.yml/deploy` has the same credential.")
 }
 
 test_fail_declared_secret_once if {

@@ -126,7 +126,7 @@ _chart := concat(" ", [
 	data.lib.fixes.guide("chart"),
 ])
 
-_pass := "Add the following option to the command that deploys the chart. Remove any other value for it."
+_pass := "Add the following option to the command that deploys the chart. Remove conflicting options."
 
 _option(need) := sprintf("--set %v", [need]) if contains(need, "=")
 

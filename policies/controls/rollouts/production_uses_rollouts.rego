@@ -71,7 +71,8 @@ failures contains {
 
 _fix := concat(" ", [
 	"Add this Rollout beside the Deployment. The cluster needs Argo Rollouts.",
-	"The Rollout scales the Deployment to 0, so remove `replicas` there and point autoscalers to the Rollout.",
+	"The Rollout scales the Deployment to 0.",
+	"Remove `replicas` from the Deployment, and point autoscalers to the Rollout.",
 	data.lib.fixes.guide("chart"),
 ])
 
